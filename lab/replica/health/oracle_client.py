@@ -1,20 +1,26 @@
-"""Sessions through an installed Oracle client, for databases that python-oracledb's thin mode cannot reach."""
+"""What `lab ready` and `lab measure` need beyond python-oracledb's thin mode, such as an installed Oracle client."""
 
 from __future__ import annotations
 
 import asyncio
+import os
+import re
 import threading
 from collections.abc import AsyncIterator, Callable, Sequence
 from concurrent.futures import Future
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 import oracledb
 
-from lab.core.errors import MachineNotReady
+from lab.core.connect_string import ALIAS
+from lab.core.errors import BadInput, MachineNotReady, format_valid_choices_hint
 from lab.core.text import _
+from lab.core.tnsnames import TNSNAMES, read_tnsnames
 
+LIBRARY_PATH = "PATH" if os.name == "nt" else "LD_LIBRARY_PATH"
 THIN_MODE_LIMITS = {
     "DPY-3001": _("the database requires a feature such as native network encryption or checksums"),
     "DPY-3010": _("the database is Oracle 11g or older"),
@@ -22,12 +28,30 @@ THIN_MODE_LIMITS = {
 }
 
 
-def explain_driver_error(message: str) -> str:
-    """Return the cause and the remedy if the driver needs an Oracle client, or else the message's first lines."""
+def explain_thin_mode_limit(message: str) -> str:
+    """Return the cause and the remedy if the driver's error says that it needs an Oracle client, or else ""."""
     for code, cause in THIN_MODE_LIMITS.items():
         if code in message:
-            return _("{}: {}. Install an Oracle client, and run `lab ready --oracle-client`").format(code, cause)
-    return " ".join(message.splitlines()[:2])
+            return _("{}: {}. Install an Oracle client, and add --oracle-client").format(code, cause)
+    return ""
+
+
+def resolve_alias(dsn: str) -> str:
+    """Return an alias's entry in $TNS_ADMIN/tnsnames.ora, and any other string as it is. Raises BadInput.
+
+    Thin mode reads that file only in this machine's encoding, so a comment in GBK stops it.
+    """
+    folder = oracledb.defaults.config_dir
+    if not (folder and oracledb.is_thin_mode() and re.fullmatch(ALIAS, dsn)):
+        return dsn
+    entries = read_tnsnames(Path(folder, TNSNAMES))
+    if dsn.upper() not in entries:
+        todo = format_valid_choices_hint(filter(None, entries)) if entries else _("Name its folder in TNS_ADMIN")
+        raise BadInput(_("tnsnames.ora has no alias {}").format(dsn), where=folder, todo=todo)
+    entry = entries[dsn.upper()]
+    if isinstance(entry, BadInput):
+        raise entry
+    return entry
 
 
 def load_oracle_client() -> None:
@@ -38,7 +62,7 @@ def load_oracle_client() -> None:
         raise MachineNotReady(
             _("The Oracle client cannot be loaded"),
             where=str(error).splitlines()[0],
-            todo=_("Install Oracle Instant Client, and name its folder in LD_LIBRARY_PATH"),
+            todo=_("Install Oracle Instant Client, and name its folder in {}").format(LIBRARY_PATH),
         ) from None
 
 

@@ -16,6 +16,7 @@ from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local
 from lab.replica.health.check import FAILOVER, ONE_NODE, SWITCHOVER
 from lab.replica.health.checks.data_guard import DataGuardStatus
+from lab.replica.health.checks.database import NEED_DATABASE
 from lab.replica.health.checks.rac import RacStatus
 from lab.replica.health.runner import CheckResult, list_applicable_procedures
 from lab.replica.health.targets import Runs
@@ -38,7 +39,7 @@ STATES = dict(
     )
 )
 # With these, too little is known to call a procedure ready.
-NEVER_READY = "no-right|query-rejected|not-described:data_guard|primary-not-read"
+NEVER_READY = "no-right|query-rejected|query-timed-out|not-described:database|not-described:data_guard|primary-not-read"
 COLUMNS = (_("procedure"), _("state"), _("last passed"), _("reason"))
 
 
@@ -79,6 +80,8 @@ class RecoveryReadinessReport:
         never_ready = NEVER_READY if checked_by_sql else f"{NEVER_READY}|no-ssh"
         if any(problem.matches(never_ready) for problem in self.problems(ProcedureReadinessState.UNCHECKED, procedure)):
             return ProcedureReadinessState.UNCHECKED
+        if procedure in NEED_DATABASE and not any(result.check == "database" for result in self.results):
+            return ProcedureReadinessState.UNCHECKED  # no database server is described
         if self.problems(ProcedureReadinessState.WARNING, procedure):
             return ProcedureReadinessState.WARNING
         passed = any(procedure in result.procedures and not result.problems for result in self.results)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import codecs
-import os
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -23,13 +21,13 @@ from lab.core.connect_review import (
     get_replica_name,
     review_connect_string,
 )
-from lab.core.connect_string import DEFAULT_PORT, ConnectString, normalize_host, parse_connect_string, parse_tnsnames
+from lab.core.connect_string import DEFAULT_PORT, ConnectString, normalize_host, parse_connect_string
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.settings import LabSettings, Variables
-from lab.core.text import _, labelled
+from lab.core.text import _
+from lab.core.tnsnames import TNSNAMES, read_tnsnames
 from lab.core.topology import read_topology
 
-TNSNAMES = "tnsnames.ora"
 LOCAL_DATABASE = "(DESCRIPTION=(ADDRESS=(PROTOCOL=TCP)(HOST=127.0.0.1)(PORT=1521))(CONNECT_DATA=(SERVICE_NAME=XEPDB1)))"
 TNS_ADMIN = "/etc/his"  # on the application servers
 TNS_ADMIN_PROPERTY = re.compile(r"(?i)(?<=tns_admin=)[^&]*")
@@ -148,7 +146,8 @@ def load_site_connection(
     Raises:
         BadInput: The string is invalid, or has a host that `hosts` does not assign to the replica.
     """
-    entries = read_tnsnames(folder)
+    # An IFILE is looked for in the site's folder, whatever its path says.
+    entries = read_tnsnames(folder / TNSNAMES, lambda path: PureWindowsPath(path).name)
     parsed = parse_connect_string(string, entries)
     names = _map_production_hosts(hosts or {})
     if unknown := [host for host in parsed.list_values("HOST") if get_replica_name(host, names) not in REPLICA_NAMES]:
@@ -162,34 +161,6 @@ def load_site_connection(
     taken = frozenset({"localhost", *REPLICA_NAMES, *read_topology(LabSettings()).all_hosts})
     malformed = dict.fromkeys(entry.what for entry in entries.values() if isinstance(entry, BadInput))
     return SiteConnection(parsed, names, has_standby or STANDBY in names.values(), taken, rto_s, tuple(malformed))
-
-
-def read_tnsnames(folder: Path, including: tuple[str, ...] = (), name: str = TNSNAMES) -> dict[str, str | BadInput]:
-    """Read a site's tnsnames.ora, if it has one. An IFILE is looked for in `folder`, whatever its path says.
-
-    `including` are the files whose IFILE lines led to the file `name`. Raises BadInput.
-    """
-    if name in including or not os.path.isfile(folder / name):
-        if not including:
-            return {}
-        raise BadInput(
-            _("{}: IFILE {} is missing or includes itself").format(including[-1], name),
-            todo=_("Put it beside site.yml, under a name of its own"),
-        )
-    try:
-        is_utf16 = (folder / name).read_bytes().startswith(codecs.BOM_UTF16_LE)  # as Windows PowerShell writes it
-        lines = list(parse_tnsnames((folder / name).read_text("utf-16" if is_utf16 else "utf-8-sig", "replace")))
-    except OSError as error:
-        raise BadInput(_("The file cannot be read"), where=f"{name}: {error.strerror}") from None
-    entries: dict[str, str | BadInput] = {}
-    for alias, value in lines:
-        if isinstance(value, BadInput):
-            entries[alias] = BadInput(labelled(name, value.what), todo=value.todo)
-        elif alias == "IFILE":
-            entries |= read_tnsnames(folder, (*including, name), PureWindowsPath(value.strip("\"'")).name)
-        else:
-            entries[alias] = value
-    return entries
 
 
 def _map_production_hosts(hosts: Mapping[str, Sequence[str]]) -> dict[str, str]:

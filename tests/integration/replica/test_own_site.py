@@ -7,8 +7,8 @@ import time
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
-import oracledb
 import pytest
 
 from lab.core.errors import BadInput, StepFailed
@@ -20,7 +20,7 @@ from lab.replica.comparison import (
     count_emergency_rows_not_merged,
     read_schema_contents,
 )
-from lab.replica.health.checks.database import find_account_sequence_lock_problems
+from lab.replica.health.checks.database import _query_db_version_and_problems
 from lab.replica.site.database import SiteDatabase
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import LEDGER
@@ -327,12 +327,13 @@ def test_a_comparison_sees_which_part_of_a_package_has_changed(database: SiteDat
 def test_the_holder_of_a_lock_and_an_expiring_password_are_reported(
     database: SiteDatabase, monkeypatch: pytest.MonkeyPatch
 ) -> None:
+    server = Mock(timeout_s=60, lab=None)
+    server.described.database = Mock(dsn=database.dsn, user="system", password_file=None, accounts=["staff"])
+    server.described.read_password.return_value = database.administrator
+
     async def problems() -> list[str]:
-        async with oracledb.connect_async(database.dsn, user="system", password=database.administrator) as session:
-            return [
-                f"{problem.code}:{problem.subject}"
-                for problem in await find_account_sequence_lock_problems(session, ["staff"])
-            ]
+        _version, found = await _query_db_version_and_problems(server)
+        return [f"{problem.code}:{problem.subject}" for problem in found]
 
     monkeypatch.setattr("lab.replica.health.checks.database.LOCK_HELD_S", 0)
     database.ensure_schema(recreate_outdated=False)

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Sequence
+from collections.abc import AsyncIterator, Callable
 from contextlib import asynccontextmanager
 from dataclasses import replace
+from functools import partial
 
 import oracledb
 
@@ -25,11 +26,13 @@ from lab.replica.health.check import (
     require_inventory_value,
 )
 from lab.replica.health.checks.expiry import report_if_expired_or_expiring
-from lab.replica.health.oracle_client import connect_through_client, explain_driver_error
+from lab.replica.health.oracle_client import connect_through_client, explain_thin_mode_limit, resolve_alias
 from lab.replica.health.refusals import raise_if_password_rejected_before, record_rejected_password
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.queries import REJECTED
 
+NEED_DATABASE = (ONE_NODE, BOTH_NODES, ARRAY, NIGHTLY)
+CANCEL_AGAIN_S = 0.5
 LOCK_HELD_S = 3
 IDLE_S, IDLE_ON_REPLICA_S = 60, 5  # in production, a form may hold its row while a person types
 MISSING_RIGHT = ("ORA-00942", "ORA-01031")
@@ -43,9 +46,10 @@ WHERE l.type = 'TM' AND l.ctime >= :held AND s.blocking_session IS NULL
   AND (l.lmode >= 4 OR (l.inst_id, l.sid) IN (SELECT blocking_instance, blocking_session FROM gv$session)
     OR s.status = 'INACTIVE' AND s.last_call_et >= :idle)"""
 OBJECT = "SELECT owner || '.' || object_name FROM dba_objects WHERE object_id = :id"
+FindProblems = Callable[[oracledb.AsyncConnection], AsyncIterator[Problem]]
 
 
-@Check(PAIR, [ONE_NODE, BOTH_NODES, ARRAY, NIGHTLY], name="database")
+@Check(PAIR, NEED_DATABASE, name="database")
 def check_database_is_usable(server: HealthCheckTarget) -> Problems:
     """Log on to the database, and report problems that would stop the applications.
 
@@ -71,13 +75,31 @@ def read_db_version_and_problems(server: HealthCheckTarget) -> tuple[str, list[P
 async def _query_db_version_and_problems(server: HealthCheckTarget) -> tuple[str, list[Problem]]:
     if (access := server.described.database) is None:
         return "", []
-    try:
-        async with log_on_to_database(server, access) as session:
-            accounts, idle_s = [access.user, *access.accounts], IDLE_ON_REPLICA_S if server.lab else IDLE_S
-            problems = await find_account_sequence_lock_problems(session, accounts, idle_s, is_dba=bool(server.lab))
-            return session.version, problems
-    except HealthCheckAborted as stopped:
-        return "", [stopped.problem]
+    names = [name.upper() for name in (access.user, *access.accounts)]
+    idle_s = IDLE_ON_REPLICA_S if server.lab else IDLE_S
+    pending: list[tuple[str, FindProblems]] = [
+        ("DBA_USERS", partial(_find_account_problems, names=names)),
+        ("DBA_SEQUENCES", partial(_find_exhausted_sequences, owners=names)),
+        ("GV_$LOCK, GV_$SESSION, DBA_OBJECTS", partial(_find_blocking_locks, idle_s=idle_s)),
+    ]
+    version = ""
+    problems: list[Problem] = []
+    has_answered = False
+    while pending:  # a time-out ends the session, so the remaining queries get a new one
+        try:
+            async with log_on_to_database(server, access) as session:
+                version = session.version
+                while pending:
+                    problems += await _run_query(session, *pending[0], is_dba=bool(server.lab))
+                    del pending[0]
+                    has_answered = True
+        except HealthCheckAborted as stopped:
+            if stopped.problem.code is not Code.QUERY_TIMED_OUT:
+                return version, [*problems, stopped.problem]
+            if pending:
+                views, _find = pending.pop(0)
+                problems.append(Code.VIEW_TOO_SLOW(views.replace("_$", "$"), server.timeout_s))
+    return version, problems if has_answered else [Code.DATABASE_UNREACHABLE(Code.NOT_REACHED.message)]
 
 
 @asynccontextmanager
@@ -91,51 +113,65 @@ async def log_on_to_database(
     """
     account = f"{access.user}@{access.dsn}", access.password_file
     connect = oracledb.connect_async if oracledb.is_thin_mode() else connect_through_client
+    session = None
     try:
         raise_if_password_rejected_before(*account)
         password = server.described.read_password("database", access.password_file)
         async with (
-            asyncio.timeout(server.timeout_s),
-            connect(access.dsn, user=access.user, password=password, mode=mode) as session,
+            _insistent_timeout(server.timeout_s),
+            connect(resolve_alias(access.dsn), user=access.user, password=password, mode=mode) as session,
         ):
             yield session
     except (OSError, oracledb.Error, BadInput) as error:
+        if session and isinstance(error, TimeoutError) and not server.lab:  # a replica's views are never slow
+            raise HealthCheckAborted(Code.QUERY_TIMED_OUT(server.timeout_s)) from None
         if "ORA-01017" in str(error):
             record_rejected_password(*account)
         if "ORA-00257" in str(error):
             raise HealthCheckAborted(Code.ARCHIVE_FULL()) from None
-        reason = error if isinstance(error, BadInput) else explain_driver_error(str(error))
+        reason = error if isinstance(error, BadInput) else explain_thin_mode_limit(str(error))
+        reason = reason or " ".join(str(error).splitlines()[:2])
         raise HealthCheckAborted(Code.DATABASE_UNREACHABLE(reason or Code.NOT_REACHED.message)) from None
 
 
-async def find_account_sequence_lock_problems(
-    session: oracledb.AsyncConnection, accounts: Sequence[str], idle_s: int = IDLE_S, *, is_dba: bool = False
+@asynccontextmanager
+async def _insistent_timeout(seconds: float) -> AsyncIterator[None]:
+    """Like `asyncio.timeout`, but cancel until the block ends: a cancelled driver waits for the server again."""
+    task = asyncio.current_task()
+    assert task
+    cancellations = 0
+
+    def cancel() -> None:
+        nonlocal timer, cancellations
+        cancellations += 1
+        task.cancel()
+        timer = task.get_loop().call_later(CANCEL_AGAIN_S, cancel)
+
+    timer = task.get_loop().call_later(seconds, cancel)
+    try:
+        yield
+    except (asyncio.CancelledError, oracledb.Error):
+        if cancellations:
+            raise TimeoutError from None
+        raise
+    finally:
+        timer.cancel()
+        for _cancellation in range(cancellations):
+            task.uncancel()
+
+
+async def _run_query(
+    session: oracledb.AsyncConnection, views: str, find: FindProblems, *, is_dba: bool
 ) -> list[Problem]:
-    """Find unusable or expiring accounts, exhausted sequences in their schemas, and blocking locks.
-
-    A session that holds locks counts as blocking after `idle_s` seconds without a call.
-    With `is_dba`, no right can be missing, so a query that the database rejects is reported with its error.
-
-    Raises:
-        oracledb.Error: A query failed for a reason other than a missing privilege.
-    """
-    names, problems = [name.upper() for name in accounts], []
-    queries = {
-        "DBA_USERS": _find_account_problems(session, names),
-        "DBA_SEQUENCES": _find_exhausted_sequences(session, names),
-        "GV_$LOCK, GV_$SESSION, DBA_OBJECTS": _find_blocking_locks(session, idle_s),
-    }
-    for views, query in queries.items():
-        try:
-            problems += [problem async for problem in query]
-        except oracledb.DatabaseError as error:
-            if is_dba and REJECTED.match(str(error)):
-                problems.append(Code.QUERY_REJECTED(f"{views.replace('_$', '$')}: {str(error).splitlines()[0]}"))
-            elif error.args[0].full_code in MISSING_RIGHT:
-                problems.append(Code.NO_RIGHT(f"SELECT ON {views}"))
-            else:
-                raise
-    return problems
+    """Return what `find` finds, or the right that it lacks. A DBA lacks none, so the error is reported instead."""
+    try:
+        return [problem async for problem in find(session)]
+    except oracledb.DatabaseError as error:
+        if is_dba and REJECTED.match(str(error)):
+            return [Code.QUERY_REJECTED(f"{views.replace('_$', '$')}: {str(error).splitlines()[0]}")]
+        if error.args[0].full_code in MISSING_RIGHT:
+            return [Code.NO_RIGHT(f"SELECT ON {views}")]
+        raise
 
 
 async def _find_account_problems(session: oracledb.AsyncConnection, names: list[str]) -> AsyncIterator[Problem]:

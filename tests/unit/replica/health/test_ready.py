@@ -8,6 +8,8 @@ from pathlib import Path
 import pytest
 
 from lab.cli import main
+from lab.plan.clause import ManualCommand
+from lab.replica.health.server import HealthCheckTarget
 from lab.replica.site.sensitive import readable_sensitive_file_warnings
 
 COMMANDS = dict.fromkeys(("systemctl", "lab-emergency"), "cd /; LANG=C cat /etc/passwd | tail")
@@ -43,9 +45,16 @@ def test_undescribed_parts_are_not_reported_ready(ready) -> None:
 def test_a_missing_program_blocks_only_the_procedure_that_calls_it(ready) -> None:
     status, output = ready("--metrics", commands=COMMANDS | {"lab-emergency merge": "cat charges && /no/merge"})
     assert status == 1 and [line for line in output.splitlines() if line.startswith("lab_ready{")] == [
-        'lab_ready{procedure="3.2.1-nightly-copy"} 1.0',
-        'lab_ready{procedure="3.2.1-emergency-server"} 0.0',
+        'lab_ready{procedure="3.2.1-emergency-server"} 0.0',  # the nightly copy's database is not described
     ]
+    assert 'lab_ready_reasons{procedure="3.2.1-nightly-copy",state="not ready"} 0.0' in output
+
+
+@pytest.mark.parametrize("group", ["dbservers", "emergency"])
+def test_without_a_described_database_its_procedures_are_not_checked(ready, monkeypatch, group: str) -> None:
+    monkeypatch.setattr(HealthCheckTarget, "list_runbook_commands", lambda *_: [ManualCommand((), "cat")])
+    procedures = json.loads(ready("--json", group=group, cluster_resources=[], fence_test="true")[1])["procedures"]
+    assert procedures["3.2.1-nightly-copy"]["state"] == "not checked", procedures["3.2.1-nightly-copy"]
 
 
 def test_the_reason_comes_first_in_the_readers_language(ready) -> None:
