@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import importlib
+import io
 import os
 import sys
 from contextlib import suppress
@@ -22,7 +23,7 @@ from lab.cli.bilingual import (
     use_language_from_arguments,
 )
 from lab.core.errors import LabError, wrap_unexpected_error
-from lab.core.installation import expand_resource_paths
+from lab.core.installation import expand_resource_paths, is_unix, require_linux
 from lab.core.interruption import handle_sigterm_as_sigint
 from lab.core.settings import DISTRIBUTION, IS_INSTALLED, PROJECT, RESOURCES
 from lab.core.text import _, local
@@ -63,6 +64,7 @@ GROUPS = {
 LISTED = [name for group in GROUPS.values() for name in group]
 # Earlier spellings of `report --check`, `faults inject`, `faults heal` and `plan paper`, which scripts may still use.
 HIDDEN = ("check", "inject", "heal", "paper")
+ON_WINDOWS = ("measure", "report", "check")
 COMMANDS = {name: f"lab.cli.commands.{name}" for name in (*LISTED, *HIDDEN)}
 if not IS_INSTALLED:
     COMMANDS["bench"] = "tests.bench.commands"  # for developers (`make bench`), and so in no group
@@ -92,6 +94,8 @@ class LazyImportCommandGroup(click.Group):
         """Import and translate a command. Return None for an unknown name."""
         if cmd_name not in COMMANDS:
             return None
+        if cmd_name not in ON_WINDOWS:
+            require_linux(cmd_name)
         sys.path.append(str(PROJECT))  # the checkout, for tests/
         module = importlib.import_module(COMMANDS[cmd_name])
         return translate_help_and_add_lang_option(module.command)
@@ -126,6 +130,8 @@ def main(argv: list[str] | None = None) -> int | Any:
     """
     if argv is None:
         handle_sigterm_as_sigint()
+        if isinstance(sys.stdout, io.TextIOWrapper):  # on Windows, a file or a pipe may not take Chinese text
+            sys.stdout.reconfigure(errors="backslashreplace")
         gc.set_threshold(50_000)  # imports, ledgers and snapshots make many objects, and few of them are garbage
     with use_language_from_arguments(sys.argv[1:] if argv is None else argv):
         try:
@@ -169,6 +175,8 @@ def _run_command_line(argv: list[str] | None) -> int:
 
 def _translate(argv: list[str] | None, text: str) -> str:
     """Translate a message into the language that the command line selects."""
+    if not is_unix():  # there is no replica whose drill could have chosen the language
+        return local(text)
     from lab.cli.options import language_from_arguments  # slow to import
 
     return local(text, language_from_arguments(sys.argv[1:] if argv is None else argv))

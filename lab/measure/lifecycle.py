@@ -2,37 +2,42 @@
 
 from __future__ import annotations
 
-import fcntl
 import gc
 import secrets
 import socket
 import threading
+import time
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import replace
+from functools import partial
+from math import inf
 from pathlib import Path
 from typing import Any
 
+import oracledb
+from filelock import FileLock, Timeout
+
 from lab.core.errors import BadInput, LabBusy
 from lab.core.text import SEMICOLON, Say, _, labelled
+from lab.core.wait import deliberate_sleep
 from lab.measure import statements
 from lab.measure.logon import STEP_S, Account, Connector, close
-from lab.measure.probes import DatabaseProbe, Handover, keep_getting, keep_reading_clients
-from lab.measure.recorder import ClientState, Recorder
+from lab.measure.probes import DatabaseProbe, Handover, UrlProbe, keep_reading_clients
+from lab.measure.recorder import Recorder
 from lab.measure.statements import ProbeTable
 from lab.results.checkers.judge import compute_run_verdict
+from lab.results.checkers.measurement import INSTANCES_UNKNOWN
 from lab.results.measurement import (
     ALIVE,
     END,
-    GET,
-    LOGON,
     MEASURE,
     PRIMARY,
-    SESSION,
+    STABLE_S,
+    STALL_S,
     Measurement,
     is_measurement,
     is_url,
-    overdue_after_s,
 )
 from lab.results.report.page import write_report
 from lab.results.run_data import RunData, load_run_data
@@ -48,59 +53,118 @@ from lab.results.store import (
 )
 
 MAX_TARGETS, QUERY_TIMEOUT_MS = 8, 60_000
+UNATTENDED_S = 3600  # how long a measurement without --for goes on after its terminal has gone
+TAF_IGNORED = _("{} has TAF (FAILOVER_MODE), which thin mode ignores. To measure it, add --oracle-client")
+NOT_SERVING = _("{} does not serve now: {}. Unless it belongs to a standby, correct it before the drill")
 
 
 class Watch:
-    """All clients of one measurement. The constructor checks the input, and sends nothing. It raises BadInput."""
+    """All clients of one measurement. The constructor checks the input, and sends nothing. It raises BadInput.
 
-    def __init__(self, targets: Sequence[str], account: Account, table: str | None, timeout_s: float) -> None:
+    Attributes:
+        warnings: What the people should know before they start the drill.
+        stop: Set when the measurement has ended.
+    """
+
+    def __init__(
+        self, targets: Sequence[str], account: Account, table: str | None, timeout_s: float, texts: Sequence[str] = ()
+    ) -> None:
         if len(targets) > MAX_TARGETS or all(map(is_url, targets)):
             raise BadInput(_("Name at least one connect string, and at most {} targets").format(MAX_TARGETS))
+        if texts and len(texts) != sum(map(is_url, targets)):
+            raise BadInput(_("--expect does not match the URLs"), todo=_("Give it once for each URL, in their order"))
         self._targets = {f"#{number}": target for number, target in enumerate(targets, 1)}
         self.names = {key: account.name_target(target) for key, target in self._targets.items()}
-        self.stop, self._account, self._timeout_s = threading.Event(), account, timeout_s
+        self.stop = threading.Event()
+        self._account = account
+        self._timeout_s = timeout_s
         self._table = None if table is None else ProbeTable.parse(table, account.user)
-        self._clients, self._probes, self._problem = list[ClientState](), list[DatabaseProbe](), ""
+        self._probes: list[DatabaseProbe] = []
+        self._urls: list[UrlProbe] = []
         for key, target in self._targets.items():
-            kinds = (GET,) if is_url(target) else (SESSION, LOGON)
-            self._clients += [ClientState(key, kind, overdue_after_s(kind, timeout_s)) for kind in kinds]
-            if not is_url(target):
-                connector, (session, logon) = Connector(account, target, timeout_s, self.stop), self._clients[-2:]
-                self._probes.append(DatabaseProbe(account, connector, self._table, self.stop, session, logon))
+            if is_url(target):
+                self._urls.append(UrlProbe(key, target, texts[len(self._urls)] if texts else "", timeout_s))
+            else:
+                self._probes.append(DatabaseProbe(key, target, account, self._table, timeout_s))
+        self.warnings = self._list_taf_warnings()
+        self._instances: list[str] | None = None
+        self._unusable_urls: list[str] = []
+        self._problem = ""
+        self._end_wanted = inf  # seconds since the run began
+        self._end_unattended = inf  # by time.monotonic
 
-    def log_on_first(self, say: Say) -> None:
-        """Log on to one target after the other, and check the table. Raises BadInput if nothing can be measured."""
-        errors, reached = [], False
+    def try_targets(self, say: Say) -> None:
+        """Try one target after the other, and check the table. Raises BadInput if nothing can be measured."""
+        errors = []
+        is_reached = False
         for probe in self._probes:
-            say(_("logging on to {}").format(name := self.names[probe.logon.target]))
+            say(_("logging on to {}").format(name := self.names[probe.key]))
             try:
                 connection, identity = probe.connector.connect()
-            except BadInput as error:
-                error.where = labelled(name, error.where) if error.where else name
-                raise
             except Exception as error:
+                if isinstance(error, BadInput) and not is_reached:
+                    error.where = labelled(name, error.where) if error.where else name
+                    raise
                 errors.append(labelled(name, self._account.describe(error)))
-                if probe.connector.abandoned and not reached:  # the missing answer may have been a refusal
+                self.warnings.append(NOT_SERVING.format(self._name(probe.key), self._account.describe(error)))
+                if probe.connector.abandoned and not is_reached:  # the missing answer may have been a refusal
                     break
                 continue
-            reached, connection.call_timeout = True, QUERY_TIMEOUT_MS
-            if self._table:
-                self._table.require_plain_table(connection)
-            if not (statements.is_primary(identity) and probe.handover.offer((connection, identity))):
-                close(connection)
-        if not reached:
+            is_reached = True
+            self._examine_first_session(probe, connection, identity)
+        if not is_reached:
             todo = _("Start while the database is open; see docs/how-to/measure.md")
             raise BadInput(_("No logon succeeded"), where=SEMICOLON.join(errors), todo=todo)
+        if self._instances is None:
+            self.warnings.append(INSTANCES_UNKNOWN)
+        for url in self._urls:
+            self._try_url(url)
 
-    def create_run(self, rto_s: float | None) -> RunFolderWriter:
+    def _examine_first_session(
+        self, probe: DatabaseProbe, connection: oracledb.Connection, identity: dict[str, str]
+    ) -> None:
+        connection.call_timeout = QUERY_TIMEOUT_MS
+        if self._table:
+            self._table.require_plain_table(connection)
+        if statements.is_primary(identity):
+            self._instances = self._instances or statements.read_instances(connection)
+            probe.first_session = connection, identity
+        else:
+            close(connection)
+
+    def _try_url(self, url: UrlProbe) -> None:
+        sent = time.monotonic()
+        if failure := url.get():
+            self._unusable_urls.append(url.key)
+            self.warnings.append(NOT_SERVING.format(self._name(url.key), failure))
+        elif (seconds := time.monotonic() - sent) > STALL_S:
+            message = _("{} took {:.1f} s, and a wait of over {:g} s is an outage. Choose a faster page")
+            self.warnings.append(message.format(self._name(url.key), seconds, STALL_S))
+
+    def _name(self, key: str) -> str:
+        return f"{key} {self.names[key]}"
+
+    def _list_taf_warnings(self) -> list[str]:
+        with_taf = [probe for probe in self._probes if "FAILOVER_MODE" in probe.connector.dsn.upper()]
+        return [TAF_IGNORED.format(self._name(probe.key)) for probe in with_taf if oracledb.is_thin_mode()]
+
+    def list_instances_without_session(self) -> list[str]:
+        """Return the instances that were open at the start, and on which no session is open now."""
+        missing = set(self._instances or ())
+        for probe in self._probes:
+            missing -= {session.identity["instance"].upper() for session in probe.open_sessions}
+        return sorted(missing)
+
+    def create_run(self, rto_s: float | None, rpo_s: float | None, duration_s: float | None) -> RunFolderWriter:
         """Create the run's folder, apart from those of the replica."""
+        limits = {"rto_s": rto_s, "rpo_s": rpo_s}
         return create_run_folder(
             MEASURE,
             ensure_private_runs_folder() / REAL,
             trigger="with writes" if self._table else "read-only",
             target=" ".join(self.names.values()),
             engine="external",
-            limits={"rto_s": rto_s} if rto_s else {},
+            limits={name: seconds for name, seconds in limits.items() if seconds},
             purpose=MEASURE,
             machine=socket.gethostname(),
             names=self.names,
@@ -109,56 +173,88 @@ class Watch:
             table=self._table and f"{self._table.owner}.{self._table.name}",
             key=secrets.token_hex(16),
             timeout_s=self._timeout_s,
+            planned_s=duration_s,
+            oracle_client=not oracledb.is_thin_mode(),
+            instances=self._instances,
+            unusable_urls=self._unusable_urls,
+            warnings=self._list_taf_warnings(),
         )
 
     @contextmanager
-    def running(self, folder: RunFolderWriter, duration_s: float) -> Iterator[Recorder]:
-        """Run the clients until `stop` is set. That happens after `duration_s`, at a refusal, and after the block."""
-        recorder, reader = Recorder(folder, self._clients), Handover()
-        clock = self._start(self._keep_time, recorder, duration_s)
-        sessions = [self._start(probe.keep_session, recorder) for probe in self._probes]
-        logons = [self._start(probe.keep_logging_on, recorder, self._probes, reader) for probe in self._probes]
-        self._start(keep_reading_clients, recorder, reader, self.stop)
-        for client in self._clients:
-            if client.kind == GET:
-                self._start(keep_getting, recorder, client, self._targets[client.target], self.stop)
+    def running(self, folder: RunFolderWriter) -> Iterator[Recorder]:
+        """Run the clients until `stop` is set, or the block ends. Raises OSError if the run cannot be written."""
+        clients = [url.client for url in self._urls]
+        for probe in self._probes:
+            clients += [probe.session, probe.logon]
+        recorder = Recorder(folder, sorted(clients, key=lambda client: client.target))
+        reader = Handover()
+        self._end_wanted = folder.run["planned_s"] or inf
+        threads = [self._start(partial(self._keep_time, recorder))]
+        for probe in self._probes:
+            threads.append(self._start(partial(probe.keep_logging_on, recorder, self._probes, reader, self._start)))
+        self._start(partial(keep_reading_clients, recorder, reader, self.stop))
+        for url in self._urls:
+            self._start(partial(url.keep_getting, recorder, self.stop))
         try:
             yield recorder
         finally:
-            self.stop.set()
+            self._stop_all()
             deadline = recorder.now() + self._timeout_s
-            for thread in (clock, *sessions, *logons):
-                while thread.is_alive() and recorder.now() < deadline:
-                    thread.join(STEP_S)
-            for probe, thread in zip(self._probes, sessions, strict=True):
-                if thread.is_alive():
-                    sent, row = probe.committing or (probe.session.answered, "")
-                    recorder.record(probe.session, sent, "no answer", row=row, in_doubt=bool(row))
+            while recorder.now() < deadline and self._is_calling(threads):
+                deliberate_sleep(STEP_S)
+            for probe in self._probes:
+                probe.record_unanswered_calls(recorder)
             recorder.close()
             if self._problem:
                 folder.update_run_json(problem=self._problem)
 
-    def _keep_time(self, recorder: Recorder, duration_s: float) -> None:
+    def end_when_stable(self, now: float) -> None:
+        """End the measurement. If the service has only just come back, first see whether it stays."""
+        self._end_wanted = min(self._end_wanted, now)
+
+    def note_hang_up(self) -> None:
+        """Go on without a terminal, but not for ever: no person may remember this process."""
+        if self._end_wanted == inf:
+            self._end_unattended = time.monotonic() + UNATTENDED_S
+
+    def _is_calling(self, threads: Sequence[threading.Thread]) -> bool:
+        return any(thread.is_alive() for thread in threads) or any(probe.open_sessions for probe in self._probes)
+
+    def _keep_time(self, recorder: Recorder) -> None:
         noted = 0.0
         gc.freeze()  # so that a collection takes no time
-        while not self.stop.wait(STEP_S) and (now := recorder.now()) < duration_s:
+        while not self.stop.wait(STEP_S) and not self._is_over(recorder, now := recorder.now()):
             if now - noted >= 1:
                 noted = now
                 recorder.note(ALIVE)
                 gc.collect()  # each closed connection is a reference cycle with buffers, and `lab` collects rarely
-        self.stop.set()
-        recorder.note(END)
+            if time.monotonic() > self._end_unattended:
+                self._stop_all(_("its terminal had been gone for an hour"))
+            elif not self._urls and all(probe.is_dropped for probe in self._probes):
+                self._stop_all(self._probes[0].logon.error)
+        self._stop_all()
+        if not self._problem:  # on a full disk, only the missing end can show it
+            recorder.note(END)
 
-    def _start(self, function: Callable[..., None], *arguments: Any) -> threading.Thread:
+    def _is_over(self, recorder: Recorder, now: float) -> bool:
+        # A logon that only waited is not in `recovered`, and may have ended a little later.
+        stable = max(client.recovered for client in recorder.clients) + STABLE_S + STALL_S
+        return now >= max(self._end_wanted, min(stable, self._end_wanted + 2 * STABLE_S))
+
+    def _stop_all(self, problem: str = "") -> None:
+        self._problem = self._problem or problem
+        for probe in self._probes:
+            probe.stop.set()
+        self.stop.set()
+
+    def _start(self, function: Callable[[], None]) -> threading.Thread:
         """Start a thread. Its error ends the measurement, because a dead client would look like an outage."""
 
         def run() -> None:
             try:
-                function(*arguments)
+                function()
             except Exception as error:
-                text = error.format_one_line() if isinstance(error, BadInput) else self._account.describe(error)
-                self._problem = self._problem or text
-                self.stop.set()
+                self._stop_all(self._account.describe(error))
 
         thread = threading.Thread(target=run, daemon=True)
         thread.start()
@@ -173,11 +269,12 @@ def lock_unfinished_run(path: Path) -> Iterator[dict[str, Any]]:
         raise BadInput(
             _("Not an unfinished measurement"), where=str(path), todo=_("`lab report --list` lists the runs")
         )
-    with (path / "history.jsonl").open("a") as ledger:
-        try:
-            fcntl.flock(ledger, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            raise LabBusy(_("This measurement still runs"), where=str(path), todo=_("End it with Ctrl-C")) from None
+    try:
+        lock = FileLock(path / "logs" / "running.lock").acquire(blocking=False)
+    except Timeout:
+        raise LabBusy(_("This measurement still runs"), where=str(path), todo=_("End it with Ctrl-C")) from None
+    with lock:
+        (path / "history.jsonl").touch()
         if (seal := verify_run_signature(path)).changes:
             raise BadInput(seal.status_line(), where=str(path))
         yield run
@@ -207,8 +304,6 @@ def _read_final_primary(run_data: RunData, account: Account, say: Say) -> dict[s
     run = run_data.run
     table = run["table"] and ProbeTable.parse(run["table"], account.user)
     for key in Measurement(run_data).list_likely_primaries():
-        if account.refusal:
-            break
         say(_("reading the final state from {}").format(run["names"][key]))
         connection = None
         try:
@@ -221,7 +316,7 @@ def _read_final_primary(run_data: RunData, account: Account, say: Say) -> dict[s
                     clients = statements.read_clients(connection)
                 return {"target": key, **identity, "rows": [int(row) for (row,) in rows], "clients": clients}
         except Exception as error:
-            say(error.format_one_line() if isinstance(error, BadInput) else account.describe(error))
+            say(account.describe(error))
         finally:
             close(connection)
     return None

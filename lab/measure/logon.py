@@ -2,11 +2,13 @@
 
 The driver is not patched, and gets the string as it is. But it waits for ever if a server accepts the connection and
 then says nothing. Python's audit event `socket.connect` shows the socket, so that such a connection can be closed.
+An Oracle client has its own sockets, so only its own time-outs end a logon.
 """
 
 from __future__ import annotations
 
 import re
+import select
 import socket
 import sys
 import threading
@@ -17,10 +19,11 @@ from typing import Any
 
 import oracledb
 
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, LabError
 from lab.core.privacy import mask_secrets
 from lab.core.text import _
 from lab.measure.statements import NAME, PROGRAM, read_identity
+from lab.replica.health.oracle_client import explain_thin_mode_limit, resolve_alias
 from lab.replica.health.refusals import raise_if_password_rejected_before, record_rejected_password
 from lab.results.measurement import is_url
 from lab.services.dbclient.loss import describe_error, find_ora_code
@@ -33,7 +36,7 @@ _this_thread = threading.local()
 
 
 class Account:
-    """The database account. After one refusal, `refusal` is set, and no logon starts or goes on."""
+    """The database account. A target that has refused it gets no further logon, so that it is not locked."""
 
     def __init__(self, user: str, password_file: Path) -> None:
         if not re.fullmatch(NAME, user):
@@ -43,23 +46,27 @@ class Account:
                 todo=_("Give only the name, without quotes"),
             )
         self.user, self._file = user.upper(), password_file
-        self.refusal: BadInput | None = None
-        try:
-            raise_if_password_rejected_before(self.user, password_file)
-        except BadInput:
-            raise self._describe_refusal(self.user) from None
+        self.was_accepted = False
         try:
             (self.password,) = password_file.read_text(encoding="utf-8-sig").strip("\n").splitlines()
         except (OSError, ValueError):
             todo = _("Write the password as its only line, in UTF-8")
             raise BadInput(_("The password file cannot be used"), where=str(password_file), todo=todo) from None
 
-    def note_refusal(self, error: Exception) -> None:
-        """Stop all logons if this error refuses the account, also those of later commands with the same file."""
+    def require_no_refusal(self, target: str) -> None:
+        """Raise BadInput if this password file was refused for the target, also in an earlier command."""
+        try:
+            for name in (self.user, f"{self.user}@{target}"):
+                raise_if_password_rejected_before(name, self._file)
+        except BadInput:
+            raise self._describe_refusal(self.user) from None
+
+    def raise_if_refused(self, target: str, error: Exception) -> None:
+        """Record a refusal, and raise BadInput. It holds for all targets, unless one has accepted the password."""
         if code := REFUSED.search(str(error)):
-            self.refusal = self._describe_refusal(code[0])
             with suppress(OSError):
-                record_rejected_password(self.user, self._file)
+                record_rejected_password(f"{self.user}@{target}" if self.was_accepted else self.user, self._file)
+            raise self._describe_refusal(code[0]) from None
 
     def _describe_refusal(self, where: str) -> BadInput:
         todo = _("Correct {}, or `touch` it").format(self._file)
@@ -67,6 +74,10 @@ class Account:
 
     def describe(self, error: Exception) -> str:
         """Format an error as one line without secrets. An ORA code that the driver leaves out is added."""
+        if isinstance(error, LabError):
+            return error.format_one_line()
+        if explanation := explain_thin_mode_limit(str(error)):
+            return explanation
         text = re.sub(r" \(CONNECTION_ID=.*?\)| Help: \S+", "", describe_error(error))
         code = find_ora_code(error)
         return mask_secrets(text if code in text else f"{code} {text}", [self.password])[:300]
@@ -80,7 +91,8 @@ class Account:
         if is_url(target):
             return address
         try:
-            oracledb.ConnectParams().parse_connect_string(target)
+            if oracledb.is_thin_mode():  # an Oracle client knows more places for an alias
+                oracledb.ConnectParams().parse_connect_string(resolve_alias(target))
         except (oracledb.Error, ValueError) as error:
             todo = _("Write host:port/service, (DESCRIPTION=…), or an alias from $TNS_ADMIN/tnsnames.ora")
             raise BadInput(_("A target cannot be used"), where=self.describe(error), todo=todo) from None
@@ -95,22 +107,25 @@ class Connector:
         self._account, self._target, self._timeout_s, self._stop = account, target, timeout_s, stop
         self._socket: socket.socket | None = None
         self._waited_s, self._lock = 0.0, threading.Lock()
+        self.dsn = resolve_alias(target)
         self.abandoned = 0
 
     def connect(self) -> Session:
         """Log on, and read the role. Raises BadInput if the account is or was refused, or else the driver's error."""
         account, abandoned, connection = self._account, self.abandoned, None
+        account.require_no_refusal(self._target)
         try:
             with self._watching():
                 connection = oracledb.connect(
-                    dsn=self._target, user=account.user, password=account.password, program=PROGRAM
+                    dsn=self.dsn, user=account.user, password=account.password, program=PROGRAM
                 )
+                account.was_accepted = True
+                if not connection.thin:
+                    connection.call_timeout = int(self._timeout_s * 1000)
                 identity = read_identity(connection)
         except Exception as error:
-            account.note_refusal(error)
             close(connection)
-            if account.refusal:
-                raise account.refusal from None
+            account.raise_if_refused(self._target, error)
             if self.abandoned > abandoned:
                 raise TimeoutError("logon timed out") from None
             raise
@@ -118,16 +133,14 @@ class Connector:
         return connection, identity
 
     def on_socket(self, new: socket.socket) -> None:
-        """Watch the socket that the driver is about to connect. After a refusal or the end, stop its retries."""
-        if self._is_cancelled():
+        """Watch the socket that the driver is about to connect. After the end, stop its retries."""
+        if self._stop.is_set():
             raise RuntimeError("logon cancelled")
         new.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)  # ends a wait without a limit if the server is gone
-        for option in (socket.TCP_KEEPIDLE, socket.TCP_KEEPINTVL):
-            new.setsockopt(socket.IPPROTO_TCP, option, KEEPALIVE_S)
+        for option in ("TCP_KEEPIDLE", "TCP_KEEPINTVL"):
+            with suppress(AttributeError, OSError):  # older versions of Windows lack them
+                new.setsockopt(socket.IPPROTO_TCP, getattr(socket, option), KEEPALIVE_S)
         self._replace_socket(new.dup())  # TLS detaches the original
-
-    def _is_cancelled(self) -> bool:
-        return bool(self._account.refusal) or self._stop.is_set()
 
     def _replace_socket(self, new: socket.socket | None) -> None:
         with self._lock:
@@ -149,11 +162,11 @@ class Connector:
     def _close_silent_sockets(self, done: threading.Event) -> None:
         while not done.wait(STEP_S):
             with self._lock, suppress(OSError):
-                if not self._socket:
+                # Only a connected socket can be written to and has a peer. Until then, the string's time-out applies.
+                if not (self._socket and select.select([], [self._socket], [], 0)[1] and self._socket.getpeername()):
                     continue
-                # 1 is ESTABLISHED. Counting steps, instead of reading the clock, leaves out this machine's pauses.
-                self._waited_s += STEP_S * (self._socket.getsockopt(socket.IPPROTO_TCP, socket.TCP_INFO, 1)[0] == 1)
-                if self._account.refusal or (self._waited_s >= self._timeout_s and self.abandoned < MAX_ABANDONED):
+                self._waited_s += STEP_S  # unlike the clock, this leaves out this machine's pauses
+                if self._waited_s >= self._timeout_s and self.abandoned < MAX_ABANDONED:
                     self.abandoned, self._waited_s = self.abandoned + 1, 0.0
                     self._socket.shutdown(socket.SHUT_RDWR)
 

@@ -5,12 +5,13 @@ from __future__ import annotations
 import itertools
 import threading
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
+from math import inf
 from typing import Any
 
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
-from lab.results.measurement import MARK, PAUSE
+from lab.results.measurement import LOGON, MARK, PAUSE
 from lab.results.run_data import TimelineEntry
 from lab.results.store import RunFolderWriter
 
@@ -19,20 +20,57 @@ PAUSE_S = 0.5  # the clock is read ten times a second, so a longer step is a pau
 
 @dataclass
 class ClientState:
-    """What the display shows of one client. The times are seconds since the run began."""
+    """What the display shows of one kind of client at one target. The times are seconds since the run began.
+
+    Attributes:
+        answered: The last answer to the session that has waited longest.
+        since: The start of the present time of service.
+        recovered: The end of the last outage.
+    """
 
     target: str
     kind: str
     overdue_s: float
     answered: float = 0.0
     since: float = 0.0
-    failing: bool = True
+    recovered: float = -inf
     where: str = ""
     error: str = ""
+    _lost_since: float = 0.0
+    _last_answers: dict[int, float] = field(default_factory=dict)  # by open session
+
+    @property
+    def failing(self) -> bool:
+        """Whether an attempt has failed or none was made, and no new session has been served since."""
+        return self._lost_since < inf
 
     def is_served(self, now: float) -> bool:
-        """Return whether the last attempt succeeded, and the next answer is not overdue."""
+        """Return whether the last attempt succeeded, and no answer is overdue."""
         return not self.failing and now - self.answered <= self.overdue_s
+
+    def update(self, record: LedgerRecord) -> None:
+        """Take in the result of an attempt."""
+        session = record.request.get("session", 0)
+        if record.error:
+            self.error = record.error
+            self._lost_since = min(self._lost_since, self._last_answers.pop(session, record.time))
+        else:
+            if not self.is_served(record.time):
+                self.since = record.time
+            is_late = self.kind != LOGON and record.time - self.answered > self.overdue_s
+            if is_late or (self.failing and self.error):
+                self.recovered = record.time
+            if self._last_answers.pop(session, None) is None:
+                self._lost_since = inf
+            if not record.request.get("last"):
+                self._last_answers[session] = record.time
+        self.answered = min([self._lost_since, record.time, *self._last_answers.values()])
+
+    def skip_pause(self, start: float, end: float) -> None:
+        """Do not count a pause of this machine as a wait."""
+        if self.is_served(start):
+            self.answered += end - start
+            self._last_answers = dict.fromkeys(self._last_answers, self.answered)
 
 
 class Recorder:
@@ -41,18 +79,18 @@ class Recorder:
     def __init__(self, folder: RunFolderWriter, clients: list[ClientState]) -> None:
         self.folder, self.clients, self.row_numbers = folder, clients, itertools.count(1)
         self._ledger, self._lock = LedgerFileWriter(folder.ledger_path), threading.RLock()
-        self._epoch = time.clock_gettime(time.CLOCK_BOOTTIME)  # it also runs while a laptop sleeps
+        self._epoch = _read_clock()
         self._last, self._closed = 0.0, False
         folder.update_run_json(clock=datetime.now().astimezone().isoformat())
 
     def now(self) -> float:
         """Return the seconds since the run began, and record a pause if there was one."""
         with self._lock:
-            before, self._last = self._last, round(time.clock_gettime(time.CLOCK_BOOTTIME) - self._epoch, 3)
+            before, self._last = self._last, round(_read_clock() - self._epoch, 3)
             if self._last - before > PAUSE_S and not self._closed:
                 self.folder.add_to_timeline(TimelineEntry(before, PAUSE, until=self._last))
                 for client in self.clients:
-                    client.answered += self._last - before if client.is_served(before) else 0
+                    client.skip_pause(before, self._last)
             return self._last
 
     def mark(self, text: str) -> None:
@@ -64,7 +102,7 @@ class Recorder:
     def note(self, kind: str, **values: Any) -> None:
         """Append a record that belongs to no target."""
         with self._lock:
-            self._ledger.append(LedgerRecord(self.now(), ClientRequestState.OK, "", kind, "", 1, "", values))
+            self._append(LedgerRecord(self.now(), ClientRequestState.OK, "", kind, "", 1, "", values))
 
     def record(
         self,
@@ -74,21 +112,32 @@ class Recorder:
         identity: dict[str, str] | None = None,
         row: str = "",
         in_doubt: bool = False,
+        **request: int,
     ) -> None:
         """Append the result of one attempt. `identity` is given with the first answer of each session."""
         phase = ClientRequestState("info" if in_doubt else "fail" if error else "ok")
+        values = {"sent": sent, **request}
         with self._lock:
-            now = self.now()
-            self._ledger.append(
-                LedgerRecord(now, phase, "", client.kind, row, 1, client.target, {"sent": sent}, identity, error)
-            )
-            if not error:
-                client.since, client.answered = client.since if client.is_served(now) else now, now
-            client.failing, client.error = bool(error), error or client.error
-            client.where = " ".join(identity.values()) if identity else "" if error else client.where
+            record = LedgerRecord(self.now(), phase, "", client.kind, row, 1, client.target, values, identity, error)
+            self._append(record)
+            client.update(record)
+
+    def _append(self, record: LedgerRecord) -> None:
+        """Write nothing after a write has failed: the ledger would have a hole, and could look complete."""
+        if not self._closed:
+            try:
+                self._ledger.append(record)
+            except OSError:
+                self._closed = True
+                raise
 
     def close(self) -> None:
         """End the ledger. Threads that still hang can no longer change the run."""
         with self._lock:
             self._closed = True
             self._ledger.close()
+
+
+def _read_clock() -> float:
+    """Read a clock that also runs while a laptop sleeps. On Windows, the performance counter does."""
+    return time.clock_gettime(time.CLOCK_BOOTTIME) if hasattr(time, "CLOCK_BOOTTIME") else time.perf_counter()

@@ -14,6 +14,7 @@ from lab.core.text import _
 ROLE = "SELECT db_unique_name, database_role, open_mode FROM v$database"
 PING = "SELECT 1 FROM dual"
 CLIENTS = "SELECT DISTINCT program, machine FROM gv$session WHERE type = 'USER'"
+INSTANCES = "SELECT instance_name FROM gv$instance WHERE status = 'OPEN'"
 TABLES = "SELECT table_name FROM all_tables WHERE owner = :1 AND table_name = :2 AND temporary = 'N'"
 TRIGGERS = "SELECT trigger_name FROM all_triggers WHERE table_owner = :1 AND table_name = :2"
 COLUMNS = "SELECT * FROM {} WHERE 1 = 0"
@@ -54,13 +55,24 @@ def is_primary(identity: dict[str, str]) -> bool:
     return identity["role"] == "PRIMARY, READ WRITE"
 
 
-def read_clients(connection: oracledb.Connection) -> list[str] | None:
-    """Return `program (machine)` for all connected clients, or None if the account may not read them."""
+def read_instances(connection: oracledb.Connection) -> list[str] | None:
+    """Return the names of the open instances in upper case, or None if the account may not read them."""
+    rows = _query_if_granted(connection, INSTANCES)
+    return None if rows is None else sorted(name.upper() for (name,) in rows)
+
+
+def _query_if_granted(connection: oracledb.Connection, statement: str) -> list[Any] | None:
     try:
-        rows = query(connection, CLIENTS)
+        return query(connection, statement)
     except oracledb.Error as error:
         if not str(error).startswith(NOT_GRANTED):
             raise
+        return None
+
+
+def read_clients(connection: oracledb.Connection) -> list[str] | None:
+    """Return `program (machine)` for all connected clients, or None if the account may not read them."""
+    if (rows := _query_if_granted(connection, CLIENTS)) is None:
         return None
     return [
         f"{program or '?'} ({machine or '?'})" for program, machine in rows if not NO_CLIENT.fullmatch(str(program))

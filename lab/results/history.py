@@ -86,7 +86,7 @@ class LedgerFileWriter:
     """
 
     def __init__(self, path: Path) -> None:
-        self._file: TextIO = path.open("a", encoding="utf-8", buffering=1)
+        self._file: TextIO = path.open("a", encoding="utf-8", newline="\n", buffering=1)
         self._written, self._link, self._lock = 0, secrets.token_hex(3), threading.Lock()
 
     def append(self, record: LedgerRecord) -> None:

@@ -86,7 +86,8 @@ class RunFolderWriter:
             self.run.pop("signer", None)
             self.update_run_json(unsealed=str(error))
         for link in (self.path.parent / "latest", self.path.parent.parent / "latest"):
-            _replace_symlink(link, self.path)
+            with contextlib.suppress(OSError):  # on Windows, only administrators may make links
+                _replace_symlink(link, self.path)
 
     def _add_chinese_translations(self) -> None:
         if chinese := translations([self.run, *map(vars, self.timeline)]):
@@ -196,10 +197,13 @@ def find_run(name: str | None) -> Path:
     finished run. None selects the newest finished run of any procedure. Raises BadInput if no run matches.
     """
     root = runs_root_folder()
+    # Measurements may come from Windows, and then have no link `latest`.
+    measurements = sorted((file.parent for file in (root / REAL).glob("*/2*/verdict.json")), reverse=True)
     if name:
-        candidates = [Path(name), *(folder / name / end for folder in (root, root / REAL) for end in ("", "latest"))]
+        candidates = [Path(name), root / name, root / name / "latest", root / REAL / name]
+        candidates += [path for path in measurements if path.parent.name == name]
     else:
-        candidates = sorted([root / "latest", root / REAL / "latest"], key=lambda path: path.resolve().name)[::-1]
+        candidates = sorted([root / "latest", *measurements], key=lambda path: path.resolve().name, reverse=True)
     for path in candidates:
         if (path / "run.json").is_file():
             return path.resolve()
@@ -241,7 +245,7 @@ def replace_verdict(path: Path, verdict: Verdict) -> None:
 def write_atomically(path: Path, text: str) -> None:
     """Replace a file at once: a reader sees the old text or the new one, never half of it."""
     part = path.with_name(f".{path.name}.{os.getpid()}.part")  # two labs may write the same file
-    part.write_text(text, encoding="utf-8")
+    part.write_bytes(text.encode())  # Windows must not change the line ends of what is signed
     os.replace(part, path)
 
 

@@ -81,7 +81,7 @@ def read_log(lab: Lab, name: str) -> str:
 def test_the_log_has_only_the_guides_statements_and_one_wrong_logon(lab: Lab, command: Command) -> None:
     dsn = connect_string(lab)
     with find_undocumented_statements(dsn, lambda: read_log(lab, "postgres")) as undocumented:
-        statuses = [command.measure(dsn, *table, "--for=3").wait() for table in ((), TABLE)]
+        statuses = [command.measure(dsn, *table, "--for=3", "--rto=120").wait() for table in ((), TABLE)]
     command.password_file.write_text("wrong")
     before = read_log(lab, "server").count("logon denied")
     statuses += [command.measure(dsn, lab.hospital.dsn, "--for=3").wait() for _again in range(2)]

@@ -12,10 +12,10 @@ from lab.cli.bilingual import echo, option
 from lab.cli.commands import check
 from lab.cli.commands.check import warn_about_untrusted_signatures
 from lab.core.errors import BadInput, format_valid_choices_hint
+from lab.core.installation import require_linux
 from lab.core.settings import runs_root_folder
 from lab.core.terms import translate_status_word
 from lab.core.text import _, escaped, labelled
-from lab.rehearsal.suites.overview import write_overview, write_overview_of_newest_runs
 from lab.results.report.merge import import_runs_and_pick_per_rehearsal
 from lab.results.report.page import write_report
 from lab.results.report.table import print_runs, print_trends, print_verdicts
@@ -85,6 +85,9 @@ def command(
 
 
 def _rebuild_overview(runs: Sequence[str], as_json: bool) -> int:
+    require_linux("report --index")
+    from lab.rehearsal.suites.overview import write_overview_of_newest_runs
+
     if runs:
         raise BadInput(_("--index takes no RUN"), where=" ".join(runs), todo=_("Run `lab report --index`"))
     page, outcome = write_overview_of_newest_runs()
@@ -94,6 +97,9 @@ def _rebuild_overview(runs: Sequence[str], as_json: bool) -> int:
 
 
 def _merge_runs_and_print_verdicts(folders: Sequence[Path], as_json: bool) -> int:
+    require_linux("report --merge")
+    from lab.rehearsal.suites.overview import write_overview
+
     runs, missing = import_runs_and_pick_per_rehearsal(folders)
     seals = warn_about_untrusted_signatures([run for folder in folders for run in list_runs_in_folder(folder)])
     verdicts = [run.verdict for run in runs if run.verdict]

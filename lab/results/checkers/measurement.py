@@ -5,21 +5,25 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from itertools import groupby
+from math import inf
 
-from lab.core.text import _, labelled
+from lab.core.text import SEMICOLON, _, labelled
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.measurement import END, KINDS, LOGON, MARK, MEASURE, SESSION, Measurement, Outage
+from lab.results.measurement import END, GET, KINDS, LOGON, MARK, MEASURE, SESSION, STABLE_S, Measurement, Outage
 from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
 NO_TABLE = _("no rows were written, because --table was not given")
+INSTANCES_UNKNOWN = _("GV$INSTANCE was not read, so an instance that no logon reaches cannot be named")
+NOTHING_TO_JUDGE = _("without --rto and --table there are figures, but no pass")
 
 
 def judge_measurement(run_data: RunData) -> Verdict:
     """Compute the verdict of a measurement."""
     data, run = Measurement(run_data), run_data.run
     outage, loss, clients = _check_outages(data), _check_loss(data), _check_clients(data)
-    findings = (outage, loss, _check_double_writes(data), clients, _check_completeness(data))
+    targets = _check_targets(data)
+    findings = (outage, loss, _check_double_writes(data), clients, targets, _check_completeness(data))
     figures = {
         "outage_s": outage.figures["outage_s"],
         "outage_limit_s": run["limits"].get("rto_s"),
@@ -28,7 +32,7 @@ def judge_measurement(run_data: RunData) -> Verdict:
         "lasted_s": round(data.end, 1),
     }
     outcome = worst_outcome(finding.verdict for finding in findings)
-    notes = (*_describe_unserved_targets(data), *([clients.summary] if clients.details else []))
+    notes = (*targets.details, *_describe_unserved_targets(data), *([clients.summary] if clients.details else []))
     return Verdict(
         MEASURE,
         run["trigger"],
@@ -43,25 +47,55 @@ def judge_measurement(run_data: RunData) -> Verdict:
 
 
 def _check_outages(data: Measurement) -> Finding:
-    rto_s = data.run["limits"].get("rto_s")
     seconds = {outage: round(data.measured_s(outage.start, outage.end), 1) for outage in data.outages}
-    longest, ended = max(seconds.values(), default=0.0), all(outage.ended for outage in seconds)
-    possible = [outage.end - outage.start for outage in seconds] + [pause.end - pause.time for pause in data.pauses]
-    outcome = Outcome.PASS
-    summary = _("the longest outage took {:.1f} s").format(longest) if seconds else _("no outage was seen")
-    if not ended:
-        outcome, summary = Outcome.FAIL, _("an outage had not ended when the measurement ended")
-    elif not rto_s:
-        outcome, summary = Outcome.NOT_CHECKED, _("{}; no limit was given with --rto").format(summary)
-    elif longest > rto_s:
-        outcome, summary = Outcome.FAIL, _("{}; the limit is {:g} s").format(summary, rto_s)
-    elif round(max(possible, default=0), 1) > rto_s:
-        outcome, summary = (
-            Outcome.UNKNOWN,
-            _("{}, but a pause of this machine may hide one over the limit").format(summary),
-        )
-    details = (*(_describe_outage(data, *item) for item in seconds.items()), *_describe_unserved_targets(data))
-    return Finding("outage", outcome, summary, {"outage_s": longest if ended else None}, details)
+    longest_s = max(seconds.values(), default=0.0)
+    outcome, summary = _judge_outages(data, longest_s)
+    details = [_describe_outage(data, outage, seconds[outage]) for outage in seconds if not outage.is_slow_logon]
+    if details:
+        summary = SEMICOLON.join((summary, _("{:.1f} s without service in total").format(data.total_outage_s)))
+    figures = {
+        "outage_s": longest_s if all(outage.ended for outage in seconds) else None,
+        "total_s": round(data.total_outage_s, 1),
+    }
+    return Finding(
+        "outage", outcome, summary, figures, (*details, *_describe_slow_logons(data), *_describe_unserved_targets(data))
+    )
+
+
+def _judge_outages(data: Measurement, longest_s: float) -> tuple[Outcome, str]:
+    rto_s = data.run["limits"].get("rto_s", inf)
+    outages = [outage for outage in data.outages if not outage.is_slow_logon]
+    summary = _("the longest outage took {:.1f} s").format(longest_s) if data.outages else _("no outage was seen")
+    if any(not outage.ended and outage.target not in data.dropped for outage in outages):
+        return Outcome.FAIL, _("an outage had not ended when the measurement ended")
+    if longest_s > rto_s:
+        return Outcome.FAIL, _("{}; the limit is {:g} s").format(summary, rto_s)
+    if not all(outage.ended for outage in outages):
+        return Outcome.UNKNOWN, _("the end of an outage was not measured")
+    if round(data.longest_possible_outage_s, 1) > rto_s:
+        return Outcome.UNKNOWN, _("{}, but a pause of this machine may hide one over the limit").format(summary)
+    if stranded := ", ".join(map(data.name, data.list_stranded_strings(rto_s))):
+        message = _("{}, but only with another connect string: {} did not serve again in time")
+        return Outcome.UNKNOWN, message.format(summary, stranded)
+    if any(data.end - outage.end < STABLE_S for outage in outages):
+        message = _("{}, but the measurement ended before the service had been stable for {:g} s")
+        return Outcome.UNKNOWN, message.format(summary, STABLE_S)
+    if data.unwatched_instances and not outages:
+        return Outcome.UNKNOWN, _("{}, but not every instance was watched").format(summary)
+    if rto_s < inf:
+        return Outcome.PASS, summary
+    if data.run["table"]:
+        return Outcome.NOT_CHECKED, _("{}; no limit was given with --rto").format(summary)
+    return Outcome.UNKNOWN, SEMICOLON.join((summary, NOTHING_TO_JUDGE))
+
+
+def _describe_slow_logons(data: Measurement) -> Iterator[str]:
+    for target in data.databases:
+        if waits := [outage for outage in data.outages if outage.is_slow_logon and outage.target == target]:
+            longest_s = max(data.measured_s(wait.start, wait.end) for wait in waits)
+            yield _("{}: {} slow logons from {} on, the longest {:.1f} s; one of its addresses may be silent").format(
+                data.name(target), len(waits), data.clock(waits[0].start), longest_s
+            )
 
 
 def _describe_outage(data: Measurement, outage: Outage, seconds: float) -> str:
@@ -70,6 +104,8 @@ def _describe_outage(data: Measurement, outage: Outage, seconds: float) -> str:
     )
     if paused_s := round(outage.end - outage.start - data.measured_s(outage.start, outage.end), 1):
         text += _("; {:.1f} s more were not measured").format(paused_s)
+    if outage.returns:
+        text += _("; short returns of the service in it: {}").format(len(outage.returns))
     if outage.successor:
         text += _("; then {} served instead").format(data.name(outage.successor))
     return text if outage.ended else text + _("; NOT ENDED")
@@ -78,7 +114,8 @@ def _describe_outage(data: Measurement, outage: Outage, seconds: float) -> str:
 def _describe_unserved_targets(data: Measurement) -> Iterator[str]:
     for target in data.databases:
         for gap in data.gaps[target, SESSION]:
-            if not any((o.target, o.start, o.end) == (target, gap.start, gap.end) for o in data.outages):
+            own = (outage for outage in data.outages if target in (outage.target, outage.successor))
+            if not any(outage.start <= gap.start and gap.end <= outage.end for outage in own):
                 yield _("{} counts as a standby from {} to {}: clients with only this string were not served").format(
                     data.name(target), data.clock(gap.start), data.clock(gap.end) if gap.ended else _("the end")
                 )
@@ -92,7 +129,7 @@ def _check_loss(data: Measurement) -> Finding:
     if not data.acknowledged:
         return Finding("lost-rows", Outcome.UNKNOWN, _("no row was acknowledged"))
     doubts = [record for record in data.attempts if record.phase is ClientRequestState.INFO]
-    span_s = round(data.lost[-1].time - data.lost[0].time, 1) if data.lost else 0.0
+    span_s = round(data.lost_span_s, 1)
     summary = _("{} lacks {} of {} acknowledged rows; the loss spans {:.1f} s; commits in doubt: {}").format(
         data.name(data.primary["target"]), len(data.lost), len(data.acknowledged), span_s, len(doubts)
     )
@@ -103,13 +140,20 @@ def _check_loss(data: Measurement) -> Finding:
         for record in doubts
     ]
     figures = {"lost": len(data.lost), "lost_span_s": span_s, "in_doubt": len(doubts)}
-    outcome = Outcome.FAIL if data.lost else Outcome.PASS
+    rpo_s = data.run["limits"].get("rpo_s", 0)
+    outcome = Outcome.FAIL if data.lost and span_s >= rpo_s else Outcome.PASS  # the loss began before its first row
+    if data.lost:
+        summary = _("{}; the limit (--rpo) is {:g} s").format(summary, rpo_s)
+    if data.has_hole:
+        outcome = Outcome.FAIL
+        summary = _("{}; later rows of the same session are there, so no failover explains this").format(summary)
     return Finding("lost-rows", outcome, summary, figures, (*_describe_lost_rows(data), *details))
 
 
 def _describe_lost_rows(data: Measurement) -> Iterator[str]:
     for target in data.databases:
-        of_target = (record for record in data.acknowledged if record.server == target)
+        of_target = [record for record in data.acknowledged if record.server == target]
+        of_target.sort(key=lambda record: int(record.key))
         for kept, group in groupby(of_target, lambda record: record.key in data.kept):
             if not kept and (rows := list(group)):
                 times = data.clock(rows[0].time), data.clock(rows[-1].time)
@@ -119,16 +163,18 @@ def _describe_lost_rows(data: Measurement) -> Iterator[str]:
 
 
 def _check_double_writes(data: Measurement) -> Finding:
-    if not data.run["table"] or len(data.databases) < 2:
-        return Finding("split-brain", Outcome.NOT_CHECKED, _("this needs --table, and a connect string for each site"))
     if details := tuple(
         _("{} and {}, from {} to {}").format(data.name(first), data.name(second), data.clock(start), data.clock(end))
         for first, second, start, end in data.find_double_writes()
     ):
         return Finding("split-brain", Outcome.FAIL, _("two databases took writes at once"), details=details)
+    if not data.run["table"] or len(data.databases) < 2:
+        return Finding("split-brain", Outcome.NOT_CHECKED, _("this needs --table, and a connect string for each site"))
     reached = {record.server for record in data.attempts if record.response or not record.error}
     if unseen := [data.name(target) for target in data.databases if target not in reached]:
         return Finding("split-brain", Outcome.NOT_CHECKED, _("no logon ever succeeded at {}").format(", ".join(unseen)))
+    if dropped := ", ".join(map(data.name, data.dropped)):
+        return Finding("split-brain", Outcome.NOT_CHECKED, _("{} was not measured until the end").format(dropped))
     outcome = Outcome.PASS if data.primary and data.acknowledged else Outcome.UNKNOWN
     return Finding("split-brain", outcome, _("no writes to two databases at once were seen"))
 
@@ -143,6 +189,32 @@ def _check_clients(data: Measurement) -> Finding:
     return Finding("clients", Outcome.PASS if before and not missing else Outcome.NOT_CHECKED, summary, details=missing)
 
 
+def _check_targets(data: Measurement) -> Finding:
+    """Name the targets and instances that were not measured. Only the loss of a serving target prevents a pass."""
+    details = list(data.run.get("warnings", ()))
+    for target in data.run["names"]:
+        records = data.records[target, LOGON if target in data.databases else GET]
+        answers = [record for record in records if record.response or not record.error]
+        if drop := data.dropped.get(target):
+            message = _("{} was not measured after {}: {}")
+            details.append(message.format(data.name(target), data.clock(drop.time), drop.request["reason"]))
+        elif records and not answers:
+            details.append(_("{} never answered as it should: {}").format(data.name(target), records[-1].error))
+        elif not answers:
+            details.append(labelled(data.name(target), _("no answer")))
+        elif target in data.run.get("unusable_urls", ()):
+            details.append(_("{} was measured only from {} on").format(data.name(target), data.clock(answers[0].time)))
+    details += map(
+        _("instance {} was not reached in time, so its clients were not measured").format, data.unwatched_instances
+    )
+    if data.run.get("instances") is None:
+        details.append(INSTANCES_UNKNOWN)
+    if not details:
+        return Finding("targets", Outcome.PASS, _("all targets and instances were measured"))
+    outcome = Outcome.UNKNOWN if any(data.records[target, SESSION] for target in data.dropped) else Outcome.NOT_CHECKED
+    return Finding("targets", outcome, _("not everything was measured"), details=tuple(details))
+
+
 def _check_completeness(data: Measurement) -> Finding:
     measured_s, run_data = data.measured_s(0, data.end), data.run_data
     outcome = Outcome.PASS
@@ -152,9 +224,12 @@ def _check_completeness(data: Measurement) -> Finding:
     elif run_data.altered or (run_data.written and run_data.written != len(run_data.history)):
         outcome, summary = Outcome.UNKNOWN, _("The history is damaged")
     elif not data.records["", END]:
-        summary = _("{}; the command was killed, and nothing after {} was measured").format(
-            summary, data.clock(data.end)
-        )
+        outcome = Outcome.UNKNOWN
+        message = _("{}; the command was killed or could not write, and nothing after {} was measured")
+        summary = message.format(summary, data.clock(data.end))
+    elif data.end < (planned_s := data.run.get("planned_s") or 0):
+        outcome = Outcome.UNKNOWN
+        summary = _("{}; it was ended before the {:g} s of --for").format(summary, planned_s)
     events = tuple(f"{data.clock(time)} " + text for time, text in sorted(_list_events(data)))
     logons = (record for record in data.attempts if record.operation == LOGON and not record.error)
     slowest_s = max((round(data.measured_s(logon.request["sent"], logon.time), 1) for logon in logons), default=None)

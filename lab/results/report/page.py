@@ -21,7 +21,7 @@ from lab.results.checkers.checker import has_second_site
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category
 from lab.results.checkers.outage import SECONDS_TEXT
 from lab.results.departures import FINDINGS_NOTE, compare_run_with_plan, summarise_comparisons
-from lab.results.measurement import SCOPE, TITLE, is_measurement
+from lab.results.measurement import TITLE, describe_scope, is_measurement
 from lab.results.report.chart import Chart, build_chart
 from lab.results.report.losses import build_lost_operation_rows
 from lab.results.report.phases import RecoveryMilestone, list_recovery_milestones
@@ -151,7 +151,7 @@ def _render_measurement(run_data: RunData, verdict: Verdict, trend: OutageTrendA
             figures=figures,
             footnotes=[f"{key} {name}" for key, name in run_data.run["names"].items()],
             charts=build_measurement_charts(run_data),
-            note=SCOPE,
+            note=describe_scope(run_data.run),
             comparison=None,
             history=trend,
         )

@@ -63,7 +63,7 @@ def write_file_and_signature(path: Path, content: bytes, key: Key) -> None:
     """Write `content` to `path`, and write its SSH signature to the same path with `.sig` appended."""
     blob = _encode_ssh_signature(key.public_key().public_bytes_raw(), key.sign(_build_message_to_sign(content)))
     lines = textwrap.fill(base64.b64encode(blob).decode(), 70)
-    Path(f"{path}.sig").write_text(f"-----BEGIN SSH SIGNATURE-----\n{lines}\n-----END SSH SIGNATURE-----\n")
+    Path(f"{path}.sig").write_bytes(f"-----BEGIN SSH SIGNATURE-----\n{lines}\n-----END SSH SIGNATURE-----\n".encode())
     path.write_bytes(content)
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from lab.core.terms import translate_status_word
 from lab.core.text import Say, _, labelled
-from lab.results.measurement import SCOPE, TITLE
+from lab.results.measurement import TITLE, describe_scope
 from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.seal.signature import fingerprint, signing_key
 from lab.results.store import StoredRun
@@ -61,7 +61,7 @@ def _build_form(run: StoredRun, signer: str, digest: str) -> Iterator[Block]:
         signer,
         digest,
     )
-    yield SCOPE
+    yield describe_scope(run.run)
     for finding in run.verdict.findings:
         yield Heading(
             labelled(_("{} ({})").format(finding.checker, translate_status_word(finding.verdict)), finding.summary)

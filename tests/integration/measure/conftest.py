@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+import ctypes
+import re
 import select
 import socket
+import struct
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
@@ -20,6 +23,8 @@ from standin.tests.wire.server_thread import ServerThread
 
 from .harness import Command, new_command, read_guides_sql, run_sql
 
+SO_ATTACH_FILTER, SO_DETACH_FILTER, BPF_RETURN = 26, 27, 6  # of Linux
+
 
 class Database(NamedTuple):
     dsn: str
@@ -29,14 +34,29 @@ class Database(NamedTuple):
 
 
 class Relay:
-    """A TCP relay to `port`. With None, it closes all connections. What `silent` has stopped stays silent."""
+    """A TCP relay to `port`. With None, it closes all connections. What `silent` has stopped stays silent.
+
+    With an `instance` of two letters, the clients take the database behind it for that instance of a RAC.
+    """
 
     def __init__(self, port: int | None) -> None:
         self.port, self.silent, self.hangs_at, self.sent = port, False, b"never", bytearray()
         self.accepted, self.open, self.most_open = 0, set[socket.socket](), 0
+        self.instance = b"XE"
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.dsn = f"127.0.0.1:{self.listener.getsockname()[1]}/XEPDB1"
+        self.address = f"(ADDRESS=(PROTOCOL=tcp)(HOST=127.0.0.1)(PORT={self.listener.getsockname()[1]}))"
         threading.Thread(target=self._accept, daemon=True).start()
+
+    @contextmanager
+    def dark(self) -> Iterator[None]:
+        """Be a server without power. A socket filter drops every packet for the listener, so a SYN gets no answer."""
+        drop_all = ctypes.create_string_buffer(struct.pack("HBBI", BPF_RETURN, 0, 0, 0))
+        self.listener.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, struct.pack("HP", 1, ctypes.addressof(drop_all)))
+        self.silent = True
+        yield
+        self.listener.setsockopt(socket.SOL_SOCKET, SO_DETACH_FILTER, 0)
+        self.silent = False
 
     def _accept(self) -> None:
         with suppress(OSError), self.listener:
@@ -55,6 +75,7 @@ class Relay:
                     if not (data := source.recv(65536)):
                         raise EOFError
                     self.sent.extend(data if source is client else b"")
+                    data = re.sub(rb"(?s)(AUTH_(?:SC_)?INSTANCE_?NAME.{1,6})XE", rb"\1" + self.instance, data)
                     if not (silent := silent or self.silent or self.hangs_at in data):
                         (server if source is client else client).sendall(data)
         self.open.discard(client)

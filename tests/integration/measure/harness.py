@@ -77,23 +77,23 @@ class Command:
         self.folder, self.processes = folder, list[subprocess.Popen]()
         self.password_file = folder / "probe.password"
         self.password_file.write_text(PASSWORD + "\n")
-        self._environment = {"LAB_RUNS": f"{folder}/runs", "LAB_STATE": f"{folder}/.lab", "TNS_ADMIN": str(folder)}
+        self.environment = {"LAB_RUNS": f"{folder}/runs", "LAB_STATE": f"{folder}/.lab", "TNS_ADMIN": str(folder)}
         if program := os.environ.get("LAB_MEASURE_PROGRAM"):
             user = f"setpriv --reuid {NOBODY} --regid {NOBODY} --clear-groups"
-            self._program = [*user.split(), program]
+            self.program = [*user.split(), program]
             for path in (folder, self.password_file):
                 os.chown(path, NOBODY, NOBODY)
         else:
-            self._program = [sys.executable, "-m", "lab.cli"]
-            self._environment["PYTHONPATH"] = f"{PROJECT}:{PROJECT}/lab/standin/src"
+            self.program = [sys.executable, "-m", "lab.cli"]
+            self.environment["PYTHONPATH"] = f"{PROJECT}:{PROJECT}/lab/standin/src"
 
     def lab(self, *words: str) -> Command:
         self._log = self.folder / f"output-{len(self.processes)}"
         with self._log.open("w") as log:
             self.process = subprocess.Popen(
-                ["env", "--default-signal=INT", *self._program, *words],  # a background job inherits "ignore"
+                ["env", "--default-signal=INT", *self.program, *words],  # a background job inherits "ignore"
                 cwd=self.folder,
-                env=self._environment,
+                env=self.environment,
                 stdin=subprocess.PIPE,
                 stdout=log,
                 stderr=log,
@@ -149,6 +149,10 @@ class Command:
         lines = (self.path / "history.jsonl").read_text().split("\n")[:-1]
         return [record for record in map(json.loads, lines) if "phase" in record]
 
+    @property
+    def run(self) -> dict:
+        return json.loads((self.path / "run.json").read_text())
+
     def finding(self, name: str) -> dict:
         return next(f for f in json.loads((self.path / "verdict.json").read_text())["findings"] if f["checker"] == name)
 
@@ -157,7 +161,7 @@ class Command:
         return max(map(float, seconds), default=0.0)
 
     def assert_loss_is_what_a_select_finds(self, dsn: str) -> int:
-        key, finding = json.loads((self.path / "run.json").read_text())["key"], self.finding("lost-rows")
+        key, finding = self.run["key"], self.finding("lost-rows")
         there = {row for (row,) in run_sql(dsn, f"SELECT lab_row FROM lab_probe WHERE lab_run = '{key}'")}
         acknowledged = [r for r in self.ledger if r["key"] and r["phase"] == "ok"]
         ranges = re.findall(r"(?m)^(#\d).* numbers from (\d+) to (\d+)", "\n".join(finding["details"]))

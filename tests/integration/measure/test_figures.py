@@ -69,7 +69,8 @@ def test_a_failover_names_the_lost_rows_and_the_client_that_stayed_away(
             client.close()
     assert command.assert_loss_is_what_a_select_finds(other.dsn) > 0
     assert command.finding("clients")["details"] == ["pharmacy.exe (WARD-3)"]
-    assert [command.finding(name)["verdict"] for name in ("outage", "split-brain")] == ["pass", "pass"]
+    assert [command.finding(name)["verdict"] for name in ("outage", "split-brain")] == ["unknown", "pass"]
+    assert "only with another connect string: #1" in command.output
 
 
 def test_two_databases_are_a_split_brain_but_two_ways_to_one_are_not(command, main, other, relay) -> None:
@@ -95,6 +96,7 @@ def test_a_stopped_and_continued_command_reports_no_outage(command, main) -> Non
 def test_a_mistyped_second_string_does_not_rule_out_a_split_brain(command, main) -> None:
     command.measure(main.dsn, f"{main.dsn}x", *TABLE, "--for=2").wait()
     assert "split-brain (not checked): no logon ever succeeded at #2" in command.output
+    assert "does not serve now" in command.output.partition("Type a line")[0]
 
 
 def test_a_killed_run_is_judged_later_but_not_while_it_runs_or_twice(command, main) -> None:
@@ -103,9 +105,9 @@ def test_a_killed_run_is_judged_later_but_not_while_it_runs_or_twice(command, ma
     command.processes[0].kill()
     command.processes[0].wait()
     assert command.lab("report", "--check", str(command.path)).wait() == 2 and "--finish" in command.output
-    assert command.finish_later() == 0 and "was killed" in command.output
-    assert command.lab("report", "--check").wait() == 0
-    assert command.finish_later() == 2
+    assert command.finish_later() == 2 and "was killed" in command.output
+    assert command.lab("report", "--check").wait() == 2 and "sealed with this machine's key" in command.output
+    assert command.finish_later() == 2 and "Not an unfinished" in command.output
 
 
 def test_without_a_database_at_the_end_the_loss_is_judged_later(command, main, relay) -> None:

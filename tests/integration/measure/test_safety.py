@@ -33,7 +33,7 @@ def as_dba(database, *statements: str) -> list:
 
 @pytest.mark.parametrize("table", [(), TABLE])
 def test_only_the_guides_statements_are_sent_and_no_secret_is_stored(command, relay, table) -> None:
-    command.start(relay.dsn, *table)
+    command.start(relay.dsn, *table, "--rto=60")
     command.process.stdin.write(f"typed {PASSWORD} by mistake\n".encode())
     command.wait_for_service()
     assert command.interrupt() == 0
@@ -54,7 +54,7 @@ def test_the_databases_log_has_only_the_guides_statements(command, other) -> Non
         postgres.execute(LOG_STATEMENTS)
     with find_undocumented_statements(other.dsn, other.log.read_text) as undocumented:
         for table in ((), TABLE):
-            assert command.measure(other.dsn, *table, "--for=3").wait() == 0
+            assert command.measure(other.dsn, *table, "--for=3", "--rto=60").wait() == 0
         run_sql(other.dsn, "SELECT max(lab_row) AS planted FROM lab_probe")
     assert ["planted" in statement.lower() for statement in undocumented] == [True], undocumented
 
@@ -80,18 +80,28 @@ def test_a_wrong_password_is_sent_once_for_all_targets_and_commands(command, rel
         assert command.measure(f"{relay.dsn}?retry_count=3", relay.dsn).wait() == 2
         assert message in command.output and relay.accepted == 1
     command.password_file.write_text(PASSWORD)
-    assert command.measure(relay.dsn, "--for=3").wait() == 0
+    assert command.measure(relay.dsn, "--for=3", "--rto=60").wait() == 0
 
 
 @pytest.mark.parametrize("change", ["IDENTIFIED BY changed1", "ACCOUNT LOCK"])
-def test_a_refusal_in_the_run_ends_all_logons(command, relay, second_relay, other, change) -> None:
+def test_a_target_that_refuses_later_gets_one_logon_and_the_others_go_on(
+    command, relay, second_relay, other, change
+) -> None:
     as_dba(other, f"ALTER USER probe {change}")
-    command.start(relay.dsn, second_relay.dsn, *TABLE)
+    command.start(relay.dsn, second_relay.dsn, *TABLE, "--rto=60")
     second_relay.port = other.port
-    assert command.wait() == 2 and "ended early" in command.output and "reading the final" not in command.output
-    accepted = relay.accepted
-    assert command.finish_later() == 2
-    assert (relay.accepted, second_relay.sent.count(b"AUTH_PID")) == (accepted, 1)
+    wait_until(lambda: "not tried again" in command.output, 30, "the refusal")
+    command.wait_for_service()
+    assert command.interrupt() == 0 and f"{second_relay.dsn} was not measured after" in command.output
+    assert command.measure(relay.dsn, second_relay.dsn, *TABLE, "--for=2").wait() == 0
+    assert second_relay.sent.count(b"AUTH_PID") == 1
+
+
+def test_the_refusal_of_a_target_that_served_is_no_pass(command, other, second_relay) -> None:
+    second_relay.port = other.port
+    command.start(other.dsn, second_relay.dsn, "--rto=60")
+    as_dba(other, "ALTER USER probe IDENTIFIED BY changed1")
+    assert command.wait() == 2 and command.finding("targets")["verdict"] == "unknown"
 
 
 def test_a_first_logon_without_an_answer_is_not_repeated(command, relay) -> None:
@@ -114,8 +124,7 @@ def test_hanging_calls_leave_a_bounded_number_of_sessions(command, relay, call) 
 
 
 def test_an_aliass_own_retries_are_used(command, relay) -> None:
-    address = f"(ADDRESS=(PROTOCOL=tcp)(HOST=127.0.0.1)(PORT={relay.listener.getsockname()[1]}))"
-    entry = f"HIS=(DESCRIPTION=(RETRY_COUNT=2)(RETRY_DELAY=1){address}(CONNECT_DATA=(SERVICE_NAME=ABSENT)))"
+    entry = f"HIS=(DESCRIPTION=(RETRY_COUNT=2)(RETRY_DELAY=1){relay.address}(CONNECT_DATA=(SERVICE_NAME=ABSENT)))"
     (command.folder / "tnsnames.ora").write_text(entry)
     relay.port = None
     assert command.measure("HIS").wait() == 2 and relay.accepted == 3
@@ -123,6 +132,8 @@ def test_an_aliass_own_retries_are_used(command, relay) -> None:
 
 def test_missing_grants_are_named(command, other) -> None:
     as_dba(other, "REVOKE SELECT ON sys.gv_$session FROM probe")
-    assert command.measure(other.dsn, "--for=3").wait() == 0 and "clients (not checked): GV$" in command.output
+    assert (
+        command.measure(other.dsn, "--for=3", "--rto=60").wait() == 0 and "clients (not checked): GV$" in command.output
+    )
     as_dba(other, "REVOKE SELECT ON sys.v_$database FROM probe")
     assert command.measure(other.dsn, "--for=3").wait() == 2 and "GRANT SELECT" in command.output

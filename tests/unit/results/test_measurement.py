@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator
 from dataclasses import replace
+from itertools import accumulate, pairwise
 from pathlib import Path
 
 import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
 
 from lab.cli import main
 from lab.plan.limits import Limits
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
-from lab.results.measurement import ALIVE, CLIENTS, GET, LOGON, PAUSE, SESSION, Measurement
+from lab.results.measurement import CLIENTS, END, GET, LOGON, PAUSE, SESSION, Measurement
 from lab.results.run_data import RunData, TimelineEntry
 from lab.results.store import create_run_folder, stored_runs
 from lab.training.dossier.selection import list_runs_usable_as_evidence
@@ -21,31 +25,34 @@ from lab.training.dossier.selection import list_runs_usable_as_evidence
 OK, FAIL, INFO = ClientRequestState.OK, ClientRequestState.FAIL, ClientRequestState.INFO
 
 
-def served(target: int, start: int, end: int, database: str = "A", instance: str = "1") -> Iterator[LedgerRecord]:
+def served(target: int, start: float, end: float, database: str = "A", instance: str = "1") -> Iterator[LedgerRecord]:
     identity = {"database": database, "instance": instance, "role": "PRIMARY, READ WRITE"}
-    for tenth in range(start * 10, end * 10 + 1):
-        time, row, first = tenth / 10 + 0.01, str(tenth * 10 + target), identity if tenth == start * 10 else None
-        if tenth % 10 == 0:
+    tenths = range(round(start * 10), round(end * 10) + 1)
+    for tenth in tenths:
+        time = tenth / 10 + 0.01
+        if (tenth - tenths[0]) % 10 == 0:
             yield LedgerRecord(time, OK, "", LOGON, "", 1, f"#{target}", {"sent": tenth / 10}, identity)
-        yield LedgerRecord(time, OK, "", SESSION, row, 1, f"#{target}", {"sent": tenth / 10}, first)
+        request = {"sent": tenth / 10, "session": int(instance) - 1}
+        first = identity if tenth == tenths[0] else None
+        yield LedgerRecord(time, OK, "", SESSION, str(tenth * 10 + target), 1, f"#{target}", request, first)
 
 
 def failure(time: float, error: str = "ORA-03113", kind: str = SESSION, row: str = "") -> list[LedgerRecord]:
     return [LedgerRecord(time, INFO if row else FAIL, "", kind, row, 1, "#1", {"sent": time - 0.05}, None, error)]
 
 
-def make_run(*parts, lost=lambda record: False, pause=None, end=60.0) -> RunData:
-    """Make a killed run with two targets and a limit of 15 s."""
+def make_run(*parts, lost=lambda record: False, pause=None, end=60.0, **values) -> RunData:
+    """Make a run with two targets and a limit of 15 s. `values` replace those of its run.json."""
     records = sorted((record for part in parts for record in part), key=lambda record: record.time)
     names = {"#1": "HIS_SCAN", "#2": "HIS_DR"}
     run = {"purpose": "measure", "trigger": "with writes", "target": "HIS_SCAN HIS_DR", "engine": "external"}
     run |= {"names": names, "connect_strings": names, "table": "P.T", "timeout_s": 5, "limits": {"rto_s": 15}}
-    run |= {"clock": "2026-12-29T09:00:00+08:00", "machine": "pc"}
+    run |= {"clock": "2026-12-29T09:00:00+08:00", "machine": "pc", **values}
     rows = [int(record.key) for record in records if record.key and not lost(record)]
     return RunData(
         run,
         Limits(),
-        (*records, LedgerRecord(end + 0.02, OK, "", ALIVE, "", 1, "")),
+        (*records, LedgerRecord(end + 0.02, OK, "", END, "", 1, "")),
         (TimelineEntry(pause[0], PAUSE, until=pause[1]),) if pause else (),
         final={"primary": ({"target": "#1", "rows": rows, "clients": []},)},
     )
@@ -57,7 +64,6 @@ def store(run_data: RunData, runs: Path) -> Path:
     for record in run_data.history:
         ledger.append(record)
     ledger.close()
-    folder.ledger_path.write_bytes(folder.ledger_path.read_bytes()[:-5])
     folder.write_final_rows(run_data.final)
     folder.save_verdict_and_sign(compute_run_verdict(run_data))
     return folder.path
@@ -71,7 +77,15 @@ OUTAGES: dict[str, tuple] = {
     "not ended": ([(1, 0, 58)], None, "fail", None),
     "never served": ([], None, "fail", None),
     "down at the start": ([(1, 20, 60)], None, "fail", 20),
-    "switchover and back": ([(1, 0, 10), (2, 14, 40, "B"), (1, 47, 60)], None, "pass", 7),
+    "switchover and back": ([(1, 0, 10), (2, 14, 40, "B"), (1, 47, 60)], None, "unknown", 7),
+    "a quick switchover and back": ([(1, 0, 10), (2, 12, 20, "B"), (1, 23, 60)], None, "pass", 3),
+    "only the standby's string serves": ([(1, 0, 10), (2, 14, 60, "B")], None, "unknown", 4),
+    "both strings follow": ([(1, 0, 10), (1, 14, 60, "B"), (2, 14, 60, "B")], None, "pass", 4),
+    "the new site is not stable": ([(1, 0, 10), (2, 19, 21, "B"), (2, 30, 60, "B")], None, "fail", 20),
+    "a short return": ([(1, 0, 10), (1, 19, 22), (1, 31, 60)], None, "fail", 21),
+    "two outages": ([(1, 0, 10), (1, 19, 30), (1, 39, 60)], None, "pass", 9),
+    "only just back": ([(1, 0, 50), (1, 58, 60)], None, "unknown", 8),
+    "a pause just after an outage": ([(1, 0, 10), (1, 20, 22), (1, 32, 60)], (22, 32), "unknown", 10),
     "the new site fails too": ([(1, 0, 10), (2, 14, 40, "B")], None, "fail", None),
     "one string stays away": ([(1, 0, 10), (2, 0, 10), (2, 14, 60)], None, "fail", None),
     "one string follows late": ([(1, 0, 10), (2, 14, 60, "B"), (1, 30, 60, "B")], None, "fail", 20),
@@ -90,12 +104,94 @@ def test_the_verdict_follows_from_the_periods_of_service(name: str) -> None:
     assert [verdict.verdict, verdict.figures["outage_s"]] == expected
 
 
+def test_five_cuts_are_one_outage_and_their_total_is_shown() -> None:
+    returns = [served(1, 2 + 8.8 * number - 0.8, 2 + 8.8 * number) for number in range(1, 5)]
+    outage = compute_run_verdict(make_run(served(1, 0, 2), *returns, served(1, 45.2, 60))).findings[0]
+    assert (outage.verdict, outage.figures) == ("fail", {"outage_s": 43.2, "total_s": 40.0})
+
+
+@settings(deadline=None, database=None)
+@given(
+    cuts=st.lists(st.tuples(st.integers(12, 200), st.integers(0, 90), st.booleans()), min_size=1, max_size=6),
+    limit_s=st.integers(2, 40),
+    bystander=st.sampled_from(["none", "instance", "string", "standby"]),
+)
+def test_random_cuts_never_pass_above_the_limit(cuts: list, limit_s: int, bystander: str) -> None:
+    """Each cut is (its tenths of a second, the tenths of service after it, whether the session gets an error)."""
+    parts = [served(1, 0, 6)]
+    truth = "+" * 60  # one sign for each tenth of a second
+    for down, up, has_error in cuts:
+        start = len(truth) / 10
+        truth += "-" * down + "+" * up
+        parts += [failure(start + 0.2) * has_error, served(1, start + down / 10, len(truth) / 10)]
+        if bystander == "standby":
+            parts.append(served(2, start + 0.5, start + down / 10 - 0.5, "B"))
+    end = len(truth) / 10
+    parts.append({"instance": served(1, 0, end, instance="2"), "string": served(2, 0, end)}.get(bystander, ()))
+    verdict = compute_run_verdict(make_run(*parts, end=end, limits={"rto_s": limit_s})).verdict
+
+    def is_within_limit(stable_tenths: int) -> bool:
+        outages = re.split(rf"\+{{{stable_tenths},}}", truth)
+        return not outages[-1] and max(map(len, outages)) <= limit_s * 10
+
+    assert is_within_limit(50) or verdict != "pass"
+    assert not is_within_limit(51) or verdict == "pass" or bystander == "standby"
+
+
+@pytest.mark.parametrize(
+    ("logons_s", "pending_s", "verdict"),
+    [([9, 20, 9], 15, "pass"), ([9], 19, "pass"), ([], 15, "pass"), ([9, 40], 8, "fail"), ([1] * 12, 15, "fail")],
+)
+def test_slow_logons_beside_a_working_session_are_named(logons_s: list[int], pending_s: int, verdict: str) -> None:
+    times = list(accumulate([11, 9, *logons_s]))
+    end = times[-1] + pending_s
+    logon = next(served(1, 0, 0))
+    logons = [replace(logon, time=answered, request={"sent": sent}) for sent, answered in pairwise(times)]
+    session = (record for record in served(1, 20, end) if record.operation == SESSION)
+    run_data = make_run(served(1, 0, 10), failure(10.2), logons, session, end=end, limits={"rto_s": 30})
+    outage = compute_run_verdict(run_data).findings[0]
+    assert outage.verdict == verdict
+    assert verdict == "fail" or any("slow logons" in line for line in outage.details)
+
+
+@pytest.mark.parametrize(
+    ("losses", "rpo_s", "verdict"),
+    [
+        ([(18.4, 21)], 2, "pass"),
+        ([(18.4, 21)], 1, "fail"),
+        ([(20, 21)], 0, "fail"),
+        ([(18.4, 21), (38.4, 41)], 2, "pass"),
+        ([(5, 6)], 60, "fail"),
+    ],
+    ids=["within", "over", "one row", "two failovers", "a hole"],
+)
+def test_a_loss_is_judged_against_the_rpo(losses: list, rpo_s: int, verdict: str) -> None:
+    def is_lost(record: LedgerRecord) -> bool:
+        return any(start < record.time < end for start, end in losses)
+
+    parts = served(1, 0, 20), served(1, 25, 40, "B"), served(1, 45, 60)
+    assert compute_run_verdict(make_run(*parts, lost=is_lost, limits={"rpo_s": rpo_s})).verdict == verdict
+
+
+@pytest.mark.parametrize(
+    ("values", "reason"),
+    [
+        ({"table": None, "limits": {}}, "figures, but no pass"),
+        ({"planned_s": 1800}, "before the 1800 s"),
+        ({"instances": ["1", "HIS2"]}, "instance HIS2 was not reached"),
+    ],
+)
+def test_what_was_not_judged_or_not_watched_is_no_pass(values: dict, reason: str) -> None:
+    verdict = compute_run_verdict(make_run(served(1, 0, 60), **values))
+    assert verdict.verdict == "unknown" and reason in repr(verdict.findings)
+
+
 def test_an_error_is_an_outage_of_its_own_client_unless_a_pause_explains_it() -> None:
     run_data = make_run(served(1, 0, 20), served(1, 30, 60), failure(30), failure(40.5, kind=LOGON), pause=(20, 30))
     assert [(outage.kind, round(outage.start)) for outage in Measurement(run_data).outages] == [(LOGON, 40)]
 
 
-def test_a_url_that_never_answers_is_no_standby() -> None:
+def test_a_url_that_answered_only_before_the_run_is_no_standby() -> None:
     run_data = make_run(served(1, 0, 60))
     (outage,) = Measurement(replace(run_data, run={**run_data.run, "connect_strings": {"#1": "x"}})).outages
     assert (outage.kind, outage.ended) == (GET, False)
@@ -105,7 +201,7 @@ def test_a_racs_last_commits_are_lost_and_a_commit_in_doubt_is_not() -> None:
     parts = [served(target, *period) for target in (1, 2) for period in ((0, 20), (30, 60))]
     errors = failure(21, row="9"), failure(22, "ORA-12514", LOGON), failure(23, "ORA-01033", LOGON)
     verdict = compute_run_verdict(make_run(*parts, *errors, lost=lambda record: 17 < record.time < 25))
-    _outage, loss, split_brain, _clients, events = verdict.findings
+    _outage, loss, split_brain, _clients, _targets, events = verdict.findings
     assert loss.figures == {"lost": 62, "lost_span_s": 3.0, "in_doubt": 1} and "is not there" in loss.details[-1]
     assert (loss.verdict, split_brain.verdict) == ("fail", "pass")
     assert [line.split()[-2] for line in events.details if "ORA-" in line] == ["ORA-03113", "ORA-12514", "ORA-01033"]
@@ -142,6 +238,8 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         ["h/s", "http://u:hidden9@h/"],
         ["h/s", "--user", "probe/hidden9"],
         ["h/s", "--for", "nan"],
+        ["h/s", "--rpo", "5"],
+        ["h/s", "--expect", "ok"],
         ["h/s"] * 9,
     ],
 )
@@ -156,7 +254,7 @@ def test_bad_input_gets_one_line_before_any_logon(words: list[str], folder: Path
 @pytest.mark.parametrize("language", ["en", "zh"])
 def test_report_trend_and_evidence_take_the_run_but_it_is_no_rehearsal(folder: Path, capsys, language: str) -> None:
     for back in (25, 30):
-        path = store(make_run(served(1, 0, 20), failure(21, "ORA-03113: <b>"), served(2, back, 60, "B")), folder)
+        path = store(make_run(served(1, 0, 20), failure(21, "ORA-03113: <b>"), served(1, back, 60, "B")), folder)
     assert stored_runs() == list_runs_usable_as_evidence() == []
     assert main(["report", "--trend", "--json"]) == 0
     assert [run["outage_s"] for run in json.loads(capsys.readouterr().out)[0]["runs"]] == [5, 10]
