@@ -127,7 +127,11 @@ class Watch:
         if self._table:
             self._table.require_plain_table(connection)
         if statements.is_primary(identity):
-            self._instances = self._instances or statements.read_instances(connection)
+            try:
+                self._instances = self._instances or statements.read_instances(connection)
+            except oracledb.Error:  # the view is optional, but a time-out may have ended the session
+                close(connection)
+                connection, identity = probe.connector.connect()
             probe.first_session = connection, identity
         else:
             close(connection)
@@ -200,8 +204,9 @@ class Watch:
         finally:
             self._stop_all()
             deadline = recorder.now() + self._timeout_s
-            while recorder.now() < deadline and self._is_calling(threads):
-                deliberate_sleep(STEP_S)
+            with suppress(KeyboardInterrupt):  # a second Ctrl-C must not leave the ledger open
+                while recorder.now() < deadline and self._is_calling(threads):
+                    deliberate_sleep(STEP_S)
             for probe in self._probes:
                 probe.record_unanswered_calls(recorder)
             recorder.close()
@@ -209,7 +214,7 @@ class Watch:
                 folder.update_run_json(problem=self._problem)
 
     def end_when_stable(self, now: float) -> None:
-        """End the measurement. If the service has only just come back, first see whether it stays."""
+        """End the measurement. If the service has only just failed or come back, first see whether that lasts."""
         self._end_wanted = min(self._end_wanted, now)
 
     def note_hang_up(self) -> None:
@@ -237,8 +242,9 @@ class Watch:
             recorder.note(END)
 
     def _is_over(self, recorder: Recorder, now: float) -> bool:
-        # A logon that only waited is not in `recovered`, and may have ended a little later.
-        stable = max(client.recovered for client in recorder.clients) + STABLE_S + STALL_S
+        changes = [client.recovered for client in recorder.clients]
+        changes += [client.answered for client in recorder.clients if client.answered and not client.is_served(now)]
+        stable = max(changes) + STABLE_S + STALL_S  # a logon that only waited may have ended a little later
         return now >= max(self._end_wanted, min(stable, self._end_wanted + 2 * STABLE_S))
 
     def _stop_all(self, problem: str = "") -> None:
@@ -307,8 +313,13 @@ def _read_final_primary(run_data: RunData, account: Account, say: Say) -> dict[s
         say(_("reading the final state from {}").format(run["names"][key]))
         connection = None
         try:
-            connector = Connector(account, run["connect_strings"][key], run["timeout_s"], threading.Event())
-            connection, identity = connector.connect()
+            connector = Connector(
+                account, run["connect_strings"][key], run["timeout_s"], threading.Event(), lambda: True
+            )
+            try:
+                connection, identity = connector.connect()
+            except TimeoutError:
+                connection, identity = connector.connect()  # this one waits for a slow server
             if statements.is_primary(identity):
                 connection.call_timeout, clients = QUERY_TIMEOUT_MS, None
                 rows = statements.query(connection, statements.ROWS.format(table), run["key"]) if table else []

@@ -7,12 +7,13 @@ An Oracle client has its own sockets, so only its own time-outs end a logon.
 
 from __future__ import annotations
 
+import ctypes
 import re
 import select
 import socket
 import sys
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any
@@ -30,6 +31,7 @@ from lab.services.dbclient.loss import describe_error, find_ora_code
 
 REFUSED = re.compile(r"ORA-(01005|01017|01045|28000|28001)")  # no or wrong password, no privilege, locked, expired
 MAX_ABANDONED = 10  # in a row. A hanging server may keep a process for each, so the next call waits without a limit
+SLOW_SERVER_S = 30.0  # the time-out for a server that is alive, but needs longer than --timeout for a logon
 STEP_S, KEEPALIVE_S = 0.1, 10
 Session = tuple[oracledb.Connection, dict[str, str]]  # with its identity
 _this_thread = threading.local()
@@ -101,11 +103,20 @@ class Account:
 
 
 class Connector:
-    """Logons to one target, one at a time. `abandoned` counts the time-outs since the last success."""
+    """Logons to one target, one at a time. `abandoned` counts the time-outs since the last success.
 
-    def __init__(self, account: Account, target: str, timeout_s: float, stop: threading.Event) -> None:
+    After a logon has timed out, the next ones get SLOW_SERVER_S while `may_wait()` is true. The server may only be
+    slow, and a refusal that is never awaited would lock the account.
+    """
+
+    def __init__(
+        self, account: Account, target: str, timeout_s: float, stop: threading.Event, may_wait: Callable[[], bool]
+    ) -> None:
+        self._may_wait = may_wait
+        self._is_slow = False
         self._account, self._target, self._timeout_s, self._stop = account, target, timeout_s, stop
         self._socket: socket.socket | None = None
+        self._duplicate: socket.socket | None = None
         self._waited_s, self._lock = 0.0, threading.Lock()
         self.dsn = resolve_alias(target)
         self.abandoned = 0
@@ -123,10 +134,12 @@ class Connector:
                 if not connection.thin:
                     connection.call_timeout = int(self._timeout_s * 1000)
                 identity = read_identity(connection)
+                self._is_slow = self._waited_s > self._timeout_s / 2
         except Exception as error:
             close(connection)
             account.raise_if_refused(self._target, error)
             if self.abandoned > abandoned:
+                self._is_slow = True
                 raise TimeoutError("logon timed out") from None
             raise
         self.abandoned, connection.call_timeout = 0, int(self._timeout_s * 1000)
@@ -140,12 +153,13 @@ class Connector:
         for option in ("TCP_KEEPIDLE", "TCP_KEEPINTVL"):
             with suppress(AttributeError, OSError):  # older versions of Windows lack them
                 new.setsockopt(socket.IPPROTO_TCP, getattr(socket, option), KEEPALIVE_S)
-        self._replace_socket(new.dup())  # TLS detaches the original
+        self._replace_socket(new)
 
     def _replace_socket(self, new: socket.socket | None) -> None:
         with self._lock:
-            if self._socket:
-                self._socket.close()
+            if self._duplicate:
+                self._duplicate.close()
+            self._duplicate = new.dup() if new else None  # TLS detaches the original
             self._socket, self._waited_s = new, 0.0
 
     @contextmanager
@@ -161,14 +175,23 @@ class Connector:
 
     def _close_silent_sockets(self, done: threading.Event) -> None:
         while not done.wait(STEP_S):
-            with self._lock, suppress(OSError):
+            with self._lock, suppress(OSError, ValueError):  # the driver has closed it
+                watched = self._socket if self._socket and self._socket.fileno() >= 0 else self._duplicate
                 # Only a connected socket can be written to and has a peer. Until then, the string's time-out applies.
-                if not (self._socket and select.select([], [self._socket], [], 0)[1] and self._socket.getpeername()):
+                if not (watched and select.select([], [watched], [], 0)[1] and watched.getpeername()):
                     continue
                 self._waited_s += STEP_S  # unlike the clock, this leaves out this machine's pauses
-                if self._waited_s >= self._timeout_s and self.abandoned < MAX_ABANDONED:
+                is_patient = self._is_slow and self._waited_s < SLOW_SERVER_S and self._may_wait()
+                if self._waited_s >= self._timeout_s and not is_patient and self.abandoned < MAX_ABANDONED:
                     self.abandoned, self._waited_s = self.abandoned + 1, 0.0
-                    self._socket.shutdown(socket.SHUT_RDWR)
+                    _interrupt(watched)
+
+
+def _interrupt(connection: socket.socket) -> None:
+    """End another thread's wait for data. On Windows, a shutdown alone does not."""
+    connection.shutdown(socket.SHUT_RDWR)
+    if sys.platform == "win32":
+        ctypes.windll.kernel32.CancelIoEx(ctypes.c_void_p(connection.fileno()), None)
 
 
 def close(connection: oracledb.Connection | None) -> None:

@@ -25,7 +25,7 @@ from lab.measure import statements
 from lab.measure.logon import MAX_ABANDONED, Account, Connector, Session, close
 from lab.measure.recorder import ClientState, Recorder
 from lab.measure.statements import ProbeTable
-from lab.results.measurement import CLIENTS, DROPPED, GET, LOGON, PERIODS_S, SESSION, overdue_after_s
+from lab.results.measurement import CLIENTS, DROPPED, GET, LOGON, PERIODS_S, SESSION, STALL_S, overdue_after_s
 
 RETRY_S, CLIENTS_PERIOD_S = 0.2, 10.0
 MAX_SESSIONS = 4  # that stay open, for one target
@@ -92,7 +92,7 @@ class DatabaseProbe:
     def __init__(self, key: str, target: str, account: Account, table: ProbeTable | None, timeout_s: float) -> None:
         self.key = key
         self.stop = threading.Event()
-        self.connector = Connector(account, target, timeout_s, self.stop)
+        self.connector = Connector(account, target, timeout_s, self.stop, may_wait=lambda: not self.session.failing)
         self.session = ClientState(key, SESSION, overdue_after_s(SESSION, timeout_s))
         self.logon = ClientState(key, LOGON, overdue_after_s(LOGON, timeout_s))
         self.is_dropped = False
@@ -139,7 +139,7 @@ class DatabaseProbe:
     def _is_urgent(self, now: float, probes: Sequence[DatabaseProbe]) -> bool:
         if not self.logon.failing:
             return self._session_lost or now < DISCOVERY_S
-        is_standby = self.logon.where or not self.logon.answered
+        is_standby = self.logon.where or not self.logon.answered  # it names its role, or has never served
         return not (is_standby and any(probe.session.is_served(now) for probe in probes))
 
     def _log_on(self, recorder: Recorder, sent: float) -> Session | None:
@@ -201,11 +201,12 @@ class DatabaseProbe:
         connection = session.connection
         row = ""
         failure = None
+        is_new = not session.answers
         try:
             may_time_out = self._abandoned[session.place] < MAX_ABANDONED
             connection.call_timeout = int(self._timeout_s * 1000) if may_time_out else 0
             if self._table:
-                if not session.answers:
+                if is_new:
                     self._table.require_shape(connection)
                 row = str(next(recorder.row_numbers))
                 with connection.cursor() as cursor:
@@ -214,6 +215,9 @@ class DatabaseProbe:
                 connection.commit()
             else:
                 statements.query(connection, statements.PING)
+            if not connection.thin and recorder.now() - sent > STALL_S:  # TAF may have moved it without an error
+                session.identity = statements.read_identity(connection)
+                is_new = True
         except BadInput:
             raise
         except Exception as error:
@@ -224,7 +228,7 @@ class DatabaseProbe:
             self._abandoned[session.place] = 0
         elif recorder.now() - sent >= self._timeout_s:
             self._abandoned[session.place] += 1
-        identity = None if session.answers else session.identity
+        identity = session.identity if is_new else None
         last = {"last": True} if session.is_extra else {}
         recorder.record(self.session, sent, failure, identity, row, in_doubt, session=session.number, **last)
         return not failure
@@ -241,7 +245,7 @@ def keep_reading_clients(recorder: Recorder, handover: Handover, stop: threading
         if clients is not None:
             recorder.note(CLIENTS, came=sorted(set(clients) - known), went=sorted(known - set(clients)))
             known = set(clients)
-        elif failures in (0, MAX_ABANDONED):
+        elif failures in (0, MAX_ABANDONED):  # the grant is missing, or the view keeps hanging
             return
 
 
@@ -258,7 +262,7 @@ class UrlProbe:
             timeout=timeout_s,
             trust_env=False,
             verify=ssl.create_default_context(),
-            limits=httpx.Limits(max_keepalive_connections=0),  # a kept connection would reach only one server
+            limits=httpx.Limits(max_keepalive_connections=0),  # as for a new user, who needs a new connection
         )
 
     def keep_getting(self, recorder: Recorder, stop: threading.Event) -> None:

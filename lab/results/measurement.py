@@ -77,6 +77,11 @@ class Outage:
     returns: tuple[tuple[float, float], ...] = ()
     is_slow_logon: bool = False
 
+    @property
+    def follows_service(self) -> bool:
+        """Whether the client had been served before."""
+        return self.start > 0
+
 
 class Measurement:
     """The figures of one run of `lab measure`. All times are seconds since the run began."""
@@ -132,6 +137,8 @@ class Measurement:
         has_failed = False
         for record in self.records[target, kind]:
             session = record.request.get("session", 0)
+            if record.error and record.time > self.end:
+                continue  # no further attempt was made, so only the wait until the end is known
             if record.error:
                 lost_since = min(lost_since, last_answers.pop(session, record.request["sent"]))
                 has_failed = has_failed or not self._may_be_caused_by_pause(record)
@@ -145,8 +152,10 @@ class Measurement:
                 has_failed = False
             if not record.request.get("last"):
                 last_answers[session] = record.time
-        start = min([lost_since, *last_answers.values()])
-        yield Outage(target, kind, start, max(start, self.end_of(target)), ended=False), has_failed or not start
+        end = self.end_of(target)
+        was_never_served = lost_since == 0
+        start = min(end, lost_since, *last_answers.values())
+        yield Outage(target, kind, start, end, ended=False), has_failed or was_never_served
 
     def _find_gaps(self, target: str, kind: str) -> Iterator[Outage]:
         for wait, has_failed in self._list_waits(target, kind):
@@ -155,22 +164,23 @@ class Measurement:
 
     def _find_logon_gaps(self, target: str, session_gaps: list[Outage]) -> Iterator[Outage]:
         """Yield the gaps of new logons. They are a second apart, so one may begin with the open sessions' gap."""
-        limit_s = overdue_after_s(LOGON, min(self.run["timeout_s"], self.run["limits"].get("rto_s", inf)))
+        limit_s = min(overdue_after_s(LOGON, self.run["timeout_s"]), self.run["limits"].get("rto_s", inf))
+        sent_at = {record.time: record.request["sent"] for record in self.records[target, LOGON] if not record.error}
+        recent = list(sent_at)[-RECENT_LOGONS:]
+        usual_s = max((self.measured_s(sent_at[answered], answered) for answered in recent), default=0.0)
         for wait, has_failed in self._list_waits(target, LOGON):
             seconds = self.measured_s(wait.start, wait.end)
             due = min(wait.start + PERIODS_S[LOGON] + PERIODS_S[SESSION], wait.end)
             shared = [gap.start for gap in session_gaps if gap.start <= due <= gap.end]
             # The last logon is always cut off. That is no outage if others took about as long and succeeded.
-            is_usual = not wait.ended and seconds <= SLOW_LOGON_FACTOR * self._find_slowest_logon_s(target)
+            is_usual = not wait.ended and seconds <= SLOW_LOGON_FACTOR * usual_s
             if has_failed or (shared and not is_usual and seconds > PERIODS_S[LOGON] + STALL_S):
-                yield replace(wait, start=max([wait.start, *shared]) if wait.start else 0.0)
+                yield replace(wait, start=max([wait.start, *shared])) if wait.follows_service else wait
+            elif seconds > limit_s and (wait.ended or is_usual):
+                usual_s = max(usual_s, seconds)
+                yield replace(wait, start=sent_at.get(wait.end, wait.start), ended=True, is_slow_logon=True)
             elif seconds > limit_s:
-                yield replace(wait, ended=True, is_slow_logon=True) if wait.ended or is_usual else wait
-
-    def _find_slowest_logon_s(self, target: str) -> float:
-        """Return the duration of the slowest among a target's last successful logons, or 0."""
-        logons = [record for record in self.records[target, LOGON] if not record.error][-RECENT_LOGONS:]
-        return max((self.measured_s(logon.request["sent"], logon.time) for logon in logons), default=0.0)
+                yield wait
 
     def _may_be_caused_by_pause(self, failure: LedgerRecord) -> bool:
         """Return whether the attempt spans a pause or is the first after it, when its connection may have expired."""
@@ -188,22 +198,23 @@ class Measurement:
 
     @cached_property
     def clients_strings(self) -> list[str]:
-        """The connect strings that served at the start. The others count as standbys until they serve."""
-        return [target for target in self.databases if self._served_at_start(target)] or self.databases
-
-    def _served_at_start(self, target: str) -> bool:
-        sessions = self.records[target, SESSION]
-        return bool(sessions) and self.measured_s(0, sessions[0].request["sent"]) <= PERIODS_S[SESSION] + STALL_S
+        """The connect strings that served first. The others count as standbys until they serve."""
+        opened_s = dict.fromkeys(self.databases, inf)
+        for target in self.databases:
+            if sessions := self.records[target, SESSION]:
+                opened_s[target] = self.measured_s(0, sessions[0].request["sent"])
+        return [target for target in opened_s if opened_s[target] <= min(opened_s.values()) + STALL_S]
 
     @cached_property
     def outages(self) -> list[Outage]:
         """All outages in order. A standby, and a URL that failed before the run, count from their first answer."""
         outages = []
         for (target, kind), gaps in self.gaps.items():
-            successors = sorted(self._list_starts_of_other_sites(target, kind))
+            other_sites = list(self._list_starts_of_other_sites(target, kind))
             is_due = target not in self.run.get("unusable_urls", ()) if kind == GET else target in self.clients_strings
             for gap in gaps:
-                if gap.start or is_due:
+                if gap.follows_service or is_due:
+                    successors = sorted([*other_sites, *(() if is_due else self._list_switches_back(gap))])
                     ends = ((time, other) for time, other in successors if gap.start < time < gap.end)
                     outages.append(next((replace(gap, end=t, ended=True, successor=key) for t, key in ends), gap))
         return _join_outages(outages, STABLE_S)
@@ -245,7 +256,7 @@ class Measurement:
         """The instances that were open at the start, or took a logon, and on which no session was open in time."""
         first_outage = min((outage.start for outage in self.outages if not outage.is_slow_logon), default=inf)
         known = set(self.run.get("instances") or ())
-        watched = set()
+        watched: set[str] = set()
         for record in self.attempts:
             if record.response and not record.error and record.time <= first_outage:
                 (watched if record.operation == SESSION else known).add(record.response["instance"].upper())
@@ -257,6 +268,14 @@ class Measurement:
             pairs = product(self.list_served_periods(target), self.list_served_periods(other))
             if other != target and not any(max(a[0], b[0]) < min(a[1], b[1]) for a, b in pairs):
                 yield from ((start, other) for start, _end in self.list_served_periods(other, kind))
+
+    def _list_switches_back(self, gap: Outage) -> Iterator[tuple[float, str]]:
+        """Yield (time, target) for each new session of the clients at another database than this standby's."""
+        own = {record.response["database"] for record in self.records[gap.target, SESSION] if record.response}
+        for target in self.clients_strings if own else ():
+            for record in self.records[target, SESSION]:
+                if record.response and not record.error and record.response["database"] not in own:
+                    yield record.time, target
 
     def list_likely_primaries(self) -> list[str]:
         """Sort the databases: first the one that served last, and of two, the one that began to serve later."""
@@ -288,6 +307,17 @@ class Measurement:
             is_over = False
             longest_s = max(longest_s, last - first)
         return longest_s
+
+    @property
+    def paused_beside_loss_s(self) -> float:
+        """The length of the pauses just before or after a loss. Rows would have been written then, and perhaps lost."""
+        seconds = 0.0
+        for pause in self.pauses:
+            is_before = any(abs(record.time - pause.end) < STALL_S for record in self.lost)
+            is_after = any(abs(record.time - pause.time) < STALL_S for record in self.lost)
+            if is_before != is_after:  # one in the middle is part of the span
+                seconds += pause.end - pause.time
+        return seconds
 
     @property
     def has_hole(self) -> bool:

@@ -14,6 +14,7 @@ from typing import Any
 from lab.core.errors import BadInput, RunDataIncomplete
 from lab.core.settings import runs_root_folder
 from lab.core.text import _, translations
+from lab.core.wait import deliberate_sleep
 from lab.results.run_data import NodeStateSample, TimelineEntry, hash_run_data
 from lab.results.seal.runs import RunSignatureCheckResult, sign_run_files, verify_run_signature
 from lab.results.seal.signature import fingerprint, signing_key
@@ -21,6 +22,7 @@ from lab.results.verdict import Verdict, verdict_from_dict
 
 # 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies; 5: new primaries; 6: used_by
 SCHEMA = 6
+SCAN_S = 0.3
 FINISHED = "finished"
 RUNNING = "running"
 REAL = "real"  # the folder in runs/ for `lab measure`, where nothing looks for a rehearsal
@@ -246,7 +248,11 @@ def write_atomically(path: Path, text: str) -> None:
     """Replace a file at once: a reader sees the old text or the new one, never half of it."""
     part = path.with_name(f".{path.name}.{os.getpid()}.part")  # two labs may write the same file
     part.write_bytes(text.encode())  # Windows must not change the line ends of what is signed
-    os.replace(part, path)
+    try:
+        os.replace(part, path)
+    except PermissionError:  # on Windows, a virus scanner keeps a new file open for a moment
+        deliberate_sleep(SCAN_S)
+        os.replace(part, path)
 
 
 def read_stored_run(path: Path) -> StoredRun | None:

@@ -48,7 +48,7 @@ all:
         db_vip: 192.0.2.10
         cluster_resources: [database, storage, vip] # Pacemaker's ids, the database first; [] without Pacemaker
         fence_test: /usr/local/sbin/test-fencing # your script: it runs the fence agent with the action `status` for the other node
-        units: [pacemaker, corosync-qdevice] # systemd units that must run and start at boot; wildcards are allowed
+        units: [pacemaker, corosync-qdevice] # systemd units that must run and start at boot; wildcards are allowed, but name each instance of a template
         db_cluster_timing_overrides: {token: 2000} # any time-out of the roles, by its name there
         db_engine_probe_timeout: 4
         versions: {pacemaker: "2.1.5", corosync: "3.1", database: "19"} # of packages, and of the database; also lab_engine: oracle-xe

@@ -123,7 +123,7 @@ def _measure(watch: Watch, folder: RunFolderWriter, account: Account) -> None:
             _display(recorder, watch)
         watch.end_when_stable(recorder.now())
         if not watch.stop.wait(1):
-            _say(_("The service has only just come back. Waiting a few seconds to see that it is stable."))
+            _say(_("The service has only just failed or come back. Measuring for a few more seconds."))
         watch.stop.wait()
 
 
@@ -145,6 +145,7 @@ def _display(recorder: Recorder, watch: Watch) -> None:
         click.clear()
         echo("\n" * 2 * len(recorder.clients))
     _say(labelled(_("run"), recorder.folder.path))
+    _say(labelled("PID", os.getpid()))
     for warning in watch.warnings:
         _say(_("warning: {}").format(warning))
     if planned_s := recorder.folder.run["planned_s"]:

@@ -80,7 +80,9 @@ def _judge_outages(data: Measurement, longest_s: float) -> tuple[Outcome, str]:
     if any(data.end - outage.end < STABLE_S for outage in outages):
         message = _("{}, but the measurement ended before the service had been stable for {:g} s")
         return Outcome.UNKNOWN, message.format(summary, STABLE_S)
-    if data.unwatched_instances and not outages:
+    # The other instances of a RAC stall too when one fails, but only briefly.
+    has_lost_session = any(record.error for record in data.attempts if record.operation == SESSION)
+    if data.unwatched_instances and not has_lost_session:
         return Outcome.UNKNOWN, _("{}, but not every instance was watched").format(summary)
     if rto_s < inf:
         return Outcome.PASS, summary
@@ -144,6 +146,9 @@ def _check_loss(data: Measurement) -> Finding:
     outcome = Outcome.FAIL if data.lost and span_s >= rpo_s else Outcome.PASS  # the loss began before its first row
     if data.lost:
         summary = _("{}; the limit (--rpo) is {:g} s").format(summary, rpo_s)
+    if span_s < rpo_s <= span_s + data.paused_beside_loss_s:
+        outcome = Outcome.UNKNOWN
+        summary = _("{}, but a pause of this machine may hide a larger loss").format(summary)
     if data.has_hole:
         outcome = Outcome.FAIL
         summary = _("{}; later rows of the same session are there, so no failover explains this").format(summary)
@@ -169,7 +174,7 @@ def _check_double_writes(data: Measurement) -> Finding:
     ):
         return Finding("split-brain", Outcome.FAIL, _("two databases took writes at once"), details=details)
     if not data.run["table"] or len(data.databases) < 2:
-        return Finding("split-brain", Outcome.NOT_CHECKED, _("this needs --table, and a connect string for each site"))
+        return Finding("split-brain", Outcome.NOT_CHECKED, _("this needs --table, and the standby's connect string"))
     reached = {record.server for record in data.attempts if record.response or not record.error}
     if unseen := [data.name(target) for target in data.databases if target not in reached]:
         return Finding("split-brain", Outcome.NOT_CHECKED, _("no logon ever succeeded at {}").format(", ".join(unseen)))

@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 import pytest
 
+from lab.core.wait import deliberate_sleep
 from standin.config import Settings
 from standin.pg import open_database
 from standin.pg.bootstrap import bootstrap
@@ -42,6 +43,7 @@ class Relay:
     def __init__(self, port: int | None) -> None:
         self.port, self.silent, self.hangs_at, self.sent = port, False, b"never", bytearray()
         self.accepted, self.open, self.most_open = 0, set[socket.socket](), 0
+        self.logon_s = 0
         self.instance = b"XE"
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.dsn = f"127.0.0.1:{self.listener.getsockname()[1]}/XEPDB1"
@@ -75,6 +77,8 @@ class Relay:
                     if not (data := source.recv(65536)):
                         raise EOFError
                     self.sent.extend(data if source is client else b"")
+                    if b"AUTH_PASSWORD" in data:
+                        deliberate_sleep(self.logon_s)
                     data = re.sub(rb"(?s)(AUTH_(?:SC_)?INSTANCE_?NAME.{1,6})XE", rb"\1" + self.instance, data)
                     if not (silent := silent or self.silent or self.hangs_at in data):
                         (server if source is client else client).sendall(data)

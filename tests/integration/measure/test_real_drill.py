@@ -65,6 +65,14 @@ def test_slow_logons_past_a_dark_site_are_named_and_pass(command, main, relay, s
 
 
 @thorough
+def test_a_server_whose_logons_outlast_the_time_out_is_only_slow(command, relay) -> None:
+    command.start(relay.dsn, *TABLE, "--rto=60")
+    relay.logon_s = 4
+    deliberate_sleep(20)
+    assert command.interrupt() == 0 and "slow logons" in command.output
+
+
+@thorough
 @pytest.mark.parametrize("victim", [0, 1])
 def test_the_failure_of_either_load_balanced_instance_is_seen(command, main, relay, second_relay, victim) -> None:
     second_relay.port = main.port
@@ -114,7 +122,7 @@ def test_a_loss_within_the_rpo_passes(command, main, other, relay) -> None:
 def test_the_measurement_goes_on_when_its_terminal_hangs_up(command, main) -> None:
     ssh, terminal = pty.openpty()
     words = ["measure", main.dsn, "--user=probe", "--password-file=probe.password", "--rto=60", "--for=8"]
-    streams = dict.fromkeys(("stdin", "stdout", "stderr"), terminal)
+    streams: dict = dict.fromkeys(("stdin", "stdout", "stderr"), terminal)
     program = ["setsid", "--ctty", *command.program, *words]
     with subprocess.Popen(program, cwd=command.folder, env=command.environment, **streams) as process:
         os.close(terminal)

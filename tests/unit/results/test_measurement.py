@@ -81,6 +81,13 @@ OUTAGES: dict[str, tuple] = {
     "a quick switchover and back": ([(1, 0, 10), (2, 12, 20, "B"), (1, 23, 60)], None, "pass", 3),
     "only the standby's string serves": ([(1, 0, 10), (2, 14, 60, "B")], None, "unknown", 4),
     "both strings follow": ([(1, 0, 10), (1, 14, 60, "B"), (2, 14, 60, "B")], None, "pass", 4),
+    "the clients' string follows there and back": (
+        [(1, 0, 10), (1, 14, 40, "B"), (2, 14, 40, "B"), (1, 44, 60)],
+        None,
+        "pass",
+        4,
+    ),
+    "a late start": ([(1, 2, 20), (1, 24, 60, "B"), (2, 24, 60, "B")], None, "pass", 4),
     "the new site is not stable": ([(1, 0, 10), (2, 19, 21, "B"), (2, 30, 60, "B")], None, "fail", 20),
     "a short return": ([(1, 0, 10), (1, 19, 22), (1, 31, 60)], None, "fail", 21),
     "two outages": ([(1, 0, 10), (1, 19, 30), (1, 39, 60)], None, "pass", 9),
@@ -140,7 +147,14 @@ def test_random_cuts_never_pass_above_the_limit(cuts: list, limit_s: int, bystan
 
 @pytest.mark.parametrize(
     ("logons_s", "pending_s", "verdict"),
-    [([9, 20, 9], 15, "pass"), ([9], 19, "pass"), ([], 15, "pass"), ([9, 40], 8, "fail"), ([1] * 12, 15, "fail")],
+    [
+        ([9, 20, 9], 15, "pass"),
+        ([9], 19, "pass"),
+        ([], 15, "pass"),
+        ([20, *[1] * 12], 7, "pass"),
+        ([9, 40], 8, "fail"),
+        ([1] * 12, 15, "fail"),
+    ],
 )
 def test_slow_logons_beside_a_working_session_are_named(logons_s: list[int], pending_s: int, verdict: str) -> None:
     times = list(accumulate([11, 9, *logons_s]))
@@ -184,6 +198,21 @@ def test_a_loss_is_judged_against_the_rpo(losses: list, rpo_s: int, verdict: str
 def test_what_was_not_judged_or_not_watched_is_no_pass(values: dict, reason: str) -> None:
     verdict = compute_run_verdict(make_run(served(1, 0, 60), **values))
     assert verdict.verdict == "unknown" and reason in repr(verdict.findings)
+
+
+def test_the_stall_of_a_surviving_instance_says_nothing_about_an_unwatched_one() -> None:
+    run_data = make_run(served(1, 0, 20), served(1, 22, 60), instances=["1", "2"])
+    assert compute_run_verdict(run_data).verdict == "unknown"
+
+
+def test_a_pause_beside_a_loss_may_hide_a_larger_one() -> None:
+    parts = served(1, 0, 10), served(1, 30, 32), served(1, 36, 60, "B")
+    run_data = make_run(*parts, lost=lambda record: 30 < record.time < 33, pause=(10, 30), limits={"rpo_s": 5})
+    assert compute_run_verdict(run_data).verdict == "unknown"
+
+
+def test_an_error_after_the_end_starts_no_outage() -> None:
+    assert compute_run_verdict(make_run(served(1, 0, 60), failure(60.1))).verdict == "pass"
 
 
 def test_an_error_is_an_outage_of_its_own_client_unless_a_pause_explains_it() -> None:

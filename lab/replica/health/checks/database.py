@@ -140,6 +140,7 @@ async def _insistent_timeout(seconds: float) -> AsyncIterator[None]:
     task = asyncio.current_task()
     assert task
     cancellations = 0
+    timer: asyncio.TimerHandle
 
     def cancel() -> None:
         nonlocal timer, cancellations
