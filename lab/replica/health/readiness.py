@@ -14,9 +14,9 @@ from rich.table import Table
 from lab.core.problems import Problem, Severity, format_problem_lines
 from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local
-from lab.replica.health.check import FAILOVER, ONE_NODE, SWITCHOVER
+from lab.replica.health.check import CHECKS, FAILOVER, ONE_NODE, SWITCHOVER
 from lab.replica.health.checks.data_guard import DataGuardStatus
-from lab.replica.health.checks.database import NEED_DATABASE
+from lab.replica.health.checks.database import check_database_is_usable
 from lab.replica.health.checks.rac import RacStatus
 from lab.replica.health.runner import CheckResult, list_applicable_procedures
 from lab.replica.health.targets import Runs
@@ -80,7 +80,8 @@ class RecoveryReadinessReport:
         never_ready = NEVER_READY if checked_by_sql else f"{NEVER_READY}|no-ssh"
         if any(problem.matches(never_ready) for problem in self.problems(ProcedureReadinessState.UNCHECKED, procedure)):
             return ProcedureReadinessState.UNCHECKED
-        if procedure in NEED_DATABASE and not any(result.check == "database" for result in self.results):
+        database = CHECKS[check_database_is_usable]
+        if procedure in database.needed_by and not any(result.check == database.name for result in self.results):
             return ProcedureReadinessState.UNCHECKED  # no database server is described
         if self.problems(ProcedureReadinessState.WARNING, procedure):
             return ProcedureReadinessState.WARNING

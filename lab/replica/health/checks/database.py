@@ -31,7 +31,6 @@ from lab.replica.health.refusals import raise_if_password_rejected_before, recor
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.queries import REJECTED
 
-NEED_DATABASE = (ONE_NODE, BOTH_NODES, ARRAY, NIGHTLY)
 CANCEL_AGAIN_S = 0.5
 LOCK_HELD_S = 3
 IDLE_S, IDLE_ON_REPLICA_S = 60, 5  # in production, a form may hold its row while a person types
@@ -49,7 +48,7 @@ OBJECT = "SELECT owner || '.' || object_name FROM dba_objects WHERE object_id = 
 FindProblems = Callable[[oracledb.AsyncConnection], AsyncIterator[Problem]]
 
 
-@Check(PAIR, NEED_DATABASE, name="database")
+@Check(PAIR, [ONE_NODE, BOTH_NODES, ARRAY, NIGHTLY], name="database")
 def check_database_is_usable(server: HealthCheckTarget) -> Problems:
     """Log on to the database, and report problems that would stop the applications.
 
