@@ -185,7 +185,9 @@ def _run_playbook(
         todo = _("Check its `hosts` and `when`")
         raise StepFailed(_("No task ran on any server"), where=playbook.name, todo=todo)
     idle = _list_plays_and_tasks_that_never_ran(events)
-    return [_("a part of {} ran on no server: {}").format(playbook.name, SEMICOLON.join(idle))] if idle else []
+    # A role can skip dozens of tasks, and the first message is quoted in the answer's first line.
+    message = _("a part of {} ran on no server: {}")
+    return [message.format(playbook.name, SEMICOLON.join(names)) for names in (idle[:3], idle[3:]) if names]
 
 
 def _list_plays_and_tasks_that_never_ran(events: list[Event]) -> list[str]:
