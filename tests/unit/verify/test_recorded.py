@@ -23,9 +23,10 @@ from lab.cli.commands import verify
 from lab.core.settings import PROJECT, LabSettings
 from lab.rehearsal.scenario import Scenario
 from lab.verify.change import read_planned_change_file
-from lab.verify.decision import NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import GO, NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 
+MEASUREMENTS = PROJECT / "docs/measurements.md"
 RECORDINGS = Path(__file__).with_name("recorded")
 RECORDED = sorted(path.name.partition(".")[0] for path in RECORDINGS.glob("*.json.xz"))
 FIRST_LINES = {
@@ -54,6 +55,21 @@ FIRST_LINES = {
     "late-cluster": "NO-GO  the outage is too long",
     "dropped-index": "NO-GO  .*CHARGES.* has no index",
 }
+# These have no recording of the present method yet. The page of measurements names them too.
+TO_RECORD = {
+    "both-rebooted",
+    "edited-agent",
+    "fencing-delay",
+    "harmless-unit",
+    "late-cluster",
+    "locked-table",
+    "rolling-patch",
+    "slow-checks",
+}
+# The first answers that led to a correction of the method. The recording is of the corrected one.
+FIRST_ANSWERS = {"slow-trigger": "NO-GO"}
+# These recordings have no decision, and are counted so. Their live cases failed, and were not repeated.
+UNDECIDED_LINES = {"new-package": "CANNOT TELL  the outages vary too much.*hang-ce00"}
 FIELDS: dict[str, TypeAdapter[Any]] = {
     name: TypeAdapter(kind)
     for name, kind in get_type_hints(ChangeVerificationReport).items()
@@ -77,15 +93,18 @@ def verify_and_record(name: str, *options: str) -> None:
         "date": f"{started:%Y-%m-%d}",
         "seconds": round((datetime.now(UTC) - started).total_seconds()),
         "first_line": next(format_report_for_terminal(report)),
-        "max_repetitions": report.programme.max_repetitions,
     }
     text = json.dumps(values).replace(str(report.folder), "runs").replace(str(PROJECT), ".")
     (RECORDINGS / f"{name}.json.xz").write_bytes(lzma.compress(text.encode()))
 
 
+def read_values(name: str) -> dict[str, Any]:
+    return json.loads(lzma.decompress((RECORDINGS / f"{name}.json.xz").read_bytes()))
+
+
 def read_recording(name: str) -> ChangeVerificationReport:
     """Return the report of a live case, which has measurements but no decision."""
-    values = json.loads(lzma.decompress((RECORDINGS / f"{name}.json.xz").read_bytes()))
+    values = read_values(name)
     plan = BeforeAfterRehearsalPlan([Scenario(*step["name"].split(": ")) for step in values["compared"]], 1)
     report = ChangeVerificationReport(read_planned_change_file(find_change(name)), LabSettings(), plan, RECORDINGS)
     vars(report).update({key: FIELDS[key].validate_python(value) for key, value in values.items() if key in FIELDS})
@@ -94,7 +113,7 @@ def read_recording(name: str) -> ChangeVerificationReport:
 
 @pytest.mark.parametrize("name", RECORDED)
 def test_the_first_line_begins_with_the_cause(name: str) -> None:
-    assert re.match(FIRST_LINES[name], next(format_report_for_terminal(read_recording(name))))
+    assert re.match((FIRST_LINES | UNDECIDED_LINES)[name], next(format_report_for_terminal(read_recording(name))))
 
 
 @pytest.mark.parametrize("name", [name for name in RECORDED if FIRST_LINES[name].startswith("GO")])
@@ -103,6 +122,22 @@ def test_a_machine_that_becomes_slower_with_the_change_gives_no_no_go(name: str)
     for runs in (runs for step in (report.latency, *report.compared) for runs in (step.after, step.again)):
         runs[:] = [replace(run, outage_s=(run.outage_s or 0) + 2) for run in runs]
     assert report.decision != NO_GO, report.reasons
+
+
+def test_every_change_has_a_recording_or_is_named_as_missing() -> None:
+    present = {name for name in RECORDED if "recorded" in read_values(name)}
+    assert FIRST_LINES.keys() - present == TO_RECORD
+    assert all(f"`{name}`" in MEASUREMENTS.read_text() for name in TO_RECORD)
+
+
+@pytest.mark.parametrize(("kind", "right", "wrong"), [("harmless", GO, NO_GO), ("harmful", NO_GO, GO)])
+def test_the_page_of_measurements_counts_the_first_answers(kind: str, right: str, wrong: str) -> None:
+    names = {name for name, line in FIRST_LINES.items() if line.startswith(right)}
+    answers = []
+    for name in names - TO_RECORD:
+        answers.append(FIRST_ANSWERS.get(name) or read_values(name)["recorded"]["first_line"].partition("  ")[0])
+    cells = [kind, len(names), *map(answers.count, (right, wrong, UNDECIDED)), len(names & TO_RECORD)]
+    assert f"| {' | '.join(map(str, cells))} |" in MEASUREMENTS.read_text()
 
 
 def test_the_guide_shows_the_recorded_answer() -> None:
