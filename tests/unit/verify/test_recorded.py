@@ -56,16 +56,7 @@ FIRST_LINES = {
     "dropped-index": "NO-GO  .*CHARGES.* has no index",
 }
 # These have no recording of the present method yet. The page of measurements names them too.
-TO_RECORD = {
-    "both-rebooted",
-    "edited-agent",
-    "fencing-delay",
-    "harmless-unit",
-    "late-cluster",
-    "locked-table",
-    "rolling-patch",
-    "slow-checks",
-}
+TO_RECORD = {"edited-agent", "fencing-delay", "harmless-unit", "late-cluster", "rolling-patch"}
 # The first answers that led to a correction of the method. The recording is of the corrected one.
 FIRST_ANSWERS = {"slow-trigger": "NO-GO"}
 # These recordings have no decision, and are counted so. Their live cases failed, and were not repeated.
