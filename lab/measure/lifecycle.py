@@ -71,7 +71,8 @@ class Watch:
     ) -> None:
         if len(targets) > MAX_TARGETS or all(map(is_url, targets)):
             raise BadInput(_("Name at least one connect string, and at most {} targets").format(MAX_TARGETS))
-        if texts and len(texts) != sum(map(is_url, targets)):
+        has_empty_text = not all(map(str.strip, texts))  # every page would have it
+        if has_empty_text or (texts and len(texts) != sum(map(is_url, targets))):
             raise BadInput(_("--expect does not match the URLs"), todo=_("Give it once for each URL, in their order"))
         self._targets = {f"#{number}": target for number, target in enumerate(targets, 1)}
         self.names = {key: account.name_target(target) for key, target in self._targets.items()}

@@ -269,6 +269,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         ["h/s", "--for", "nan"],
         ["h/s", "--rpo", "5"],
         ["h/s", "--expect", "ok"],
+        ["h/s", "http://h/", "--expect", ""],
         ["h/s"] * 9,
     ],
 )
