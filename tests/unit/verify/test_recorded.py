@@ -55,8 +55,6 @@ FIRST_LINES = {
     "late-cluster": "NO-GO  the outage is too long",
     "dropped-index": "NO-GO  .*CHARGES.* has no index",
 }
-# These have no recording of the present method yet. The page of measurements names them too.
-TO_RECORD = {"edited-agent", "fencing-delay", "harmless-unit", "late-cluster", "rolling-patch"}
 # The first answers that led to a correction of the method. The recording is of the corrected one.
 FIRST_ANSWERS = {"slow-trigger": "NO-GO"}
 # These recordings have no decision, and are counted so. Their live cases failed, and were not repeated.
@@ -115,19 +113,18 @@ def test_a_machine_that_becomes_slower_with_the_change_gives_no_no_go(name: str)
     assert report.decision != NO_GO, report.reasons
 
 
-def test_every_change_has_a_recording_or_is_named_as_missing() -> None:
+def test_every_change_has_a_recording_of_the_present_method() -> None:
     present = {name for name in RECORDED if "recorded" in read_values(name)}
-    assert FIRST_LINES.keys() - present == TO_RECORD
-    assert all(f"`{name}`" in MEASUREMENTS.read_text() for name in TO_RECORD)
+    assert present == FIRST_LINES.keys()
 
 
 @pytest.mark.parametrize(("kind", "right", "wrong"), [("harmless", GO, NO_GO), ("harmful", NO_GO, GO)])
 def test_the_page_of_measurements_counts_the_first_answers(kind: str, right: str, wrong: str) -> None:
     names = {name for name, line in FIRST_LINES.items() if line.startswith(right)}
     answers = []
-    for name in names - TO_RECORD:
+    for name in names:
         answers.append(FIRST_ANSWERS.get(name) or read_values(name)["recorded"]["first_line"].partition("  ")[0])
-    cells = [kind, len(names), *map(answers.count, (right, wrong, UNDECIDED)), len(names & TO_RECORD)]
+    cells = [kind, len(names), *map(answers.count, (right, wrong, UNDECIDED))]
     assert f"| {' | '.join(map(str, cells))} |" in MEASUREMENTS.read_text()
 
 
