@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 from typing import Final
 
@@ -25,6 +26,8 @@ class EngineCapabilities:
             measures both before the first rehearsal. See `lab.rehearsal.control`.
         verify_files: The command that lists damaged data files while the database runs.
         show_settings: The command that prints the settings that the data dictionary does not show.
+        stamp_tables: The command that prints a stamp for each table, which changes with every write to it.
+        max_data_gib: The most user data that one database may hold.
         shipping_s: Seconds added to the allowed lag and data loss, because the standby gets only archived logs.
         limits_archive: Whether `dbstandby archive-limit` can make the primary stop with ORA-00257.
         data_guard_views: Whether V$DATAGUARD_STATS, V$ARCHIVE_DEST_STATUS and the alert log show transport and apply.
@@ -38,6 +41,8 @@ class EngineCapabilities:
     needs_control_experiment: bool = False
     verify_files: str = ""
     show_settings: str = ""
+    stamp_tables: str = ""
+    max_data_gib: float = math.inf
     shipping_s: float = 0.0
     limits_archive: bool = True
     data_guard_views: bool = True
@@ -56,6 +61,7 @@ FREE_EDITION = EngineCapabilities(
     oracle_dumps=True,
     needs_control_experiment=True,
     show_settings="/usr/local/lib/lab-oracle/dbsettings",
+    max_data_gib=12,
     shipping_s=25,
     limits_archive=False,
     data_guard_views=False,
@@ -67,6 +73,7 @@ CAPABILITIES = {
         oracle_dumps=False,
         own_grammar=True,
         changes_character_set=True,
+        stamp_tables="/opt/oracle/bin/dbstamps",
         verify_files="/opt/oracle/bin/dbverify",
         show_settings="/opt/oracle/bin/dbsettings",
     ),

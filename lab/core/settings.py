@@ -33,6 +33,7 @@ DEFAULT_NAME = "hospital"
 DEFAULT_SUBNET = "10.213.0.0/20"
 ENGINES = ("standin", "oracle-xe", "oracle-free")
 SIZES = ("tiny", "small", "full")
+ALLOWANCE_S_PER_GIB = 600  # several times what a nightly copy takes on two cores (docs/measurements.md)
 Variables = Mapping[str, Mapping[str, Any]]  # group of servers -> variables of their roles
 
 
@@ -48,6 +49,7 @@ class LabSettings:
         addresses: Server or service name -> the last octet of its LAN address, to override the default.
         standby: Whether the replica has the second site, with the standby database.
         keep_standby: Whether the user asked for that site. If not, a rehearsal that does not need it removes it.
+        data_gib: The measured size of a site's own data, rounded up. It is 0 if they are small.
     """
 
     name: str = DEFAULT_NAME
@@ -59,6 +61,12 @@ class LabSettings:
     addresses: Mapping[str, int] = field(default_factory=dict)
     standby: bool = False
     keep_standby: bool = False
+    data_gib: int = 0
+
+    @property
+    def data_allowance_s(self) -> int:
+        """How much longer the lab waits for a step that reads or copies all data. The plan's limits do not change."""
+        return ALLOWANCE_S_PER_GIB * self.data_gib
 
     @property
     def state(self) -> Path:

@@ -167,7 +167,8 @@ class Topology:
     def lun_size_bytes(self) -> int:
         """The size of the LUN that the disk array presents to the database servers."""
         empty = self.raw["vars"]["lab_empty_gib"].get(self.settings.engine, 0)
-        return int(self.raw["vars"]["lab_lun_gib"][self.settings.size] + empty) << 30
+        own = 4 * self.settings.data_gib  # the data, a restored backup beside them, and as much again to grow
+        return int(self.raw["vars"]["lab_lun_gib"][self.settings.size] + empty + own) << 30
 
     @cached_property
     def inventory(self) -> dict[str, Any]:
@@ -192,6 +193,7 @@ class Topology:
             "lab_name": self.settings.name,
             "lab_engine": self.settings.engine,
             "lab_encrypts_dumps": CAPABILITIES[self.settings.engine].encrypts_dumps,
+            "emergency_server_stamp_command": CAPABILITIES[self.settings.engine].stamp_tables,
             "lab_size": self.settings.size,
             "server_power_authority": str(self.settings.bmc_ca_file),
             "lab_networks": networks,

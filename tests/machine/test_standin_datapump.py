@@ -2,12 +2,16 @@
 
 import json
 import threading
+from unittest.mock import MagicMock
 
 import docker
 import pytest
 
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.standin import build_standin_image
+from lab.services.emergency import checksums
+from lab.services.emergency.copies import DatabaseCopy
+from lab.services.emergency.row_hash import build_row_hash
 from standin.tests.wire.standin_container import start
 
 pytestmark = pytest.mark.machine
@@ -145,3 +149,40 @@ def test_a_wrong_password_from_a_parfile_is_refused(standin):
     assert right.returncode == 0, right.stdout + right.stderr
     wrong = standin.run("expdp", "parfile=-", text="userid=system/wrong\nschemas=APP\ndumpfile=wrong.dmp\n")
     assert wrong.returncode == 1 and "ORA-01017" in wrong.stderr
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize(
+    ("sql", "named"),
+    [
+        ("update prices set n = 2", "PRICES"),
+        ("truncate table prices", "PRICES"),
+        ("alter table prices drop column m", "columns"),
+        ("update prices set n = n", ""),
+    ],
+)
+def test_a_stored_copy_is_read_only_where_it_was_written(standin, monkeypatch, sql, named):
+    def run(statement):
+        with standin.connect() as connection:
+            connection.cursor().execute(statement)
+            connection.commit()
+
+    def run_program(words, *_):
+        result = standin.run(*words)
+        assert result.returncode == 0, result.stderr
+        return result.stdout
+
+    settings = MagicMock(stamp_command="dbstamps")
+    hashed = MagicMock(wraps=build_row_hash)
+    monkeypatch.setattr(checksums, "open_connection", lambda *_: standin.connect())
+    monkeypatch.setattr(checksums, "run_program", run_program)
+    run("create table prices as select 1 n, 1 m from dual")
+    try:
+        copy = checksums.with_current_checksums(settings, DatabaseCopy("APP", "", 0, 0, "whole", 0, {}))
+        monkeypatch.setattr(checksums, "build_row_hash", hashed)
+        assert not checksums.describe_checksum_mismatch(settings, copy) and not hashed.called
+        run(sql)
+        assert checksums.describe_checksum_mismatch(settings, copy).rpartition(": ")[2] == named
+        assert hashed.call_count <= 1
+    finally:
+        run("drop table prices purge")

@@ -15,7 +15,7 @@ from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
 from lab.cli.output import wrap_to_terminal
 from lab.core.errors import LabNotRunning
-from lab.core.problems import Severity, format_problem_lines
+from lab.core.problems import Code, Problem, Severity, format_problem_lines
 from lab.core.terms import translate_status_word
 from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text, _, labelled, local
 from lab.core.topology import Topology
@@ -51,7 +51,7 @@ def command(options: Options, metrics: bool) -> int:
     if not status.has_containers:
         raise LabNotRunning(_("Lab {!r} is not up").format(status.lab), todo=_("Run `lab up`"))
     emergency = copy.result()
-    status = replace(status, checked=(*status.checked, *(emergency.problems if emergency else ())))
+    status = replace(status, checked=(*status.checked, *_list_problems_of_copy(status, emergency, lab.topology)))
     unchecked = [problem for problem in dict.fromkeys(status.checked) if problem.severity is Severity.NOT_CHECKED]
     if metrics:
         echo(format_prometheus_metrics(status, emergency))
@@ -72,6 +72,17 @@ def command(options: Options, metrics: bool) -> int:
             lines += [labelled(label, line) for line in format_problem_lines(problems)]
         echo(wrap_to_terminal(NEWLINE.join(lines)))
     return 1 if status.problems else 0
+
+
+def _list_problems_of_copy(
+    status: LabStatus, emergency: EmergencyServerStatus | None, topology: Topology
+) -> tuple[Problem, ...]:
+    """Return the emergency server's problems. No answer is one too, unless the server is already reported as off."""
+    if emergency:
+        return emergency.problems
+    name = topology.group("emergency")[0].name
+    is_on = any(host.name == name and host.is_in_expected_state for host in status.hosts)
+    return (Code.CHECK_FAILED("lab-emergency", Code.NOT_REACHED.message, host=name),) if is_on else ()
 
 
 def format_prometheus_metrics(status: LabStatus, emergency_status: EmergencyServerStatus | None) -> str:

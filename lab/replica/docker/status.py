@@ -113,7 +113,7 @@ class EmergencyServerStatus:
 def read_emergency_server_status(topology: Topology, *, verify: bool = False) -> EmergencyServerStatus | None:
     """Return the status that the emergency server reports, or None if it does not respond.
 
-    With `verify`, the server also reads its whole database copy to verify it.
+    With `verify`, the server also checks that its copy has not changed since the night.
     """
     host, command = topology.group("emergency")[0], ["lab-emergency", "status", *(["--verify"] if verify else [])]
     try:

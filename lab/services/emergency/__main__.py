@@ -16,7 +16,7 @@ from lab.services.emergency.backup_store import fetch_backup_from_main
 from lab.services.emergency.business import CALL_TIMEOUT_S, MERGE_GROUP_SIZE, EmergencyDbActivationStep, EmergencyPlugin
 from lab.services.emergency.checksums import describe_checksum_mismatch
 from lab.services.emergency.commands import DataPumpDumpFile
-from lab.services.emergency.copies import read_database_copy_catalog, utc_now
+from lab.services.emergency.copies import read_database_copy_catalog, utc_now, without_checksums
 from lab.services.emergency.facts import open_connection, read_schema_statistics
 from lab.services.emergency.merge_script import run_merge_script
 from lab.services.emergency.nightly import NightlyCopyJob
@@ -47,11 +47,12 @@ def run_nightly_database_copy(settings: EmergencySettings, way: str | None) -> N
     is 2.
     """
     run_settings = replace(settings, way=way or settings.way)
-    print_json(asdict(NightlyCopyJob(run_settings, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()))
+    copy = NightlyCopyJob(run_settings, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()
+    print_json(asdict(copy, dict_factory=without_checksums))
 
 
 @cli.command("status", epilog="Example: lab-emergency status")
-@click.option("--verify", is_flag=True, help="Also read the copy, and compare it with its checksums.")
+@click.option("--verify", is_flag=True, help="Also check that the copy has not changed since it was verified.")
 @click.pass_obj
 def print_emergency_server_status(settings: EmergencySettings, verify: bool) -> None:
     """Show the copies, the last alarm, and whether the system is in use, as JSON.
@@ -70,7 +71,7 @@ def print_emergency_server_status(settings: EmergencySettings, verify: bool) -> 
     summary = {"age_s": age, "concerns": problems, "opening": opening.as_dict() if opening else None}
     print_json(
         {
-            **copies.as_dict(),
+            **asdict(copies, dict_factory=without_checksums),
             **summary,
             "notice": read_saved_alarm_message(settings.state),
             "zh": translations(problems),
@@ -125,7 +126,7 @@ def print_database_copy_statistics(settings: EmergencySettings) -> None:
 def declare_emergency_system_in_use(settings: EmergencySettings, who: str, accept_copy: str, main_is_up: bool) -> None:
     """Declare the use of the emergency system, and record who declared it and with which copy.
 
-    The copy is compared with its checksums first. If it was changed, the newest unchanged one is used instead.
+    If the copy was changed after it was verified, the newest unchanged one is used instead.
     """
     opening = declaration.declare_emergency_and_select_copy(
         settings, who, accept_copy=accept_copy, main_is_up=main_is_up

@@ -31,6 +31,7 @@ class DatabaseCopy:
         newest: The time of the last business operation in the copy; empty if there are no operations.
         warning: Non-fatal Data Pump errors.
         checksums: Checksums of the tables and object definitions, used to detect later changes.
+        stamps: For each table, a text that changes with every write. See `checksums.py`.
     """
 
     schema: str
@@ -43,6 +44,7 @@ class DatabaseCopy:
     newest: str = ""
     warning: str = ""
     checksums: dict[str, str] = field(default_factory=dict)
+    stamps: dict[str, str] = field(default_factory=dict)
 
     def age(self, now: datetime) -> timedelta:
         """Return the copy's age, which is the data loss (RPO) if it is activated now."""
@@ -89,11 +91,9 @@ class DatabaseCopyCatalog:
             copy, tuple(older for older in self.verified_copies if older.schema != copy.schema)[: copies_to_keep - 1]
         )
 
-    def with_checksums(self, schema: str, checksums: dict[str, str]) -> DatabaseCopyCatalog:
-        """Return a new record in which the database copy in `schema` has the given checksums."""
-        copies = [
-            replace(copy, checksums=checksums) if copy.schema == schema else copy for copy in self.verified_copies
-        ]
+    def with_updated_copy(self, updated: DatabaseCopy) -> DatabaseCopyCatalog:
+        """Return a new record in which `updated` replaces the verified copy in the same schema."""
+        copies = [updated if copy.schema == updated.schema else copy for copy in self.verified_copies]
         return replace(self, current=copies[0], kept=tuple(copies[1:])) if self.current else self
 
     def with_nightly_job_failure(self, alarm: NightlyCopyAlarm) -> DatabaseCopyCatalog:
@@ -137,10 +137,10 @@ def read_database_copy_catalog(state_folder: Path) -> DatabaseCopyCatalog:
         values = json.loads(path.read_text(encoding="utf-8"))
         current, alarm, rejected = values["current"], values["alarm"], values.get("rejected")
         return DatabaseCopyCatalog(
-            DatabaseCopy(**current) if current else None,
-            tuple(DatabaseCopy(**entry) for entry in values["kept"]),
+            _read_copy(current) if current else None,
+            tuple(_read_copy(entry) for entry in values["kept"]),
             NightlyCopyAlarm(**alarm) if alarm else None,
-            DatabaseCopy(**rejected) if rejected else None,
+            _read_copy(rejected) if rejected else None,
         )
     except FileNotFoundError:
         return DatabaseCopyCatalog()
@@ -150,6 +150,16 @@ def read_database_copy_catalog(state_folder: Path) -> DatabaseCopyCatalog:
             where=f"{path}: {error!r}",
             todo="Move the file away and make a new copy",
         ) from None
+
+
+def _read_copy(values: dict[str, Any]) -> DatabaseCopy:
+    copy = DatabaseCopy(**values)
+    return copy if "stamps" in values else replace(copy, checksums={})  # version 2.1 computed them differently
+
+
+def without_checksums(fields: list[tuple[str, Any]]) -> dict[str, Any]:
+    """Serve as `dict_factory` of `asdict` for output. A large schema has thousands of checksums and stamps."""
+    return {name: value for name, value in fields if name not in ("checksums", "stamps")}
 
 
 def write_database_copy_catalog(state_folder: Path, catalog: DatabaseCopyCatalog) -> None:

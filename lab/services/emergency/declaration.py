@@ -17,7 +17,7 @@ import oracledb
 from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
 from lab.services.emergency.business import EmergencyDbActivationResult, EmergencyDbActivationStep, EmergencyPlugin
-from lab.services.emergency.checksums import compute_copy_checksums, describe_checksum_mismatch
+from lab.services.emergency.checksums import describe_checksum_mismatch, with_current_checksums
 from lab.services.emergency.commands import run_program
 from lab.services.emergency.copies import (
     DatabaseCopy,
@@ -184,10 +184,11 @@ def record_emergency_data_merged(settings: EmergencySettings, *, merged: bool = 
     """
     opening = _require_declared_emergency(settings) if merged else read_last_emergency_activation(settings.state)
     if opening and merged:  # use has changed the copy, and it may be needed again before the next nightly run
-        checksums = compute_copy_checksums(settings, opening.schema)
-        write_database_copy_catalog(
-            settings.state, read_database_copy_catalog(settings.state).with_checksums(opening.schema, checksums)
-        )
+        catalog = read_database_copy_catalog(settings.state)
+        for copy in catalog.verified_copies:
+            if copy.schema == opening.schema:
+                updated = with_current_checksums(settings, copy)
+                write_database_copy_catalog(settings.state, catalog.with_updated_copy(updated))
     if opening:
         _save_activation_record(settings, replace(opening, merged=utc_now().isoformat() if merged else ""))
 

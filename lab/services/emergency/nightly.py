@@ -17,7 +17,7 @@ import oracledb
 
 from lab.core.errors import BadInput, LabBusy, LabError, StepFailed
 from lab.core.text import Say
-from lab.services.emergency.checksums import compute_copy_checksums
+from lab.services.emergency.checksums import with_current_checksums
 from lab.services.emergency.commands import Deadline, LocalDatabase, MainServerDumpClient, require_free_space
 from lab.services.emergency.copies import (
     DatabaseCopy,
@@ -111,12 +111,10 @@ class NightlyCopyJob:
                 with self._record_stage_progress_and_time("verify"):
                     compared = local_db.compare_with_dump(dump_file, schema, import_error)
                     newest = self._require_copy_statistics_match(schema, main, empty)
-                    checksums = compute_copy_checksums(settings, schema)
+                    copy = with_current_checksums(settings, copy)
                 with self._record_stage_progress_and_time("switch"):
                     deadline.remaining_s  # noqa: B018 - raises where it is too late
-                    return self._record_as_current_database_copy(
-                        replace(copy, newest=newest, checksums=checksums), compared
-                    )
+                    return self._record_as_current_database_copy(replace(copy, newest=newest), compared)
 
     def _refuse_if_unmerged_data(self) -> None:
         opening = read_last_emergency_activation(self.settings.state)

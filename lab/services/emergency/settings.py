@@ -47,6 +47,7 @@ class EmergencySettings:
         notice: A command that reads an alarm message from standard input and sends it; may be empty.
         own: The SQL for a hospital's own schema; None for the sample hospital.
         firewall: A command that allows LAN access to the database only while the emergency system is open.
+        stamp_command: The engine's command that prints the tables' stamps. If empty, the data dictionary is asked.
     """
 
     source: MainServerSettings
@@ -68,6 +69,7 @@ class EmergencySettings:
     notice: tuple[str, ...]
     own: HospitalEmergencySql | None = None
     firewall: str = ""
+    stamp_command: str = ""
 
     @property
     def transaction_log_table_name(self) -> str:

@@ -37,6 +37,7 @@ emergency_server_notice: [wall]
 # Hours after which a copy is stale, and mebibytes that must be free before anything begins.
 emergency_server_stale_hours: 30
 emergency_server_spare_mib: 256
+emergency_server_stamp_command: ""
 # Encryption password of the dumps. Empty: not encrypted.
 emergency_server_encryption_password: ""
 # Where the database keeps its files, and where Data Pump reads dumps.

@@ -28,6 +28,7 @@ argument_specs:
       emergency_server_due: {type: str, default: "*-*-* 07:00:00", description: "When it checks, in systemd's syntax."}
       emergency_server_notice: {type: list, elements: str, default: [wall], description: Command that sends an alarm's text to people.}
       emergency_server_stale_hours: {type: int, default: 30, description: Hours after which a copy is stale.}
+      emergency_server_stamp_command: {type: str, default: "", description: "The engine's command that shows written tables; empty: ask the dictionary."}
       emergency_server_spare_mib: {type: int, default: 256, description: Mebibytes that must be free before a copy begins.}
       emergency_server_encryption_password: {type: str, default: "", description: "Password that encrypts the dumps, as in dump_source."}
       emergency_server_storage: {type: path, default: /opt/oracle/oradata, description: Where the database keeps its files.}

@@ -22,7 +22,7 @@ from lab.sample.emergency.merge import merge_emergency_rows_into_main
 from lab.sample.emergency.merge_undo import undo_merge
 from lab.services.emergency.__main__ import cli
 from lab.services.emergency.business import MERGE_GROUP_SIZE, SEQUENCE_GAP, EmergencyDbActivationResult, MergeResult
-from lab.services.emergency.checksums import compute_copy_checksums
+from lab.services.emergency.checksums import with_current_checksums
 from lab.services.emergency.copies import DatabaseCopy, DatabaseCopyCatalog, utc_now, write_database_copy_catalog
 from tests.integration.connection_loss import Dying
 from tests.integration.sample.his.hospital import Hospital, hospital_of_its_own
@@ -285,9 +285,7 @@ def test_commands_run_and_report_missing_input(emergency: Hospital, main: Hospit
     with emergency.connect() as connection, connection.cursor() as cursor:
         cursor.execute(f'ALTER USER his IDENTIFIED BY "{main.settings.password}"')
     settings = replace(made, source=replace(made.source, dsn=main.settings.dsn))
-    copy = DatabaseCopy(
-        "HIS", utc_now().isoformat(), 1, 1, "whole", 1, {}, checksums=compute_copy_checksums(settings, "HIS")
-    )
+    copy = with_current_checksums(settings, DatabaseCopy("HIS", utc_now().isoformat(), 1, 1, "whole", 1, {}))
     write_database_copy_catalog(settings.state, DatabaseCopyCatalog(copy))
     path = tmp_path / "emergency.json"
     path.write_text(json.dumps(asdict(settings), default=str))

@@ -19,7 +19,7 @@ from typing import Any
 import pytest
 
 from lab.core.errors import BadInput, LabBusy, LabError, StepFailed
-from lab.services.emergency import checksums, commands, declaration, nightly
+from lab.services.emergency import commands, declaration, nightly
 from lab.services.emergency.business import EmergencyDbActivationStep
 from lab.services.emergency.commands import DataPumpDumpFile, Deadline, MainServerDumpClient
 from lab.services.emergency.copies import (
@@ -81,8 +81,9 @@ def settings(tmp_path: Path) -> EmergencySettings:
 
 @pytest.fixture(autouse=True)
 def unchanged_copies(monkeypatch: pytest.MonkeyPatch) -> None:
-    for module in (checksums, declaration, nightly):
-        monkeypatch.setattr(module, "compute_copy_checksums", lambda *_: SUMS)
+    for module in (declaration, nightly):
+        monkeypatch.setattr(module, "with_current_checksums", lambda _, copy: replace(copy, checksums=SUMS))
+    monkeypatch.setattr(declaration, "describe_checksum_mismatch", lambda *_: "")
 
 
 class World:

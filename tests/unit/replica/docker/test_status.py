@@ -75,3 +75,4 @@ def test_the_status_of_an_unhealthy_lab_with_a_standby_fits_80_columns(language:
     assert main(["status", "--lang", language]) == 1
     output = capsys.readouterr().out
     assert max(map(cell_len, output.splitlines())) <= 80 and "…" not in output and "standby-server" in output
+    assert "lab-emergency" in output, "a check of the copy without an answer is a problem"
