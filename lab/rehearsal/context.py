@@ -230,6 +230,8 @@ class RunContext:
         )
         folder.update_run_json(parameters={"run": run, "pace": vars(self.scenario.pace), "groups": dict(config.areas)})
         folder.update_run_json(reads=config.probed and not config.own)
+        if left_out := self.lab.hospital.read_left_out():
+            folder.update_run_json(left_out=[item.title for item in left_out])
         clients = WorkloadProcess(config, folder.log_folder / "desks.log", module=self.workload.module or module)
         self.clients = self.workload.start_or_reuse_clients(clients)
         return self.clients is not clients

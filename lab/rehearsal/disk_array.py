@@ -147,7 +147,8 @@ class DiskArray:
                 rebuild_failed_disks(topology)
             return status.health == HEALTHY and not status.concerns
 
-        wait_until(healthy, REBUILD_SECONDS, _("the array to be healthy"), interval=0.5)
+        timeout_s = REBUILD_SECONDS + self.context.lab.settings.data_allowance_s
+        wait_until(healthy, timeout_s, _("the array to be healthy"), interval=0.5)
         record.add_timeline_entry("rebuild", begin, name="rebuild", until=record.now())
         return _("the array was healthy after {:.0f} s").format(record.now() - begin)
 

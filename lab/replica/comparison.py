@@ -7,19 +7,22 @@ that the clients' writes can have passed through. Results hold names and counts,
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import chain, islice
 from typing import Any
 
 import oracledb
 
+from lab.replica.large_tables import read_group_sums
 from lab.replica.queries import fetch_dictionary_rows
 from lab.replica.snapshot import TABLES, Values, list_table_columns, read_rows
+from lab.services.emergency.row_hash import read_columns
 
 Row = Mapping[str, Any]
 MAX_ROWS = 200_000  # a larger table is kept in memory as one checksum for each of so many groups of rows
 GROUPED = ("(checksum of a group of rows)",)
+SUMMED = ("(number of rows)", "(checksum)")  # of each group, computed by the database
 # rows of a table that clients may change and change back, beyond as many as they visibly changed
 MAX_REVERTED_ROWS = 10
 SEQUENCES = "(sequences)"
@@ -140,31 +143,58 @@ class CopyVersusSourceResult:
         return self
 
 
-def read_schema_contents(connection: oracledb.Connection, keys_from: Contents | None = None) -> Contents:
+def read_schema_contents(
+    connection: oracledb.Connection, keys_from: Contents | None = None, summed: Mapping[str, int] | None = None
+) -> Contents:
     """Read the connected user's sequences, object definitions, and a consistent snapshot of all tables.
 
-    `keys_from` is an earlier result of this function. If it is given, its key columns are reused, so that
-    the two results can be compared. Raises oracledb.Error or QueryRejected.
+    Args:
+        keys_from: An earlier result. Its key columns and groups are reused, so that the two can be compared.
+        summed: For a first reading, the result of `choose_summed_tables`.
+
+    Raises:
+        oracledb.Error, QueryRejected: A query failed.
     """
+    return begin_reading(connection, keys_from, summed)()
+
+
+def begin_reading(
+    connection: oracledb.Connection, keys_from: Contents | None = None, summed: Mapping[str, int] | None = None
+) -> Callable[[], Contents]:
+    """Do the quick part of `read_schema_contents`, and return a function that reads the rows as they are now."""
     connection.rollback()
-    with connection.cursor() as cursor:
-        cursor.arraysize = cursor.prefetchrows = 2_000
-        names = [name for (name,) in fetch_dictionary_rows(cursor, TABLES)]
-        keys = {name: table.key for name, table in keys_from.items()} if keys_from else _read_primary_keys(cursor)
-        contents = {
-            SEQUENCES: TableRowsByPrimaryKey.from_rows(
-                ("name", "number"), ("name",), fetch_dictionary_rows(cursor, LAST_NUMBERS)
-            )
-        }
-        for name, query in DEFINITIONS.items():
-            texts = [tuple(str(value or "").strip() for value in row) for row in fetch_dictionary_rows(cursor, query)]
-            contents[name] = TableRowsByPrimaryKey.from_rows(("definition",), (), [(row,) for row in texts if row[-1]])
-        cursor.execute("SET TRANSACTION READ ONLY")
-        for name in names:
-            contents[name.lower()] = _read_table_rows_by_primary_key(
-                cursor, name, keys.get(name.lower(), ()), (keys_from or {}).get(name.lower())
-            )
-    connection.rollback()
+    cursor = connection.cursor()
+    cursor.arraysize = cursor.prefetchrows = 2_000
+    names = [name for (name,) in fetch_dictionary_rows(cursor, TABLES)]
+    earlier = keys_from or {}
+    keys = {name: table.key for name, table in earlier.items()} or _read_primary_keys(cursor)
+    groups = {name.lower(): count for name, count in (summed or {}).items()}
+    groups |= {name: len(table.rows) for name, table in earlier.items() if table.columns == SUMMED}
+    contents = _read_definitions(cursor)
+    cursor.execute("SET TRANSACTION READ ONLY")
+    cursor.execute("SELECT 1 FROM dual").fetchall()  # the stand-in fixes the moment at the first query
+
+    def finish() -> Contents:
+        columns = read_columns(cursor) if groups else {}
+        for table in names:
+            name = table.lower()
+            if name in groups:
+                sums = read_group_sums(cursor, table, columns[table], groups[name])
+                contents[name] = TableRowsByPrimaryKey(SUMMED, (), sums)
+            else:
+                contents[name] = _read_table_rows_by_primary_key(cursor, table, keys.get(name, ()), earlier.get(name))
+        connection.rollback()
+        return contents
+
+    return finish
+
+
+def _read_definitions(cursor: oracledb.Cursor) -> dict[str, TableRowsByPrimaryKey]:
+    numbers = fetch_dictionary_rows(cursor, LAST_NUMBERS)
+    contents = {SEQUENCES: TableRowsByPrimaryKey.from_rows(("name", "number"), ("name",), numbers)}
+    for name, query in DEFINITIONS.items():
+        texts = [tuple(str(value or "").strip() for value in row) for row in fetch_dictionary_rows(cursor, query)]
+        contents[name] = TableRowsByPrimaryKey.from_rows(("definition",), (), [(row,) for row in texts if row[-1]])
     return contents
 
 
@@ -336,7 +366,7 @@ def _record_row_differences_of_table(
     allowed: PossibleRowChanges,
 ) -> None:
     new, updated = source_after[name], allowed.updates.get(name, ())
-    result.compared += len(copy.rows)
+    result.compared += sum(row[0] for row in copy.rows.values()) if copy.columns == SUMMED else len(copy.rows)
     visible = sum(new.rows.get(key) != row for key, row in before.rows.items())
     vanishes = name in allowed.deletes or bool(updated and (not before.key or before.rows.keys() - new.rows.keys()))
     if before.columns == GROUPED:

@@ -65,6 +65,7 @@ from lab.replica.site.application_servers import temporarily_stop_application, w
 from lab.replica.site.diagnosis import explain_timeout_with_connect_string
 from lab.replica.site.hospital import HospitalDatabase, make_hospital_database
 from lab.replica.site.loader import read_site
+from lab.replica.site.trial_load import load_on_temporary_server, read_measured_gib
 from lab.services.standby.state import DR
 
 
@@ -130,6 +131,9 @@ class Lab:
             with self._record_phase_duration("prepare"):
                 self._prepare_machine(progress)
             with self._record_phase_duration("images"):
+                disks = list_volume_names_for_server_type(self.topology, "disk")
+                if new_data or not find_image_that_initialised_disks(self.client, self.settings, disks):
+                    self._follow_size_of_data(progress)
                 images = self.prepare_image_store(progress).build_missing_images()
             watch = ReplicaStartupMonitor(self.topology, progress)
             with self._record_phase_duration("start"):
@@ -141,6 +145,21 @@ class Lab:
             with self._record_phase_duration("serve"):
                 self._finish_startup_and_prepare_schema(watch, started, new_data=new_data)
         return LabStartReport(started, self._seconds)
+
+    def _follow_size_of_data(self, progress: Say) -> bool:
+        """Try a new schema on a temporary server, and store its size. Return whether the LUN must be made again."""
+        site = read_site(self.settings.site)
+        if site.package or site.application.get("creates_schema"):  # their tables do not come from schema/
+            return False
+        gib = read_measured_gib(site, self.settings.engine)
+        if gib is None:
+            gib = load_on_temporary_server(self.prepare_image_store(progress), site)
+        if gib == self.settings.data_gib:
+            return False
+        preflight.require_room_for_data(preflight.measure_free_resources(self.client), gib)
+        mark_disks_for_reset(self.settings)
+        self._replace_settings(data_gib=gib)
+        return True
 
     def _prepare_machine(self, progress: Say) -> None:
         running = sum(c.status == RUNNING for c in cleanup.list_lab_containers(self.client, self.settings, "server"))
@@ -349,6 +368,9 @@ class Lab:
                 keep_server_logs(self.topology, get_engine(self.settings.engine).command_by_database_action["log"])
                 self._forget_data_and_temporary_standby()
             images, golden = self._read_saved_docker_image_tags()
+            if self._follow_size_of_data(progress):
+                self.down(progress=progress)
+                return self.up(progress)
             with self._record_phase_duration("refill"):
                 progress(_("restoring all servers and the initial data"))
                 remove_containers(self.client, cleanup.list_lab_containers(self.client, self.settings, "server"))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -46,9 +46,11 @@ NO_TABLE = TableSnapshot({}, Counter())
 
 
 def read_snapshot(
-    connection: oracledb.Connection, column_filter: Callable[[str, str], bool] = lambda *_: True
+    connection: oracledb.Connection,
+    column_filter: Callable[[str, str], bool] = lambda *_: True,
+    skipped: Collection[str] = (),
 ) -> Snapshot:
-    """Read all tables of the connected user in one read-only transaction.
+    """Read all tables of the connected user, except those `skipped`, in one read-only transaction.
 
     Any open transaction is rolled back first. The keys of the result are lower-case table names.
     A column is read if `column_filter(table, column)` is true. If no column of a table is wanted, only the
@@ -57,7 +59,7 @@ def read_snapshot(
     connection.rollback()
     with connection.cursor() as cursor:
         cursor.arraysize = cursor.prefetchrows = 2_000
-        names = [name for (name,) in fetch_dictionary_rows(cursor, TABLES)]
+        names = [name for (name,) in fetch_dictionary_rows(cursor, TABLES) if name not in skipped]
         cursor.execute("SET TRANSACTION READ ONLY")
         snapshot = {name.lower(): _read_table_snapshot(cursor, name, column_filter) for name in sorted(names)}
     connection.rollback()

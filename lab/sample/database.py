@@ -14,6 +14,7 @@ from lab.plan.areas import HospitalArea
 from lab.replica.comparison import Contents, PossibleRowChanges
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.site.left_out import LeftOut
 from lab.replica.site.site import Site
 from lab.replica.snapshot import Snapshot, read_snapshot
 from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome, post_and_classify
@@ -47,6 +48,10 @@ class SampleDatabase:
     def prepare_schema(self, say: Say, *, recreate_outdated: bool) -> None:
         """Do nothing, because the sample hospital's schema and data already exist on the shared storage."""
 
+    def read_left_out(self) -> list[LeftOut]:
+        """Return nothing, because the sample's schema is loaded strictly."""
+        return []
+
     def check_operations(self, say: Say) -> None:
         """Skip the trial of the business operations, because the sample application has its own tests."""
 
@@ -71,6 +76,10 @@ class SampleDatabase:
         When a database copy is compared with its source, the rules separate normal changes from damage.
         """
         return SampleRowChangeRules(transaction_column="op_key")
+
+    def choose_summed_tables(self, connection: oracledb.Connection) -> dict[str, int]:
+        """Return no table, because the sample's checks need the rows."""
+        return {}
 
     def tables_changed_by_activation(self, connection: oracledb.Connection) -> set[str]:
         """Return the names of the tables that may change when a database copy becomes the emergency system."""

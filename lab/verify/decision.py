@@ -9,8 +9,9 @@ from typing import Any
 
 from lab.core.privacy import mask_secrets
 from lab.core.settings import LabSettings
-from lab.core.text import COLON, SEMICOLON, _
+from lab.core.text import COLON, COMMA, SEMICOLON, _
 from lab.rehearsal.suites.marks import Rehearsal
+from lab.results.checkers.judge import LEFT_OUT
 from lab.verify.change import PlannedProductionChange
 from lab.verify.comparison import MIN_RUNS
 from lab.verify.latency import LatencyComparison
@@ -74,6 +75,7 @@ class ChangeVerificationReport:
         objections: Problems found outside the runs, such as a foreign key without an index.
         doubts: Problems found outside the runs that may not be the change's fault.
         engine_differences: Messages about differences between the stand-in and Oracle that the change touches.
+        left_out: The titles of what the engine rejected in the site's schema.
         left: What the rollback did not restore: its name, and how it differs.
         looked_at: The number of settings and database objects compared after the rollback.
         servers_left_down: Messages about servers that the change switched off, or rebooted without their units.
@@ -95,6 +97,7 @@ class ChangeVerificationReport:
     doubts: list[str] = field(default_factory=list)
     unexercised: list[str] = field(default_factory=list)
     engine_differences: list[str] = field(default_factory=list)
+    left_out: list[str] = field(default_factory=list)
     left: dict[str, str] = field(default_factory=dict)
     looked_at: int = 0
     servers_left_down: list[str] = field(default_factory=list)
@@ -147,7 +150,8 @@ class ChangeVerificationReport:
     @property
     def untested_parts(self) -> list[str]:
         """Messages about the parts of the change that were not applied, not used, or not tried as on Oracle."""
-        return [*map(mask_secrets, (*self.unexercised, *self.engine_differences))]
+        left_out = [LEFT_OUT.format(COMMA.join(self.left_out))] if self.left_out else []
+        return [*map(mask_secrets, (*self.unexercised, *self.engine_differences, *left_out))]
 
     @property
     def modifications(self) -> list[StepComparison]:

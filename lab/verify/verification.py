@@ -27,6 +27,7 @@ from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.pressure import is_machine_busy
 from lab.replica.provision import Lab
+from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.loader import read_site
 from lab.results.control import mark_noise_harmless
 from lab.results.store import create_dated_folder, ensure_private_runs_folder
@@ -96,8 +97,27 @@ def verify_change_and_rollback(
         _prepare_machine(report, say)
         own = settings.settings_for_second_lab("after")
         with temporary_replica(own, report.folder / "before", say, keep=keep_replicas) as replica:
-            ChangeTrial(report, replica, say, keep_replicas).run()
+            refuse_if_change_needs_left_out(report, replica.lab.hospital)
+            if not report.refused:
+                ChangeTrial(report, replica, say, keep_replicas).run()
     return report
+
+
+def refuse_if_change_needs_left_out(report: ChangeVerificationReport, database: HospitalDatabase) -> None:
+    """Note what the replica's schema lacks, and refuse a change that needs it. Raises StepFailed."""
+    left_out = database.read_left_out()
+    report.left_out = [item.title for item in left_out]
+    scripts = {path.name: path.read_text(encoding="utf-8", errors="replace") for path in report.change.script_paths}
+    report.refused = next(iter(database.site.find_unmet_needs(left_out, scripts)), "")
+
+
+def refuse_if_more_is_left_out(report: ChangeVerificationReport, database: HospitalDatabase, *, is_new: bool) -> None:
+    """Note what the old version's schema lacks. What the new version adds is a change, so it must load."""
+    left_out = database.read_left_out()
+    if not is_new:
+        report.left_out = [item.title for item in left_out]
+    elif added := [item for item in left_out if item.title not in report.left_out]:
+        report.refused = _("the change adds {}, which does not load").format(added[0].describe())
 
 
 def compare_working_tree_with_commit(
@@ -209,6 +229,7 @@ def _compare_versions(
         version.is_told_timing = bool(settings.site) and have_same_timing
         with version.running_replica(settings, keep=keep and is_new):
             if settings.site:
+                refuse_if_more_is_left_out(report, Lab(settings).hospital, is_new=is_new)
                 keys[series] = query_unindexed_foreign_keys(Lab(settings))
                 report.objections += map(UNINDEXED_KEY.format, sorted(keys[series] - keys["before"]))
             if version.can_serve_without_fault and not report.must_stop:

@@ -11,7 +11,7 @@ from lab.cli import cli
 from lab.cli.commands.evidence import CommandGroupDefaultingToWrite
 from lab.cli.commands.faults import CommandGroupDefaultingToList
 from lab.core.settings import PROJECT
-from lab.replica.site.loader import find_site_problems
+from lab.replica.site.loader import check_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change import read_planned_change_file
 from tests.docs.examples import blocks, save_examples
@@ -69,4 +69,4 @@ def test_example_operations_and_application_load_in_a_site(tmp_path: Path) -> No
         file.write(
             next(block for block in blocks("docs/how-to/application.md", "yaml") if block.startswith("workload:"))
         )
-    assert find_site_problems(tmp_path) == []
+    assert check_site(tmp_path).problems == []

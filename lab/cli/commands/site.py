@@ -16,8 +16,9 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import list_commands_without_equivalent
 from lab.plan.production import list_notes_on_inventory
 from lab.rehearsal.suites.session import collect_rehearsals
-from lab.replica.site.export_reader import PASSED_OVER, format_notes
-from lab.replica.site.loader import find_site_problems, read_site
+from lab.replica.site.export_reader import PASSED_OVER, PRIVATE_VALUES, format_notes
+from lab.replica.site.left_out import format_warnings
+from lab.replica.site.loader import check_site
 from lab.replica.site.scaffold import (
     QUESTIONS,
     create_site_folder_for_application,
@@ -99,7 +100,7 @@ def _prompt_for_setting(name: str, default: str) -> str:
     help=_(
         "List what is missing or wrong in FOLDER.\n\n"
         "Default: the folder of --site, or the current one.\n\n"
-        "Exit status: 0 it can be used, 2 something has to be corrected."
+        "Exit status: 0 no errors were found without a database, 2 something has to be corrected."
     ),
     epilog="Example: lab site check our-hospital",
 )
@@ -110,11 +111,13 @@ def validate_site_folder(folder: Path | None) -> int:
     Return the exit status: 2 if there are errors, otherwise 0.
     """
     place = folder or selected_site_folder() or Path()
-    problems = [*find_site_problems(place), *find_plan_drill_and_form_errors(place.resolve())]
+    site, left_out, problems = check_site(place)
+    problems += find_plan_drill_and_form_errors(place.resolve())
+    for warning in (warnings := [*format_warnings(left_out), *_warn_of_private_values(site)]):
+        echo(warning)
     if errors := dict.fromkeys([*problems, *find_private_files_open_to_git(place.resolve())]):
         echo(NEWLINE.join(errors))
         return 2
-    site = read_site(place)
     site.validate_playbooks()
     has_gaps = _print_warnings_about_production(place.resolve())
     has_unused_files = _print_what_is_not_used(site)
@@ -129,14 +132,27 @@ def validate_site_folder(folder: Path | None) -> int:
     if site.connection:
         echo(NEWLINE.join(site.connection.describe()))
     if (
-        has_gaps
+        warnings
+        or has_gaps
         or has_unused_files
         or (site.connection and (site.connection.list_weaknesses() or site.connection.malformed_entries))
     ):
-        echo(_("{}: {}; it can be rehearsed, but see the warnings").format(site.name, summary))
+        echo(_("{}: {}; no errors found (checked without a database), but see the warnings").format(site.name, summary))
     else:
         echo(_("{}: {}; no problems found (checked without a database)").format(site.name, summary))
+    echo(
+        _("No SQL has run yet. `lab --site {} up` shows what loads, and whether the operations work").format(
+            quote(str(place))
+        )
+    )
     return 0
+
+
+def _warn_of_private_values(site: Site) -> list[str]:
+    skipped = (statement for statement in site.schema_statements if statement.reason_not_to_run)
+    files = sorted({statement.path.name for statement in skipped if PRIVATE_VALUES.search(statement.sql)})
+    message = _("warning: schema/{}: it has passwords, or statistics with real values. Remove them; for impdp, use {}")
+    return [message.format(escaped(file), "exclude=STATISTICS,USER,DB_LINK") for file in files]
 
 
 def _print_warnings_about_production(site: Path) -> bool:

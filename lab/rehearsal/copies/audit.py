@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import asdict, dataclass, field
 from functools import partial
 
@@ -20,6 +20,7 @@ from lab.replica.comparison import (
     Contents,
     CopyVersusSourceResult,
     PossibleRowChanges,
+    begin_reading,
     compare_schema_copy_with_source,
     count_emergency_rows_not_merged,
     count_rows_damaged_by_merge,
@@ -49,26 +50,39 @@ class UnreadableDatabaseCopy(LabError):
         return cls(", ".join(dict.fromkeys(ERROR_CODE.findall(output))) or _("no error code"))
 
 
-def read_copied_schema(connector: Callable[[], oracledb.Connection], keys_from: Contents) -> Contents:
+def read_copied_schema(lab: Lab, connector: Callable[[], oracledb.Connection], keys_from: Contents) -> Contents:
     """Read the tables of a copied database schema, for comparison with the source contents `keys_from`.
 
     `connector` must log on as the schema's owner. Raises UnreadableDatabaseCopy if reading keeps failing.
     """
+    with _report_as_unreadable():
+        return _read_contents_with_retry(lab, connector, keys_from, TIMEOUT_S)
+
+
+@contextmanager
+def _report_as_unreadable() -> Iterator[None]:
     try:
-        return _read_contents_with_retry(connector, keys_from, TIMEOUT_S)
+        yield
     except (TimedOut, QueryRejected) as error:
         raise UnreadableDatabaseCopy.from_program_output(error.format_one_line()) from None
+    except oracledb.Error as error:
+        raise UnreadableDatabaseCopy.from_program_output(str(error)) from None
 
 
 def _read_contents_with_retry(
-    connector: Callable[[], oracledb.Connection], keys_from: Contents | None, timeout: float
+    lab: Lab, connector: Callable[[], oracledb.Connection], keys_from: Contents | None, timeout: float
 ) -> Contents:
     def read() -> Contents:
         with connector() as connection:
-            connection.call_timeout = int(TIMEOUT_S * 1000)
-            return read_schema_contents(connection, keys_from)
+            connection.call_timeout = _call_timeout_ms(lab)
+            summed = None if keys_from else lab.hospital.choose_summed_tables(connection)
+            return read_schema_contents(connection, keys_from, summed)
 
     return wait_until(read, timeout, _("the data to compare"), interval=1)
+
+
+def _call_timeout_ms(lab: Lab) -> int:
+    return int((TIMEOUT_S + lab.settings.data_allowance_s) * 1000)
 
 
 @dataclass
@@ -120,7 +134,7 @@ class DatabaseCopyVerifier:
         with self._measure_audit_time():
             try:
                 return (
-                    _read_contents_with_retry(partial(connect_as_schema_owner, self.lab), keys_from, timeout)
+                    _read_contents_with_retry(self.lab, partial(connect_as_schema_owner, self.lab), keys_from, timeout)
                     if self.enabled
                     else {}
                 )
@@ -179,20 +193,25 @@ class DatabaseCopyVerifier:
                 ),
             )
 
-    def check_copy_after_activation(self, schema: str) -> None:
-        """Check that activating a nightly database copy for emergency use did not change its data.
+    def begin_check_of_activation(self, schema: str, cleanups: ExitStack) -> Callable[[], None]:
+        """Hold the activated copy's present state, and return a function that compares it with the night's.
 
-        Tables that the activation must change are skipped.
+        Reading all rows at once would count as part of the opening. Tables that the activation must change are skipped.
         """
+        if not (old := self._copies.pop(schema, {})):
+            return lambda: None
+        connection = cleanups.enter_context(connect_to_emergency_schema(self.lab, schema))
+        connection.call_timeout = _call_timeout_ms(self.lab)
+        with _report_as_unreadable():
+            finish_reading = begin_reading(connection, old)
 
         def compare() -> CopyVersusSourceResult:
-            self._opened = self._read_emergency_schema_copy(schema, old)
-            with connect_to_emergency_schema(self.lab, schema) as connection:
+            with _report_as_unreadable(), connection:
+                self._opened = finish_reading()
                 skip = self.lab.hospital.tables_changed_by_activation(connection)
             return compare_schema_copy_with_source(old, self._opened, old, PossibleRowChanges(), skip)
 
-        if old := self._copies.pop(schema, {}):
-            self.run_and_record_comparison("opened", schema, compare)
+        return partial(self.run_and_record_comparison, "opened", schema, compare, self.record.now())
 
     def snapshot_before_merge_script(self) -> None:
         """Save the main database's contents in memory, to see what a site's script does to its SQL operations' rows."""
@@ -218,7 +237,7 @@ class DatabaseCopyVerifier:
             self.run_and_record_comparison("merge", schema, compare, self.record.folder.timeline[-1].time)
 
     def _read_emergency_schema_copy(self, schema: str, keys_from: Contents) -> Contents:
-        return read_copied_schema(partial(connect_to_emergency_schema, self.lab, schema), keys_from)
+        return read_copied_schema(self.lab, partial(connect_to_emergency_schema, self.lab, schema), keys_from)
 
     def _list_tables_not_copied(self) -> list[str]:
         if self.lab.topology.group("emergency")[0].vars.get("emergency_server_scope", "whole") == "whole":

@@ -96,7 +96,7 @@ class BackupRestoreVerifier:
             connector = partial(oracledb.connect, user=schema, password=password, dsn=lab.hospital.dsn)
             return compare_schema_copy_with_source(
                 self.before,
-                read_copied_schema(connector, self.before),
+                read_copied_schema(lab, connector, self.before),
                 source_after,
                 self.audit.read_row_changes_app_can_make(),
             )

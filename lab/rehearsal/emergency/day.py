@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from types import TracebackType
 from typing import Any, Self
@@ -72,6 +72,7 @@ class EmergencyServerPeriod:
     main_rows: list[dict[str, Any]] = field(default_factory=list)
     clients: WorkloadProcess | None = None
     _before_opening: ActivatedCopySummary | None = None
+    _compare_opened_copy: Callable[[], None] | None = None
 
     @property
     def server(self) -> EmergencyServer:
@@ -98,6 +99,8 @@ class EmergencyServerPeriod:
         self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
     ) -> None:
         self.stop_clients()
+        if kind is not KeyboardInterrupt:
+            self._finish_check_of_activation()  # a damaged copy may be why the clients never started
 
     def run_procedure(self, replaced_steps: Mapping[str, Step] = {}) -> str:
         """Run procedure 3.2.1: switch to the emergency server, then merge its data into the main database.
@@ -168,7 +171,7 @@ class EmergencyServerPeriod:
         assert self._before_opening is not None
         schema = self.server.status()["opening"]["schema"]
         opened = read_copy_sequences_and_row_count(self.context.lab, schema)
-        self.context.copy_audit.check_copy_after_activation(schema)
+        self._compare_opened_copy = self.context.copy_audit.begin_check_of_activation(schema, self.context.cleanups)
         raised = opened.sequence_advances_since(self._before_opening)
         counts = {"business": opened.business, "sequences": len(self._before_opening.sequences)}
         self.rows.append({"record": "opened copy", **counts, "raised": raised})
@@ -205,6 +208,12 @@ class EmergencyServerPeriod:
             config, record.folder.log_folder / "emergency-desks.log", module=module
         ).__enter__()
         self.context.wait_for_service(self.server.name, for_clients=self.clients)
+        self._finish_check_of_activation()
+
+    def _finish_check_of_activation(self) -> None:
+        if compare := self._compare_opened_copy:
+            self._compare_opened_copy = None
+            compare()
 
     def _repair_main_db_and_stop_clients(self) -> str:
         self.context.heal_faults()

@@ -88,10 +88,15 @@ class EmergencyServer:
 
     @property
     def _copy_timeout_s(self) -> float:
-        return self.timeout + self.allowance_s
+        return self.timeout + self.allowance_s + self.lab.settings.data_allowance_s
+
+    @property
+    def _copy_due_s(self) -> int:
+        return COPY_DUE_S + self.allowance_s + self.lab.settings.data_allowance_s
 
     def command(self, *args: str, allowed: tuple[int, ...] = (0,), timeout: float = 120.0, stdin: str = "") -> Values:
         """Run `lab-emergency` and return its JSON output. Raises StepFailed if the exit status is not `allowed`."""
+        timeout += self.lab.settings.data_allowance_s
         result = self.lab.exec(self.name, ["lab-emergency", *args], timeout=timeout, check=False, stdin=stdin)
         if result.status not in allowed:
             message = (result.stderr.strip().splitlines() or [_("exit status {}").format(result.status)])[-1]
@@ -135,7 +140,7 @@ class EmergencyServer:
 
         One timer starts the nightly copy. The other timer checks that the copy is ready.
         """
-        due_s = COPY_DUE_S + self.allowance_s
+        due_s = self._copy_due_s
         self.lab.exec(self.name, ["bash", "-c", SHORTEN_TIMERS, "bash", str(due_s), f"{due_s / 3600:.6f}"])
         try:
             yield
@@ -159,9 +164,7 @@ class EmergencyServer:
             alarm = self.status()["alarm"]
             return bool(alarm and alarm["stage"] == stage)
 
-        wait_until(
-            alarmed, COPY_DUE_S + self.allowance_s + 60, _("an alarm about the stage {}").format(stage), interval=1
-        )
+        wait_until(alarmed, self._copy_due_s + 60, _("an alarm about the stage {}").format(stage), interval=1)
 
     def wait_for_next_copy_start(self, previous_start_time: str) -> None:
         """Wait until a nightly copy begins after the one that began at `previous_start_time`. Raises TimedOut."""

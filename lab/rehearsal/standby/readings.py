@@ -84,7 +84,9 @@ class NewPrimaryReader:
             return {}
         lab = self.audit.lab
         try:
-            return read_copied_schema(lambda: connect_as_schema_owner(lab, find_dsn_of_site(lab, site)), self._at_start)
+            return read_copied_schema(
+                lab, lambda: connect_as_schema_owner(lab, find_dsn_of_site(lab, site)), self._at_start
+            )
         except UnreadableDatabaseCopy as error:
             unreadable = partial(CopyVersusSourceResult().add_difference, error.format_one_line(), "unreadable")
             self.audit.run_and_record_comparison(SECOND_SITE_COPY, site, unreadable)

@@ -28,6 +28,8 @@ FREE_EDITION_SIZES = (4 * GIB, 4 * GIB, 2 * GIB)
 ENGINE_SIZES = {"standin": (0, 0, 0), "oracle-xe": FREE_EDITION_SIZES, "oracle-free": FREE_EDITION_SIZES}
 IMAGES = 2  # the published one, and its copy in the servers' image
 DATABASES = 6  # the golden image, a temporary copy of it, two mirrored disks, the emergency server, the standby
+# Of a site's data: two mirrored disks with room for two restored backups, three emergency copies, and three dumps.
+DATA_COPIES = 12
 INSTANCES = 3  # the active node, the emergency server, the standby
 INOTIFY_PER_SERVER = 5  # systemd's own and its managers', measured on a booted server
 INOTIFY_LIMIT = Path("/proc/sys/fs/inotify/max_user_instances")
@@ -114,6 +116,17 @@ def estimate_remaining_needs(
         disk -= IMAGES * image + (0 if before_trial else OWN_DISK // 2)
         disk -= database if client.images.list(name=f"lab-{settings.name}-oradata") else 0
     return Needs(disk, memory)
+
+
+def require_room_for_data(machine: MachineResources, data_gib: int) -> None:
+    """Raise MachineNotReady if the disk cannot hold all copies of a site's data."""
+    if machine.disk < DATA_COPIES * data_gib * GIB:
+        what = _("{} GiB of data need {} GiB of disk space, and {} GiB are free")
+        raise MachineNotReady(
+            what.format(data_gib, DATA_COPIES * data_gib, machine.disk // GIB),
+            where=machine.docker_data_folder,
+            todo=_("Load fewer rows, or free some space"),
+        )
 
 
 def require_enough_resources(

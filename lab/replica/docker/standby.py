@@ -206,7 +206,9 @@ def return_to_main_site(topology: Topology, say: Say) -> None:
         say(_("switching over to the main site"))
         broker.edit(transport=True, apply=True, delay_s=0)
         wait_until(
-            lambda: not any(find_problems(broker.read_both_sites())), START_TIMEOUT_S, _("the standby to catch up")
+            lambda: not any(find_problems(broker.read_both_sites())),
+            START_TIMEOUT_S + topology.settings.data_allowance_s,
+            _("the standby to catch up"),
         )
         broker.switchover(MAIN)
     move_application(topology, MAIN, "restart" if primary == DR else "start")

@@ -96,11 +96,13 @@ class GoldenImageBuilder:
             self._remove_volume(name)
 
     @contextmanager
-    def temporary_server(self, volume: str, host: str = HOST) -> Iterator[str]:
+    def temporary_server(
+        self, volume: str, host: str = HOST, networks: tuple[tuple[str, str], ...] = ()
+    ) -> Iterator[str]:
         """Boot a temporary standalone database server on the volume, and yield its container name."""
         needs = SERVER_REQUIREMENTS["dbserver"]
         rights = {"capabilities": needs.capabilities, "mounts": needs.mounts, "binds": (f"{volume}:{ORADATA}:rw",)}
-        with temporary_booted_container(self.client, self.lab, host, self.image, **rights):
+        with temporary_booted_container(self.client, self.lab, host, self.image, networks=networks, **rights):
             yield build_container_name(self.lab, host)
 
     def create_database(self, container: str) -> None:

@@ -6,6 +6,7 @@ without knowing anything of the schema.
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
@@ -23,8 +24,10 @@ from lab.core.text import NEWLINE, SEMICOLON, Say, _
 from lab.core.wait import wait_until
 from lab.replica.comparison import Contents, PossibleRowChanges
 from lab.replica.images.content import hash_values
+from lab.replica.large_tables import choose_summed_tables
 from lab.replica.site.dump import is_data_pump_file_name
 from lab.replica.site.export_runner import run_exported_statements
+from lab.replica.site.left_out import LeftOut, format_warnings, list_mentioned
 from lab.replica.site.locustfile import require_locustfile_works
 from lab.replica.site.operation import KEY, LEDGER, ClientOperation, read_sql_statements
 from lab.replica.site.reach import (
@@ -59,7 +62,10 @@ CREATE TABLE {LEDGER} (
 WRITE = f"INSERT INTO {LEDGER} (op_key, kind) VALUES (:1, :2)"
 KEY_COLUMNS = """SELECT LOWER(column_name) FROM user_cons_columns
   WHERE constraint_name IN (SELECT constraint_name FROM user_constraints WHERE constraint_type IN ('P', 'R'))"""
-SCHEMA = "(schema)"  # the kind of the row that says which schema this is; written when it is complete
+# The kind of the rows that a finished load writes: one with the schema's hash, and one for each thing left out.
+SCHEMA = "(schema)"
+WRITE_LEFT_OUT = f"INSERT INTO {LEDGER} (op_key, kind, answer) VALUES (:1, '{SCHEMA}', :2)"
+READ_LEFT_OUT = f"SELECT answer FROM {LEDGER} WHERE kind = '{SCHEMA}' AND answer IS NOT NULL ORDER BY op_key"
 NO_SUCH_TABLE = 942
 MAX_ROWS = 1000  # rows fetched from any of the site's queries
 
@@ -72,7 +78,7 @@ class SiteDatabase:
         password: The schema owner's password.
         administrator: The password of the SYSTEM account.
         appservers: The base URL of each application server, by server name.
-        load: A function that imports a Data Pump file and returns a summary.
+        load: A function that imports a Data Pump file and returns a summary and what is left out.
         create_tables: A function that lets the application create its own tables, if it does so.
         alone: A context manager that stops the application while the schema is created.
         logon_config: The result of `build_logon_config`, if the site has its own connect string.
@@ -84,7 +90,7 @@ class SiteDatabase:
     password: str = field(repr=False)
     administrator: str = field(repr=False)
     appservers: Mapping[str, str] = field(default_factory=dict)
-    load: Callable[[Path], str] = field(default=lambda _: "")
+    load: Callable[[Path], tuple[list[str], list[LeftOut]]] = field(default=lambda _: ([], []))
     create_tables: Callable[[], None] | None = field(default=None, kw_only=True)
     alone: Callable[[], AbstractContextManager[None]] = nullcontext
     logon_config: Mapping[str, Any] = field(default_factory=dict)
@@ -127,16 +133,7 @@ class SiteDatabase:
         Raises:
             StepFailed: The schema cannot be created.
         """
-        wanted = hash_values(
-            TABLE,
-            self.site.rows,
-            self.site.character_set,
-            [statement.sql for statement in self.site.schema_statements],
-            [
-                (dump.stat().st_size, dump.stat().st_mtime_ns)
-                for dump in filter(is_data_pump_file_name, self.site.schema)
-            ],
-        )
+        wanted = hash_schema(self.site)
         with self.connect("system") as connection:
             missing = ensure_schema_owner(connection, self.site.owner, self.password)
             installed = None if missing else self._read_installed_schema_hash()
@@ -150,7 +147,7 @@ class SiteDatabase:
                     connection.cursor().execute(f"DROP USER {self.site.owner} CASCADE")
                     ensure_schema_owner(connection, self.site.owner, self.password)
             lines = [_("made the schema of {}").format(self.site.owner), *self._install_schema(wanted)]
-        return (NEWLINE if any(line.startswith("note:") for line in lines) else SEMICOLON).join(lines)
+        return (NEWLINE if any(line.startswith(("note:", "warning:")) for line in lines) else SEMICOLON).join(lines)
 
     def _read_installed_schema_hash(self) -> str | None:
         """Read the hash of the schema files that was stored in the database when the schema was installed.
@@ -159,7 +156,7 @@ class SiteDatabase:
         """
         with self.connect() as connection, connection.cursor() as cursor:
             try:
-                cursor.execute(f"SELECT op_key FROM {LEDGER} WHERE kind = :1", [SCHEMA])
+                cursor.execute(f"SELECT op_key FROM {LEDGER} WHERE kind = :1 AND answer IS NULL", [SCHEMA])
             except oracledb.DatabaseError as error:
                 if error.args[0].code != NO_SUCH_TABLE:
                     raise
@@ -184,16 +181,34 @@ class SiteDatabase:
                     _("Your application has started, but has created no table in the replica's database"),
                     todo=_("Check that `environment` in site.yml leads it there, and that `health` needs the database"),
                 )
-            for are_dumps, group in groupby(self.site.schema, is_data_pump_file_name):
-                paths = dict.fromkeys(group)
-                statements = [statement for statement in self.site.schema_statements if statement.path in paths]
-                yield from map(self.load, paths) if are_dumps else run_exported_statements(connection, statements)
+            left_out = []
+            for notes, items in self._load_schema_files(connection):
+                yield from notes
+                left_out += items
+            yield from format_warnings(left_out)
             if self.site.rows:
                 yield _("{} rows made for its empty tables").format(fill_empty_tables(connection, self.site.rows))
             with connection.cursor() as cursor:
                 cursor.execute(TABLE)
+                for number, item in enumerate(left_out):
+                    values = asdict(replace(item, error=item.error[:200]))
+                    cursor.execute(WRITE_LEFT_OUT, [f"left-out-{number:06}", json.dumps(values)])
                 cursor.execute(WRITE, [version, SCHEMA])
             connection.commit()
+
+    def _load_schema_files(self, connection: oracledb.Connection) -> Iterator[tuple[list[str], list[LeftOut]]]:
+        for are_dumps, group in groupby(self.site.schema, is_data_pump_file_name):
+            if are_dumps:
+                yield from map(self.load, group)
+            else:
+                paths = set(group)
+                statements = [statement for statement in self.site.schema_statements if statement.path in paths]
+                yield run_exported_statements(connection, statements)
+
+    def read_left_out(self) -> list[LeftOut]:
+        """Read what the engine could not create when the schema was loaded. Raises StepFailed."""
+        with self.connect() as connection, connection.cursor() as cursor:
+            return [LeftOut(**json.loads(values)) for (values,) in cursor.execute(READ_LEFT_OUT)]
 
     def check_operations(self, say: Say) -> None:
         """Test each transaction in the site's operations/ folder, then run the queries in its checks/ folder.
@@ -201,9 +216,25 @@ class SiteDatabase:
         SQL transactions are rolled back, but the requests of a locustfile take effect.
 
         Raises:
-            BadInput: A transaction failed, or a check query returned rows. The message names the file.
+            BadInput: A transaction failed, a check query returned rows, or either needs something that is left out.
+                The message names the file.
         """
         say(_("trying your hospital's operations"))
+        left_out = self.read_left_out()
+        if problems := self.site.find_unmet_needs(left_out):
+            raise BadInput(problems[0])
+        for name in sorted(set(map(str.upper, self.site.accept_missing)) - {item.name.upper() for item in left_out}):
+            say(_("warning: site.yml: `accept_missing` has {}, which is not left out").format(name))
+        try:
+            self._try_operations_and_checks(say)
+        except BadInput as error:
+            texts = [sql or "" for file, sql in self.site.list_sql_by_file().items() if file in error.what]
+            if suspects := list_mentioned(left_out, "\n".join([*texts, error.what, error.where])):
+                todo = _("It may need {}, which is left out").format(suspects[0].describe())
+                raise BadInput(error.what, where=error.where, todo=todo) from None
+            raise
+
+    def _try_operations_and_checks(self, say: Say) -> None:
         with self.connect() as connection:
             invalid = recompile_and_find_errors(
                 connection, [(statement.path, statement.sql) for statement in self.site.schema_statements]
@@ -322,6 +353,13 @@ class SiteDatabase:
         """Return the columns that clients may update and the tables from which they may delete rows."""
         return read_allowed_row_changes(connection, self.site.all_writers)
 
+    def choose_summed_tables(self, connection: oracledb.Connection) -> dict[str, int]:
+        """Return the tables that are compared by checksums and not by rows, each with its number of checksums."""
+        writable = find_writable_tables_and_columns(connection, self.site.all_writers)
+        summed = choose_summed_tables(connection, writable.tables if writable else None)
+        merged = self.columns_preserved_by_merge(connection, {}) if summed else {}
+        return {name: groups for name, groups in summed.items() if name.lower() not in merged}
+
     def tables_changed_by_activation(self, connection: oracledb.Connection) -> set[str]:
         """Return the tables that may change when the emergency database is activated for clients."""
         return list_db_objects_sql_may_change(connection, self.site.opening)
@@ -396,6 +434,13 @@ class SiteDatabase:
                         keys = {name for (name,) in cursor.execute(KEY_COLUMNS)} if rows else ()
                     first = format_masked_row(dict(zip(names, rows[0], strict=True)), keys) if rows else ""
                     yield {"check": path.name, "rows": len(rows), "first": first[:200]}
+
+
+def hash_schema(site: Site) -> str:
+    """Return a hash of all that decides the site's initial schema and data."""
+    dumps = [(dump.stat().st_size, dump.stat().st_mtime_ns) for dump in filter(is_data_pump_file_name, site.schema)]
+    statements = [statement.sql for statement in site.schema_statements]
+    return hash_values(TABLE, site.rows, site.character_set, statements, dumps)
 
 
 def read_keys_of_stored_requests(connection: oracledb.Connection, site: Site) -> list[str]:

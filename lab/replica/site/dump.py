@@ -11,17 +11,24 @@ import shutil
 import subprocess
 import tarfile
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from typing import IO
 
+from docker.models.containers import Container
+
 from lab.core.errors import BadInput, StepFailed
+from lab.core.privacy import mask_data_in_error
 from lab.core.text import _
 from lab.core.wait import wait_until
+from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.status import active_node
 from lab.replica.faults.fault import LabAccessForFaults
 from lab.replica.images.engines.registry import get_engine as engine_named
+from lab.replica.site.export_reader import ExportedStatement
+from lab.replica.site.left_out import LeftOut, list_left_out
 from lab.services.emergency.datapump import COMPLETED_STATUSES, SYSDBA, find_error_cause
 
 DUMP, ENCRYPTED = ".dmp", ".dmp.enc"
@@ -33,6 +40,11 @@ DATA_PUMP_DIR = "/opt/oracle/admin/dpdump"  # DATA_PUMP_DIR of every database se
 PASSWORD = "LAB_DUMP_PASSWORD"  # environment variable with the file's encryption password
 DUMP_TIMEOUT_S = 4 * 3600.0
 IMPORTED = re.compile(r'imported "(\w+)"\."([^"]+)"\s.*?(\d+) rows')
+NOT_CREATED = re.compile(
+    r"^ORA-39083: [^\n]*\n(ORA-[^\n]*).*?Failing sql is:\s*(.*?)(?=^ORA-|^Processing |^Job |^\. \. |\Z)",
+    re.MULTILINE | re.DOTALL,
+)
+NOT_LOADED = re.compile(r'^ORA-31693: Table data object "[^"]+"\.("[^"]+")', re.MULTILINE)
 STANDIN_MAGIC = b"STANDIN-DUMP"
 
 
@@ -62,14 +74,25 @@ def require_safe_importable_dump(dump: Path, engine: str) -> None:
     with dump.open("rb") as file:
         from_standin = file.read(len(STANDIN_MAGIC)) == STANDIN_MAGIC
     if from_standin == engine_named(engine).capabilities.oracle_dumps:
-        todo = _("Set engine: oracle-xe, or put the SQL here that `impdp sqlfile=…` makes of it")
+        todo = _(
+            "Set engine: oracle-xe, or put the SQL here that "
+            "`impdp sqlfile=… exclude=STATISTICS,USER,DB_LINK` makes of it"
+        )
         raise BadInput(
             _("the engine {} cannot read it").format(engine), todo=_("Export it there again") if from_standin else todo
         )
 
 
-def import_dump(lab: LabAccessForFaults, dump: Path, source_schema: str, owner: str) -> str:
-    """Import a Data Pump file into the replica, remap schema `source_schema` to `owner`, and return a summary.
+def find_active_container(lab: LabAccessForFaults) -> Container:
+    """Wait for a node to have the database, and return its container. Raises TimedOut."""
+    host = wait_until(lambda: active_node(lab.client, lab.topology), 30, _("one server to have the database"))
+    return lab.container(str(host))
+
+
+def import_dump(
+    find_server: Callable[[], Container], dump: Path, engine: str, source_schema: str, owner: str
+) -> tuple[list[str], list[LeftOut]]:
+    """Import a Data Pump file on a server, with `owner` for `source_schema`. Return a summary, and what is left out.
 
     Raises:
         BadInput: $LAB_DUMP_PASSWORD is not set.
@@ -77,26 +100,25 @@ def import_dump(lab: LabAccessForFaults, dump: Path, source_schema: str, owner: 
     """
     if not os.environ.get(PASSWORD):
         raise BadInput(_("{} is encrypted").format(dump.name), todo=_("Give its password as ${}").format(PASSWORD))
-    host, name, parfile = (
-        str(wait_until(lambda: active_node(lab.client, lab.topology), 30, _("one server to have the database"))),
-        "site.dmp",
-        _make_impdp_password_parameter(dump),
-    )
+    server = find_server()
+    run = partial(run_in_container, str(server.name))
+    name = "site.dmp"
+    parfile = _make_impdp_password_parameter(dump)
     arguments = [SYSDBA, "directory=DATA_PUMP_DIR", f"dumpfile={name}", "nologfile=y", "exclude=USER"]
     arguments += [
         f"schemas={source_schema}",
         f"remap_schema={source_schema}:{owner}",
         *(["parfile=/dev/stdin"] if parfile else []),
     ]
-    capabilities = engine_named(lab.settings.engine).capabilities
+    capabilities = engine_named(engine).capabilities
     if capabilities.oracle_dumps:
         arguments.append("transform=segment_attributes:n")  # the real database's tablespaces are not there
     try:
-        _upload_dump(lab, host, dump, name)
-        lab.exec(host, ["chown", f"--reference={DATA_PUMP_DIR}", f"{DATA_PUMP_DIR}/{name}"])
-        result = lab.exec(host, [*IMPDP, *arguments], timeout=DUMP_TIMEOUT_S, check=False, stdin=parfile)
+        _upload_dump(server, dump, name)
+        run(["chown", f"--reference={DATA_PUMP_DIR}", f"{DATA_PUMP_DIR}/{name}"])
+        result = run([*IMPDP, *arguments], timeout=DUMP_TIMEOUT_S, check=False, stdin=parfile)
     finally:
-        lab.exec(host, ["rm", "-f", f"{DATA_PUMP_DIR}/{name}"], check=False)
+        run(["rm", "-f", f"{DATA_PUMP_DIR}/{name}"], check=False)
     output = result.stdout + result.stderr
     row_counts = {table: int(rows) for _, table, rows in IMPORTED.findall(output)}
     if result.status not in COMPLETED_STATUSES:
@@ -109,7 +131,15 @@ def import_dump(lab: LabAccessForFaults, dump: Path, source_schema: str, owner: 
             _("{} cannot be imported").format(dump.name), where=find_error_cause(output) or _("no reason"), todo=todo
         )
     warning = _("; warning: {}").format(find_error_cause(output)) if find_error_cause(output) else ""
-    return _("{} held {} rows in {} tables{}").format(dump.name, sum(row_counts.values()), len(row_counts), warning)
+    summary = _("{} held {} rows in {} tables{}").format(dump.name, sum(row_counts.values()), len(row_counts), warning)
+    return [summary], list_left_out_of_import(dump, output)
+
+
+def list_left_out_of_import(dump: Path, output: str) -> list[LeftOut]:
+    """List the objects and rows that impdp reports as failed in its output."""
+    errors = {ExportedStatement(dump, sql): mask_data_in_error(error) for error, sql in NOT_CREATED.findall(output)}
+    errors |= {ExportedStatement(dump, f"INSERT INTO {table}"): "ORA-31693" for table in NOT_LOADED.findall(output)}
+    return list_left_out([statement for statement in errors if statement.verb != "GRANT"], errors)
 
 
 def _make_impdp_password_parameter(dump: Path) -> str:
@@ -134,7 +164,7 @@ def _open_decrypted_dump(dump: Path) -> Iterator[tuple[IO[bytes], int]]:
         yield openssl.stdout, size - 2 * len(SALT)
 
 
-def _upload_dump(lab: LabAccessForFaults, host: str, dump: Path, name: str) -> None:
+def _upload_dump(server: Container, dump: Path, name: str) -> None:
     """Copy a Data Pump file to the server's DATA_PUMP_DIR, with file mode 0600.
 
     A file that was encrypted with openssl is decrypted during the copy.
@@ -154,5 +184,5 @@ def _upload_dump(lab: LabAccessForFaults, host: str, dump: Path, name: str) -> N
     packing = threading.Thread(target=pack, daemon=True)
     packing.start()
     with os.fdopen(read_end, "rb") as stream:
-        lab.container(host).put_archive(DATA_PUMP_DIR, stream)
+        server.put_archive(DATA_PUMP_DIR, stream)
     packing.join()

@@ -3,11 +3,64 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path, PureWindowsPath
 
 from lab.core.text import _, escaped, labelled
 from lab.replica.site.export_reader import ExportedStatement
+
+# Source: Flyway's manual, "Migrations". V is versioned, B a baseline, U an undo, and R repeatable.
+MIGRATION = re.compile(r"(?:V|[BU](?=.*__))(?P<version>\d+(?:[._]\d+)*)(?:__.*)?")
+FLYWAY_PHASES = (r"beforeMigrate(__.*)?", MIGRATION.pattern, r"R__.*", r"afterMigrate(__.*)?")
+# The folders of an export with one for each kind, in the order of an import. Other names come before them.
+FOLDER_KINDS = ("seq", "type", "table", "data", "ind", "constr", "ref", "view", "func", "proc", "pack", "trig")
+NOT_TO_INSTALL = re.compile(r"(drops?|undo|rollbacks?|uninstall|old|backups?|archived?)", re.IGNORECASE)
+
+
+def sort_schema_files(folder: Path, paths: Iterable[Path]) -> list[Path]:
+    """Sort the files of `schema/` by name, with numbers by their value. Flyway's go by version, in whatever folder."""
+
+    def key(path: Path) -> list[tuple[int, Sequence[str | int]]]:
+        for phase, pattern in enumerate(FLYWAY_PHASES):
+            if re.fullmatch(pattern, path.stem):
+                return [(0, ["V"]), (phase, _read_version(path) or [path.stem.replace("_", " ")])]
+        *folders, name = path.relative_to(folder).parts
+        return [*((_rank_folder(part), _split_numbers(part)) for part in folders), (0, _split_numbers(name))]
+
+    return sorted(sorted(paths), key=key)
+
+
+def _rank_folder(name: str) -> int:
+    return next((rank for rank, kind in enumerate(FOLDER_KINDS, 1) if name.lower().startswith(kind)), 0)
+
+
+def _split_numbers(name: str) -> list[str | int]:
+    return [int(part) if part.isdecimal() else part for part in re.split(r"(\d+)", name)]
+
+
+def _read_version(path: Path) -> tuple[int, ...]:
+    """Return the version of a Flyway migration, in which 1.0 equals 1. It is empty for another file."""
+    if not (migration := MIGRATION.fullmatch(path.stem)):
+        return ()
+    return tuple(map(int, re.split("[._]", re.sub(r"([._]0+)+$", "", migration["version"]))))
+
+
+def list_skipped_migrations(paths: Iterable[Path]) -> set[Path]:
+    """Return what Flyway does not run in an empty schema: undo scripts, and all that the last baseline replaces."""
+    migrations = list(filter(_read_version, paths))
+    skipped = {path for path in migrations if path.name.startswith("U")}
+    if baselines := [path for path in migrations if path.name.startswith("B")]:
+        last = max(baselines, key=_read_version)
+        skipped |= {path for path in migrations if path != last and _read_version(path) <= _read_version(last)}
+    return skipped
+
+
+def _find_repeated_versions(paths: Iterable[Path]) -> Iterator[tuple[Path, str]]:
+    first_paths: dict[tuple[int, ...], Path] = {}
+    for path in filter(_read_version, paths):
+        if (first := first_paths.setdefault(_read_version(path), path)) != path:
+            yield path, _("{} has the same version. Keep only one of them").format(first.name)
 
 
 def order_statements(
@@ -16,8 +69,8 @@ def order_statements(
     """Return the statements with each `@file` written out, and a message for each problem.
 
     Args:
-        folder: The site's `schema/`. A script in a subfolder runs only if another one calls it.
-        scripts: The statements of each script. No other file is read, whatever path follows an `@`.
+        folder: The site's `schema/`. If any script calls another, one in a subfolder runs only when it is called.
+        scripts: The statements of each script, in order. No other file is read, whatever path follows an `@`.
     """
     calls = {
         statement: _find_script(statement, scripts)
@@ -38,12 +91,21 @@ def order_statements(
                 message = _("`{}` must name one other script in schema/. Add the file, or remove the line")
                 problems.append((path, message.format(statement.sql)))
 
-    first_scripts = sorted(path for path in scripts.keys() - calls.values() if path.parent == folder)
+    called_scripts = set(calls.values())
+    first_scripts = []
+    for path in scripts:
+        subfolders = path.relative_to(folder).parts[:-1]
+        needs_call = bool(subfolders) if calls else any(map(NOT_TO_INSTALL.fullmatch, subfolders))
+        if path not in called_scripts and not needs_call:
+            first_scripts.append(path)
+    problems += _find_repeated_versions(first_scripts)
     statements = [statement for path in first_scripts for statement in expand(path)]
     for path, script in scripts.items():
         if script and path not in reached:
-            problems.append((path, _("it would not be run. Call it with `@` from a script directly in schema/")))
-        elif not script and not calls:  # an export in several files may have empty ones
+            problems.append(
+                (path, _("it would not be run. Remove it, or call it with `@` from a script directly in schema/"))
+            )
+        elif not script and not (calls or path.parent != folder or _read_version(path)):  # tools write empty files
             problems.append((path, _("the file has no statement")))
     return statements, [escaped(labelled(path.relative_to(folder.parent), problem)) for path, problem in problems]
 

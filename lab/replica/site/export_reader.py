@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
+from functools import cached_property, lru_cache
 from itertools import pairwise
 from pathlib import Path
 
@@ -22,11 +23,24 @@ NAME = r'(?:"[^"]+"|[\w$#]+)'
 # The start of a statement, up to the object that it creates or changes.
 HEAD = re.compile(
     r"(?:(?:CREATE|ALTER|DROP|TRUNCATE|COMMENT\s+ON)\s+"
-    r"(?:(?:OR|REPLACE|(?:NO)?FORCE|(?:NON)?EDITIONABLE|GLOBAL|TEMPORARY|UNIQUE|BITMAP|MATERIALIZED)\s+)*"
-    r"(?:TABLE|INDEX|VIEW|SEQUENCE|SYNONYM|TRIGGER|PROCEDURE|FUNCTION|PACKAGE|TYPE)(?:\s+BODY)?|INSERT\s+INTO"
-    rf"|UPDATE|DELETE\s+FROM)\b\s*(?:(?P<owner>{NAME})\s*\.\s*)?(?P<name>{NAME})",
+    r"(?:(?:OR|REPLACE|NO|(?:NO)?FORCE|(?:NON)?EDITIONABLE|EDITIONING|GLOBAL|TEMPORARY|UNIQUE|BITMAP)\s+)*"
+    r"(?P<kind>TABLE|INDEX|(?:MATERIALIZED\s+)?VIEW(?!\s+LOG\s+ON)|SEQUENCE|SYNONYM|TRIGGER|PROCEDURE|FUNCTION"
+    r"|(?:PACKAGE|TYPE)(?:\s+BODY)?)(?:\s+IF(?:\s+NOT)?\s+EXISTS)?|INSERT\s+INTO|UPDATE|DELETE(?:\s+FROM)?)"
+    rf"\b\s*(?:(?P<owner>{NAME})\s*\.\s*)?(?P<name>{NAME})",
     FLAGS,
 )
+COLUMN_COMMENT = re.compile(rf"COMMENT\s+ON\s+COLUMN\b\s*(?:{NAME}\.)?({NAME})\.{NAME}", FLAGS)
+NAMED_CONSTRAINT = re.compile(rf"\s*(?P<verb>ADD|DROP)\b[\s(]*CONSTRAINT\b\s*(?P<name>{NAME})", FLAGS)
+PARENTHESIS = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|[()]', FLAGS)
+# After a table's or an index's columns, only these clauses change what a session sees. All others are about storage.
+VISIBLE_CLAUSE = re.compile(
+    r"\b(SELECT|WITH|EXTERNAL|INDEXTYPE|READ\s+ONLY|UNUSABLE|CONSTRAINT|PRIMARY|UNIQUE|COLLATION|ARCHIVAL"
+    r"|CREATE|ALTER|DROP|INSERT\s+INTO|COMMENT|GRANT)\b",  # or a semicolon is missing
+    FLAGS,
+)
+ON_COMMIT = re.compile(r"\bON\s+COMMIT\s+\w+\s+ROWS\b", FLAGS)
+ONLY_USING_INDEX = re.compile(r"\s*USING\s+INDEX\b(?!.*\b(DISABLE|NOVALIDATE|DEFERRABLE|DEFERRED)\b)", FLAGS)
+PRIVATE_VALUES = re.compile(r"\bIDENTIFIED\s+BY\b|\bIMPDP_STATS\b|\bDBMS_STATS\.SET_COLUMN_STATS\b", FLAGS)
 CURRENT_SCHEMA = re.compile(rf"ALTER\s+SESSION\s+SET\s+CURRENT_SCHEMA\s*=\s*(?P<owner>{NAME})$", FLAGS)
 QUALIFIED_NAME = re.compile(rf"{COMMENT_OR_STRING}|(?P<owner>{NAME})(?:\s*\.\s*(?P<name>{NAME}))?", FLAGS)
 # PL/SQL cannot contain DDL, so DDL after a semicolon shows that a `/` line is missing.
@@ -34,6 +48,13 @@ DDL_AFTER_PROGRAM = re.compile(
     rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;)(?=(?:\s|--[^\n]*|/\*.*?\*/)*+(?:CREATE|ALTER|DROP|GRANT|COMMENT\s+ON)\s)',
     FLAGS,
 )
+# SQL Developer can export without terminators. Its headings, and DDL at the start of a line, then end a statement.
+HEADING = "\n--  DDL for "
+STATEMENT_START = re.compile(
+    rf'(?P<start>\n(?=-{{56}}\n--  \w[\w ]* for | *(?:CREATE|ALTER|COMMENT ON) ))|{COMMENT_OR_STRING}|"[^"]*"',
+    re.DOTALL,
+)
+DEFAULT_OF_SEQUENCE = re.compile(r"\s(NOPARTITION|NOKEEP|NOSCALE|NOSHARD|GLOBAL)\b", FLAGS)
 NEVER_RUN = {
     _("not part of a schema"): re.compile(
         r"(CREATE|ALTER|DROP)\s+((OR|REPLACE|(NON)?EDITIONABLE|BIGFILE|SMALLFILE|TEMPORARY)\s+)*"
@@ -45,6 +66,11 @@ NEVER_RUN = {
     ),
     _("Oracle's own index of a LOB, or an object in the recycle bin"): re.compile(
         rf'(\w+\s+){{2,5}}({NAME}\.)?"(SYS_IL\w+\$\$|BIN\$[^"]+==\$\d+)"', FLAGS
+    ),
+    _("Data Pump's own settings, quotas and statistics"): re.compile(
+        r"ALTER\s+SESSION\s+SET\s+EVENTS|(BEGIN|DECLARE)\b(?=.*?"
+        r"(\bDBMS_LOGREP_IMP\.|\bIMPDP_STATS\b|\bDBMS_STATS\.SET_\w+_STATS\b|'ALTER\s+USER\s+\S+\s+QUOTA\b))",
+        FLAGS,
     ),
 }
 ROW_MOVEMENT = re.compile(
@@ -60,10 +86,67 @@ NAMES_IN_NOTE = 5
 
 @dataclass(frozen=True)
 class ExportedStatement:
-    """One statement of a script in `schema/`."""
+    """One statement of a script in `schema/`. `is_foreign` marks one that works in another account than the owner."""
 
     path: Path
     sql: str
+    line: int = 0
+    is_foreign: bool = False
+
+    @property
+    def place(self) -> str:
+        """The file below the site's folder, and the line if it is known."""
+        file = "schema/" + str(self.path).rpartition("/schema/")[2]
+        return f"{file}:{self.line}" if self.line else file
+
+    @cached_property
+    def verb(self) -> str:
+        """The first word, in upper case. Adding a named constraint counts as CREATE, and dropping it as DROP."""
+        if constraint := self._match_named_constraint():
+            return constraint["verb"].upper().replace("ADD", "CREATE")
+        return re.split(r"[^A-Z]", self.sql[:20].upper())[0]
+
+    @cached_property
+    def subject(self) -> tuple[str, str]:
+        """The kind and the name of the object that is created or changed, or two empty strings."""
+        account = f"{self.owner}." if self.is_foreign else ""
+        if constraint := self._match_named_constraint():
+            return "CONSTRAINT", account + normalize_name(constraint["name"])
+        if head := HEAD.match(self.sql):
+            return " ".join((head["kind"] or "TABLE").upper().split()), account + normalize_name(head["name"])
+        comment = COLUMN_COMMENT.match(self.sql)
+        return ("TABLE", normalize_name(comment[1])) if comment else ("", "")
+
+    def _match_named_constraint(self) -> re.Match[str] | None:
+        head = HEAD.match(self.sql)
+        return NAMED_CONSTRAINT.match(self.sql, head.end()) if head else None
+
+    @property
+    def kind(self) -> str:
+        """The kind of `subject`, such as PACKAGE BODY."""
+        return self.subject[0]
+
+    @property
+    def replaces(self) -> bool:
+        """Whether this is a CREATE OR REPLACE of `subject`."""
+        return bool(self.kind and re.match(r"CREATE\s+OR\s+REPLACE\b", self.sql, FLAGS))
+
+    def without_storage_clauses(self) -> ExportedStatement | None:
+        """Return a CREATE of a table, index or key up to the end of its columns; None if more than storage follows."""
+        if self.verb != "CREATE" or self.kind not in ("TABLE", "INDEX", "CONSTRAINT"):
+            return None
+        depth = 0
+        for token in PARENTHESIS.finditer(self.sql):
+            depth += {"(": 1, ")": -1}.get(token[0], 0)
+            if token[0] == ")" and not depth:
+                start = self.sql[: token.end()]
+                rest = self.sql[token.end() :]
+                if not rest or VISIBLE_CLAUSE.search(rest) or re.search(r"\bSELECT\b", start, FLAGS):
+                    return None
+                if self.kind == "CONSTRAINT" and not ONLY_USING_INDEX.match(rest):
+                    return None
+                return replace(self, sql=" ".join([start, *ON_COMMIT.findall(rest)]))
+        return None
 
     @property
     def is_call(self) -> bool:
@@ -85,6 +168,8 @@ class ExportedStatement:
     @property
     def reason_not_to_run(self) -> str:
         """Why the statement is never sent to the database, or "" if it is sent."""
+        if self.is_foreign and self.kind == "SYNONYM":
+            return _("not part of a schema")
         return next((reason for reason, pattern in NEVER_RUN.items() if pattern.match(self.sql)), "")
 
 
@@ -95,8 +180,20 @@ def normalize_name(name: str) -> str:
 
 def read_export(path: Path, character_set: str) -> list[ExportedStatement]:
     """Read a script in UTF-8, UTF-16 or the site's character set. Raises BadInput."""
-    text = _decode_export(path, character_set)
-    statements = [ExportedStatement(path, part) for sql in _split_export(text) for part in _adapt_statement(sql)]
+    return list(_read_statements(path, _decode_export(path, character_set)))
+
+
+@lru_cache(maxsize=10_000)  # a command reads its site several times
+def _read_statements(path: Path, text: str) -> list[ExportedStatement]:
+    statements = []
+    line = 1
+    previous = end = 0
+    for sql in _split_export(text):
+        if (begin := text.find(sql, end)) >= 0:  # not an EXEC, which has been rewritten
+            line += text.count("\n", previous, begin)
+            previous = begin
+            end = begin + len(sql)
+        statements += [ExportedStatement(path, part, line) for part in _adapt_statement(sql)]
     refuse_sqlplus_commands([statement.sql for statement in statements if not statement.is_call])
     return statements
 
@@ -105,6 +202,8 @@ def _adapt_statement(sql: str) -> list[str]:
     """Return statements with the same meaning, which every engine can run."""
     if table := ROW_MOVEMENT.match(sql):  # the stand-in reads this clause only in ALTER TABLE; DISABLE is the default
         return [table[1], f"ALTER TABLE {table[2]} ENABLE ROW MOVEMENT"] if table[3] else [table[1]]
+    if re.match(r"CREATE\s+SEQUENCE\b", sql, FLAGS) and (head := HEAD.match(sql)):
+        return [head[0] + DEFAULT_OF_SEQUENCE.sub("", sql[head.end() :])]
     if sql[:6].upper() == "INSERT":
         return [CHINESE_DATE.sub(r"\1, 'NLS_DATE_LANGUAGE=''SIMPLIFIED CHINESE''')", sql)]
     return [sql]
@@ -128,6 +227,8 @@ def _decode_export(path: Path, character_set: str) -> str:
 
 def _split_export(text: str) -> list[str]:
     text = text.lstrip("?").rstrip("\x1a")  # a damaged byte order mark, and DOS's end mark
+    if HEADING in text:
+        text = STATEMENT_START.sub(lambda token: "\n/\n" if token["start"] else token[0], text)
     return [part for sql in split_statements(text) for part in _split_at_missing_slashes(sql)]
 
 

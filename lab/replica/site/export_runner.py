@@ -1,4 +1,4 @@
-"""Running the statements of a site's `schema/`. An error is passed over only if it leaves nothing missing."""
+"""Running the statements of a site's `schema/`. What the engine cannot create is left out and named."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 import oracledb
 
 from lab.core.errors import StepFailed
-from lab.core.privacy import mask_secrets
-from lab.core.text import _, escaped
+from lab.core.privacy import mask_data_in_error
+from lab.core.text import _
 from lab.replica.site.export_reader import (
     FLAGS,
     HEAD,
@@ -20,13 +20,17 @@ from lab.replica.site.export_reader import (
     format_notes,
     normalize_name,
 )
+from lab.replica.site.left_out import LeftOut, list_left_out
+from lab.replica.statements import ERRORS, recompile_and_find_errors
 from lab.services.dbclient.script import COMMENT_OR_STRING
+from standin.api import mistake
 
 # Numbers of ORA errors.
 NO_SUCH_OBJECT = {942, 1418, 1434, 2289, 2441, 2443, 4042, 4043, 4080, 12003}
-NEEDS_ANOTHER_OBJECT = NO_SUCH_OBJECT | {902, 904, 2268, 2270, 2291}  # a type, a function, a key or a parent row
+# A type, a function, a trigger that sets the key, a key, a parent row, or stored code that is not valid yet.
+NEEDS_ANOTHER_OBJECT = NO_SUCH_OBJECT | {902, 904, 1400, 2268, 2270, 2291, 3001, 4063, 4098, 6550}
+NO_SPACE = {257, 1114, 1536, 1652, 1653, 1654, 1658, 1659, 1691, 4030, 4031, 12953, 12954, 30036}
 ALREADY_EXISTS = {955, 1408, 2260, 2261, 2264, 2275}
-CANNOT_GRANT = {1031, 1749, 1917, 1919, 1924, 1927, 1932, 1951, 1952}
 NO_SUCH_COLUMN, NAME_IN_USE, NO_SUCH_TABLESPACE, ALREADY_NOT_NULL = 904, 955, 959, 1442
 
 TABLE = rf"(?:{NAME}\.)?({NAME})"
@@ -35,7 +39,8 @@ GRANT = re.compile(r"(?:GRANT|REVOKE)\b.*?\b(?:TO|FROM)\s+" + rf"({NAME}(?:\s*,\
 ONLY_NOT_NULL = re.compile(
     rf"ALTER\s+TABLE\s+{TABLE}\s+MODIFY[\s(]+{NAME}\s+(CONSTRAINT\s+{NAME}\s+)?NOT\s+NULL(\s+ENABLE)?[\s)]*$", FLAGS
 )
-CAN_RUN_LATER = re.compile(r"(CREATE|ALTER|COMMENT|GRANT|INSERT)\b", FLAGS)
+COMPILE = re.compile(rf"ALTER\s+\w+\s+{TABLE}\s+COMPILE\b", FLAGS)
+EMPTY_TABLE = re.compile(r"(DELETE|TRUNCATE)\b(?!.*\bSELECT\b)", FLAGS)
 TABLESPACE = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<clause>\bTABLESPACE\s+{NAME})', FLAGS)
 INDEX = re.compile(rf"CREATE\s+(UNIQUE\s+)?INDEX\s+{TABLE}\s+ON\s+{TABLE}\s*\(([^()]*)\)", FLAGS)
 INDEXES = """SELECT i.uniqueness, LISTAGG(c.column_name, ',') WITHIN GROUP (ORDER BY c.column_position)
@@ -43,25 +48,41 @@ INDEXES = """SELECT i.uniqueness, LISTAGG(c.column_name, ',') WITHIN GROUP (ORDE
   WHERE i.table_name = :1 GROUP BY i.index_name, i.uniqueness"""
 
 
-def run_exported_statements(connection: oracledb.Connection, statements: Sequence[ExportedStatement]) -> list[str]:
-    """Run the statements and commit. Return notes on those that were passed over, changed or run later.
+def run_exported_statements(
+    connection: oracledb.Connection, statements: Sequence[ExportedStatement]
+) -> tuple[list[str], list[LeftOut]]:
+    """Run the statements and commit.
+
+    Returns:
+        Notes on the statements that were passed over, changed or run later, and what is left out.
 
     Raises:
-        StepFailed: Statements failed. The message names the first, and its log lists all of them.
+        StepFailed: The database has no space left.
     """
     runner = _ExportRunner(connection)
-    # A missing table is usually the result of another error, so those errors come last.
-    failures = sorted(runner.run_all(statements), key=lambda failure: failure.code in NO_SUCH_OBJECT)
+    left_out = runner.run_all(statements)
     connection.commit()
-    if failures:
-        lines = dict.fromkeys(escaped(f"{failure.place}: {failure.message}") for failure in failures)
-        raise StepFailed(
-            failures[0].message,
-            where=failures[0].place,
-            todo=_("{} statements failed; see the list above").format(len(failures)) if failures[1:] else "",
-            log="\n".join(lines) if failures[1:] else "",
-        )
-    return list(format_notes(runner.notes))
+    return list(format_notes(runner.notes)), left_out
+
+
+def predict_left_out(statements: Sequence[ExportedStatement]) -> list[LeftOut]:
+    """List what the stand-in's parser already rejects, with what depends on it. The database may reject more."""
+    errors = {}
+    for statement in statements:
+        if statement.reason_not_to_run or _explain_needless_statement(statement.sql):
+            continue
+        if error := mistake(statement.sql):
+            shorter = statement.without_storage_clauses()
+            if not shorter or mistake(shorter.sql):
+                errors[statement] = mask_data_in_error(error.text)
+    return list_left_out(statements, errors)
+
+
+def _explain_needless_statement(sql: str) -> str:
+    """Return why the schema is complete without this statement, or "" if it is not."""
+    if grant := GRANT.match(sql):
+        return _("the replica does not set privileges of {}").format(" ".join(grant[1].split()))
+    return _("compiled with the default settings") if COMPILE.match(sql) else ""
 
 
 @dataclass(frozen=True)
@@ -70,41 +91,88 @@ class _Failure:
     code: int
     message: str
 
-    @property
-    def place(self) -> str:
-        return f"schema/{self.statement.path.name}: {self.statement.title}"
-
 
 @dataclass
 class _ExportRunner:
     connection: oracledb.Connection
     notes: list[tuple[ExportedStatement, str]] = field(default_factory=list)
     succeeded: set[str] = field(default_factory=set)
+    failures: dict[ExportedStatement, _Failure] = field(default_factory=dict)
 
-    def run_all(self, statements: Sequence[ExportedStatement]) -> list[_Failure]:
-        """Run each statement. Tools sort objects by name, so repeat those that lacked an object while that helps."""
-        failures, previous_count = list(filter(None, map(self._run, statements))), 0
-        while len(failures) != previous_count:
-            failures, previous_count = list(filter(None, map(self._retry, failures))), len(failures)
-        return failures
+    def run_all(self, statements: Sequence[ExportedStatement]) -> list[LeftOut]:
+        for statement in statements:
+            if statement.replaces or (statement.verb == "DROP" and statement.kind):
+                self._forget_failed_definition(statement.subject)
+            if failure := self._run(statement):
+                self.failures[statement] = failure
+        self._retry_failures()
+        invalid = self._find_invalid_triggers(statements)
+        for item in list_left_out(statements, invalid | self._list_errors()):
+            if item.kind == "TRIGGER":  # an invalid one would block all writes to its table
+                self._execute(replace(statements[0], sql=f'DROP TRIGGER "{item.name}"'))
+        self._retry_failures()
+        return list_left_out(statements, invalid | self._list_errors())
 
-    def _retry(self, failure: _Failure) -> _Failure | None:
-        if failure.code not in NEEDS_ANOTHER_OBJECT or not CAN_RUN_LATER.match(failure.statement.sql):
-            return failure
-        if not (new_failure := self._run(failure.statement)):
-            self.notes.append((failure.statement, _("run later, after what it refers to")))
-        return new_failure
+    def _list_errors(self) -> dict[ExportedStatement, str]:
+        return {statement: failure.message for statement, failure in self.failures.items()}
+
+    def _forget_failed_definition(self, subject: tuple[str, str]) -> None:
+        """Do not run an object's old definition later: it would undo the statement that drops or replaces it."""
+        earlier = [statement for statement in self.failures if statement.subject == subject]
+        if any(statement.verb == "CREATE" for statement in earlier):
+            for statement in earlier:
+                del self.failures[statement]
+
+    def _retry_failures(self) -> None:
+        """Repeat the statements that lacked an object, while that helps. Tools sort objects by name."""
+        previous_count = 0
+        while len(self.failures) != previous_count:
+            previous_count = len(self.failures)
+            missing = set[tuple[str, str]]()
+            for statement, failure in list(self.failures.items()):
+                if failure.code in NEEDS_ANOTHER_OBJECT and statement.subject not in missing:
+                    self._retry(statement)
+                is_definition = statement.verb == "CREATE" and statement.kind and failure.code not in ALREADY_EXISTS
+                if is_definition and statement in self.failures:
+                    missing.add(statement.subject)
+
+    def _retry(self, statement: ExportedStatement) -> None:
+        if failure := self._run(statement):
+            self.failures[statement] = failure
+        else:
+            del self.failures[statement]
+            self.notes.append((statement, _("run later, after what it refers to")))
+
+    def _find_invalid_triggers(self, statements: Sequence[ExportedStatement]) -> dict[ExportedStatement, str]:
+        definitions = [statement for statement in statements if statement.verb == "CREATE"]
+        recompile_and_find_errors(self.connection, [(statement.path, statement.sql) for statement in definitions])
+        with self.connection.cursor() as cursor:
+            errors = {(kind, name): text for kind, name, _line, text in cursor.execute(ERRORS) if kind == "TRIGGER"}
+        return {statement: errors[statement.subject] for statement in definitions if statement.subject in errors}
 
     def _run(self, statement: ExportedStatement) -> _Failure | None:
         reason = statement.reason_not_to_run
         failure = None if reason else self._execute(statement)
-        for repair in (self._use_default_tablespace, self._quote_index_columns, self._rename_index_of_same_name):
+        for repair in (
+            self._use_default_tablespace,
+            self._remove_storage_clauses,
+            self._quote_index_columns,
+            self._rename_index_of_same_name,
+        ):
             failure = repair(failure) if failure else None
-        if failure and not (reason := self._explain_harmless_error(failure.statement.sql, failure.code)):
+        if failure and not (reason := self._explain_harmless_error(failure)):
             return failure
         if reason:
             self.notes.append((statement, PASSED_OVER.format(reason)))
         return None
+
+    def _remove_storage_clauses(self, failure: _Failure) -> _Failure | None:
+        shorter = failure.statement.without_storage_clauses()
+        if not shorter or failure.code in ALREADY_EXISTS | NO_SUCH_OBJECT:
+            return failure
+        if not (new_failure := self._execute(shorter)):
+            self.notes.append((shorter, _("created without its clauses for storage and partitions")))
+        return new_failure
 
     def _use_default_tablespace(self, failure: _Failure) -> _Failure | None:
         if failure.code != NO_SUCH_TABLESPACE:
@@ -145,16 +213,26 @@ class _ExportRunner:
             if not self.connection.is_healthy():
                 raise
             message = " ".join(line for line in str(error).splitlines()[:2] if not line.startswith("Help:"))
-            return _Failure(statement, error.args[0].code, mask_secrets(message))
-        self.succeeded.add(" ".join(statement.sql.split()))
+            if error.args[0].code in NO_SPACE:
+                raise StepFailed(
+                    message, where=statement.place, todo=_("Load fewer rows, or free some space")
+                ) from None
+            return _Failure(statement, error.args[0].code, mask_data_in_error(message))
+        if statement.verb != "INSERT":
+            self.succeeded.add(" ".join(statement.sql.split()))
         return None
 
-    def _explain_harmless_error(self, sql: str, code: int) -> str:
+    def _explain_harmless_error(self, failure: _Failure) -> str:
         """Return why the schema is complete in spite of this error, or "" if it is not."""
+        sql = failure.statement.sql
+        code = failure.code
         if code in NO_SUCH_OBJECT and DROP.match(sql):
             return _("nothing to drop")
-        if code in CANNOT_GRANT and (grant := GRANT.match(sql)):
-            return _("the replica does not set privileges of {}").format(" ".join(grant[1].split()))
+        if code in NO_SUCH_OBJECT and EMPTY_TABLE.match(sql):
+            waiting_rows = (statement.subject for statement in self.failures if statement.verb == "INSERT")
+            return "" if failure.statement.subject in waiting_rows else _("nothing to delete")
+        if reason := _explain_needless_statement(sql):
+            return "" if code in NO_SUCH_OBJECT and failure.statement not in self.failures else reason
         is_repeated = code in ALREADY_EXISTS and (" ".join(sql.split()) in self.succeeded or self._has_index(sql))
         return _("it exists already") if is_repeated or (code == ALREADY_NOT_NULL and ONLY_NOT_NULL.match(sql)) else ""
 

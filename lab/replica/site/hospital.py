@@ -17,7 +17,8 @@ from lab.replica.docker.secrets import read_secrets
 from lab.replica.faults.fault import LabAccessForFaults
 from lab.replica.site.application_servers import let_application_create_schema, temporarily_stop_application
 from lab.replica.site.database import SiteDatabase
-from lab.replica.site.dump import import_dump
+from lab.replica.site.dump import find_active_container, import_dump
+from lab.replica.site.left_out import LeftOut
 from lab.replica.site.loader import read_site
 from lab.replica.site.locustfile import build_locust_config
 from lab.replica.site.logon import build_logon_config
@@ -50,6 +51,9 @@ class HospitalDatabase(Protocol):
             LabError: The schema cannot be created.
         """
 
+    def read_left_out(self) -> list[LeftOut]:
+        """Read what the engine could not create when the schema was loaded. Raises StepFailed."""
+
     def check_operations(self, say: Say) -> None:
         """Test each type of transaction that the simulated clients will run. Raise LabError if one fails."""
 
@@ -66,6 +70,9 @@ class HospitalDatabase(Protocol):
 
     def allowed_row_changes(self, connection: oracledb.Connection) -> PossibleRowChanges:
         """Return the columns that clients may update and the tables from which they may delete rows."""
+
+    def choose_summed_tables(self, connection: oracledb.Connection) -> dict[str, int]:
+        """Return the tables that are compared by checksums and not by rows, each with its number of checksums."""
 
     def tables_changed_by_activation(self, connection: oracledb.Connection) -> set[str]:
         """Return the tables that may change when the emergency database is activated for clients."""
@@ -154,7 +161,13 @@ def make_default_hospital_database(
     password, administrator = (
         str(read_secrets(lab.settings.secrets)[name]) for name in ("his_password", "oracle_password")
     )
-    load = partial(import_dump, lab, source_schema=site.exported or site.owner, owner=site.owner)
+    load = partial(
+        import_dump,
+        partial(find_active_container, lab),
+        engine=lab.settings.engine,
+        source_schema=site.exported or site.owner,
+        owner=site.owner,
+    )
     stop = partial(temporarily_stop_application, lab, [*addresses])
     logon = build_logon_config(site.connection, lab.topology.addresses_by_name) if site.connection else {}
     locust = partial(build_locust_config, lab, site.folder, site.workload, addresses) if site.workload else None

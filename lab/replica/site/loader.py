@@ -5,9 +5,9 @@ from __future__ import annotations
 import os
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from lab.core.capabilities import DEFAULT_CHARACTER_SET
 from lab.core.connect_review import DEFAULT_RTO_S
@@ -21,8 +21,10 @@ from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.application import SiteApplicationSettings
 from lab.replica.site.connection import load_site_connection
 from lab.replica.site.dump import DUMP, is_data_pump_file_name, require_safe_importable_dump
-from lab.replica.site.export_order import order_statements
+from lab.replica.site.export_order import list_skipped_migrations, order_statements, sort_schema_files
 from lab.replica.site.export_reader import SCRIPT_SUFFIX, ExportedStatement, read_export, remap_owner
+from lab.replica.site.export_runner import predict_left_out
+from lab.replica.site.left_out import LeftOut
 from lab.replica.site.locust_imports import find_import_problems, parse_python_file
 from lab.replica.site.operation import (
     MAX_INTERVAL_S,
@@ -84,15 +86,25 @@ def load_updated_settings(lab: str | None = None, inventory: Path | None = None)
     )
 
 
-def find_site_problems(folder: Path) -> list[str]:
-    """Validate a hospital's configuration folder, and return one error message for each problem."""
+class SiteCheck(NamedTuple):
+    """A site as far as it is valid, what its engine is known to leave out, and a message for each error."""
+
+    site: Site
+    left_out: list[LeftOut]
+    problems: list[str]
+
+
+def check_site(folder: Path) -> SiteCheck:
+    """Validate a site's folder without a database. Only this parses the statements of `schema/`, which takes long."""
     loader = _SiteLoader(folder.resolve())
-    if application := loader.load_site().application_settings:
+    site = loader.load_site()
+    if application := site.application_settings:
         try:
             application.find_port()  # asks Docker, which reading a site must not need
         except BadInput as error:
             loader.problems.append(SITE + COLON + error.format_one_line())
-    return loader.problems
+    left_out = predict_left_out(site.schema_statements) if get_engine(site.engine).capabilities.own_grammar else []
+    return SiteCheck(site, left_out, [*loader.problems, *site.find_unmet_needs(left_out)])
 
 
 def read_lab_name(folder: Path) -> str:
@@ -209,14 +221,14 @@ class _SiteLoader:
         """Yield the scripts and Data Pump files. Record a problem for anything else but documents and exports' logs."""
         paths = [
             path
-            for path in sorted(self.folder.glob("schema/**/*"))
+            for path in self.folder.glob("schema/**/*")
             if not any(map(NOT_INPUT.fullmatch, path.relative_to(self.folder).parts))
             and path.suffix.lower() != ".log"
             and (path.is_symlink() or not path.is_dir())
         ]
         if not paths and not self._creates_schema:
             self._list_required_files("schema", [".sql", DUMP, ".enc"], _("the scripts that create your tables"))
-        for path in paths:
+        for path in sort_schema_files(self.folder / "schema", set(paths) - list_skipped_migrations(paths)):
             with self._record_errors_for_file(str(path.relative_to(self.folder))):
                 is_dump = is_data_pump_file_name(path) and path.parent == self.folder / "schema"
                 if not path.is_file() or not (is_dump or SCRIPT_SUFFIX.fullmatch(path.suffix)):
@@ -229,19 +241,35 @@ class _SiteLoader:
     def _load_schema(
         self, paths: Sequence[Path], character_set: str, owner: str, exported: str
     ) -> list[ExportedStatement]:
-        """Read the scripts' statements, and record their syntax errors and the other accounts that they work in."""
-        scripts, owner, exported = dict[Path, list[ExportedStatement]](), owner.upper(), exported.upper()
-        message = _("{}: {} is not `owner`, which is {}. In site.yml, change `owner` or write `exported: {}`")
+        """Read the scripts' statements in order, as statements of the account `owner`."""
+        scripts = dict[Path, list[ExportedStatement]]()
         for path in (path for path in paths if not is_data_pump_file_name(path)):
-            with self._record_errors_for_file(where := str(path.relative_to(self.folder))):
-                script = scripts[path] = read_export(path, character_set)
-                to_run = [statement for statement in script if not (statement.reason_not_to_run or statement.is_call)]
-                self._record_sql_syntax_errors(where, (statement.sql for statement in to_run))
-                others = sorted({statement.owner for statement in to_run} - {"", owner, exported})
-                self.problems += [message.format(where, other, owner, other) for other in others if owner]
+            with self._record_errors_for_file(str(path.relative_to(self.folder))):
+                scripts[path] = read_export(path, character_set)
         statements, problems = order_statements(self.folder / "schema", scripts)
         self.problems += problems
+        if owner:
+            statements = list(self._mark_other_accounts(statements, owner, exported))
         return remap_owner(statements, exported, owner) if exported else statements
+
+    def _mark_other_accounts(
+        self, statements: Sequence[ExportedStatement], owner: str, exported: str
+    ) -> Iterator[ExportedStatement]:
+        """Mark the statements of other accounts. Record a problem if `owner` or `exported` is probably wrong."""
+        message = _("{}: {} is not `owner`, which is {}. In site.yml, change `owner` or write `exported: {}`")
+        own_accounts = {owner, exported} - {""}
+        names_own_account = any(statement.owner in own_accounts for statement in statements)
+        problems: dict[str, str] = {}
+        for statement in statements:
+            if not (account := statement.owner) or account in own_accounts:
+                yield statement
+                continue
+            foreign = replace(statement, is_foreign=True)
+            changes_schema = not foreign.kind
+            if changes_schema or not (names_own_account or foreign.reason_not_to_run):
+                problems.setdefault(account, message.format(foreign.place, account, owner, account))
+            yield foreign
+        self.problems += problems.values()
 
     @property
     def _has_application_files(self) -> bool:

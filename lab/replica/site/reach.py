@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
@@ -10,8 +11,10 @@ from typing import Any
 import oracledb
 
 from lab.replica.comparison import DEFINITIONS, SEQUENCES, PossibleRowChanges
+from lab.replica.large_tables import choose_summed_tables, read_group_sums
 from lab.replica.site.operation import LEDGER, ClientOperation
-from lab.replica.snapshot import NO_TABLE, TABLES, Snapshot, read_snapshot
+from lab.replica.snapshot import NO_TABLE, TABLES, Snapshot, TableSnapshot, read_snapshot
+from lab.services.emergency.row_hash import read_columns
 
 MAX_ROWS = 50_000  # a larger table is only counted
 SOURCE = "SELECT text FROM user_source ORDER BY name, type, line"
@@ -40,6 +43,11 @@ class WritableTablesAndColumns:
     inserts: set[str]
     deletes: set[str]
     updates: dict[str, set[str]]
+
+    @property
+    def tables(self) -> set[str]:
+        """All tables that may change."""
+        return {*self.inserts, *self.deletes, *self.updates}
 
 
 def find_writable_tables_and_columns(
@@ -106,9 +114,7 @@ def list_db_objects_sql_may_change(connection: oracledb.Connection, statements: 
         connection, (ClientOperation("", 0, {}, tuple((text, ()) for text in statements)),)
     )
     with connection.cursor() as cursor:
-        names = (
-            [*reach.inserts, *reach.deletes, *reach.updates] if reach else [row[0] for row in cursor.execute(TABLES)]
-        )
+        names = list(reach.tables) if reach else [row[0] for row in cursor.execute(TABLES)]
     if others := " ".join(text for text in statements if not DML.match(text)):
         names += [*re.findall(r"[\w$#]+", others), *DEFINITIONS, SEQUENCES]
     return set(map(str.lower, names))
@@ -160,14 +166,23 @@ def snapshot_never_updated_columns(
     """Take a snapshot of the columns that no operation updates.
 
     `writable` says what the operations may change. If it is None (unknown), the snapshot is empty.
+    In a large schema, each row of a table that they do not write stands for the whole table's checksum.
 
     Raises:
         oracledb.Error: A query failed.
     """
     if writable is None:
         return {}
+    summed = choose_summed_tables(connection, writable.tables)
+    sums = {}
     with connection.cursor() as cursor:
-        names = [name for (name,) in cursor.execute(TABLES).fetchall()]
+        cursor.arraysize = cursor.prefetchrows = 2_000
+        tables = {name for (name,) in cursor.execute(TABLES)}
+        columns = read_columns(cursor) if summed else {}
+        for name in sorted(tables & summed.keys()):
+            count, checksum = read_group_sums(cursor, name, columns[name], 1)[0]
+            sums[name.lower()] = TableSnapshot({"(checksum)": 0}, Counter({(checksum,): count}))
+        names = tables - summed.keys()
         small = {name for name in names if cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchone()[0] <= MAX_ROWS}
         computed = {
             (table, column) for table, column, virtual in cursor.execute(COLUMNS).fetchall() if virtual == "YES"
@@ -177,7 +192,7 @@ def snapshot_never_updated_columns(
         updated = column.upper() in writable.updates.get(table.upper(), ())
         return table in small and not updated and (table, column) not in computed
 
-    return read_snapshot(connection, is_stable)
+    return read_snapshot(connection, is_stable, summed) | sums
 
 
 def count_table_changes(

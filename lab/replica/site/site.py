@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from string import ascii_uppercase
@@ -22,8 +22,11 @@ from lab.replica.images.payload import write_sql_operations_json_file
 from lab.replica.playbook import find_playbook_problem
 from lab.replica.site.application import SiteApplicationSettings
 from lab.replica.site.connection import SiteConnection
+from lab.replica.site.dump import is_data_pump_file_name
 from lab.replica.site.export_reader import ExportedStatement
-from lab.replica.site.operation import LEDGER, ClientOperation
+from lab.replica.site.left_out import LeftOut, find_unmet_needs
+from lab.replica.site.operation import LEDGER, ClientOperation, read_text_file
+from lab.replica.site.references import SchemaReferences
 from lab.replica.site.values import SiteWorkloadSettings
 from lab.results.history import LOCUST
 from lab.services.emergency.own import HospitalEmergencySql
@@ -89,6 +92,7 @@ class Site:
         limits: The limits that a rehearsal must meet, such as the RTO. The keys are fields of `Limits`.
         standby: Whether the second site, with the standby database, always runs.
         exported: The schema name inside the files of `schema`, if it differs from `owner`.
+        accept_missing: The names of left-out triggers and constraints that the operations may do without.
         rows: The number of rows to generate in each empty table.
         schema: The SQL scripts and Data Pump files that create the schema, in order.
         schema_statements: The statements of these SQL scripts, with `owner` in place of `exported`.
@@ -119,6 +123,7 @@ class Site:
     limits: Mapping[str, float] = field(default_factory=dict)
     standby: bool = False
     exported: str = ""
+    accept_missing: Sequence[str] = ()
     rows: int = 0
     schema: tuple[Path, ...] = ()
     schema_statements: tuple[ExportedStatement, ...] = field(default=(), repr=False)
@@ -198,6 +203,34 @@ class Site:
             title = operation.title or operation.name
             forms.setdefault(operation.paper, []).append(PaperForm(letter, Text(title, title), fields, FORMS_AN_HOUR))
         return {**self.printed_forms, **forms}
+
+    def list_sql_by_file(self) -> dict[str, str | None]:
+        """Return the SQL that runs against the schema, by file. It is None for an application's, which is unknown."""
+        texts: dict[str, str | None] = {}
+        for operation in self.sql_operations:
+            queries = [source for source in operation.binds.values() if isinstance(source, str)]
+            statements = [sql for sql, _binds in operation.statements]
+            texts[f"operations/{operation.name}.sql"] = "\n;".join([*queries, *statements])
+        for path in self.questions:
+            texts[f"checks/{path.name}"] = read_text_file(path)
+        if self.opening or self.merge:
+            texts["emergency/"] = "\n;".join([*self.opening, *self.merge])
+        if self.workload:
+            texts["site.yml: workload.kept"] = self.workload.kept
+            texts["application/"] = None
+        return texts
+
+    def find_unmet_needs(self, left_out: Sequence[LeftOut], users: Mapping[str, str | None] | None = None) -> list[str]:
+        """Return a message for each file that needs something left out. `users` replaces `list_sql_by_file`."""
+        if not left_out:
+            return []
+        missing = {(item.kind, item.name) for item in left_out}
+        schema = SchemaReferences(
+            (statement for statement in self.schema_statements if statement.subject not in missing),
+            is_complete=not any(map(is_data_pump_file_name, self.schema)),
+        )
+        users = self.list_sql_by_file() if users is None else users
+        return list(find_unmet_needs(left_out, schema, users, self.accept_missing))
 
     def validate_playbooks(self) -> None:
         """Raise BadInput if one of the site's playbooks has a syntax error or could act outside the replica."""

@@ -78,6 +78,7 @@ _TIMES = {name: shape for name, shape in FIELDS.items() if name.endswith("_s")}
 ClusterTimings: Any = create_model("ClusterTimings", __base__=StrictYamlModel, **_TIMINGS)
 TimeLimits: Any = create_model("TimeLimits", __base__=StrictYamlModel, **_TIMES)
 Account = Annotated[str, make_pydantic_validator(_validate_account_name)]
+ExportedAccount = Annotated[str, StringConstraints(pattern=r"^[A-Za-z][A-Za-z0-9_$#]{0,127}$", to_upper=True)]
 Stripped = Annotated[str, StringConstraints(strip_whitespace=True)]
 HostName = Annotated[str, StringConstraints(pattern=r"^\[?[A-Za-z0-9:][A-Za-z0-9_.:-]*\]?$")]
 
@@ -149,7 +150,14 @@ class SiteFile(StrictYamlModel):
         None, description="The connect string that your clients use in production."
     )
     standby: bool = Field(False, description="Whether your hospital has a standby database in a second site.")
-    exported: Account = Field("", description="The account that the files in schema/ are from, if not the owner.")
+    exported: ExportedAccount = Field(
+        "", description="The account that the files in schema/ are from, if not the owner."
+    )
+    accept_missing: list[Stripped] = Field(
+        [],
+        description="The left-out triggers and constraints without which your operations may write to a table.",
+        examples=["accept_missing: [ORDERS_AUDIT]"],
+    )
     rows: Count = Field(0, le=MAX_ROWS, description="Rows to generate in each empty table.")
 
 

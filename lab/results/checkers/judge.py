@@ -34,6 +34,7 @@ CHECKERS = collect_checkers(lab.results.checkers) | {
     name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
 }
 OVERLOAD_FACTOR = 2.0  # multiplies the time limits on an overloaded machine
+LEFT_OUT = _("left out of the schema, because the engine rejected it: {}")
 OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "outage_group", "simulated", "fallback_used", "waited_for_repair")
 PLANNED_FIGURES = ("planned_s", "planned_longest_s", "planned_limit_s")
 RELAXED_LIMITS = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
@@ -186,6 +187,8 @@ def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> It
         if name in run_data.limits.list_limits_looser_than(allowed)
     ]:
         yield _("judged by looser limits than the plan's: {}").format(COMMA.join(other))
+    if left_out := run_data.run.get("left_out"):
+        yield LEFT_OUT.format(COMMA.join(left_out))
     if "control" in run_data.run:
         yield control_result_from_dict(run_data.run["control"]).summarise()
     for reason, clauses in run_data.run.get("unproved", ()):

@@ -1,18 +1,24 @@
-"""Exports in a site's schema/ load unchanged, and real errors are reported together."""
+"""Exports in a site's schema/ load unchanged, and what does not load is named."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from contextlib import nullcontext
+from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import oracledb
 import pytest
 
-from lab.core.errors import StepFailed
+from lab.core.errors import BadInput, StepFailed
 from lab.replica.site.database import SiteDatabase
 from lab.replica.site.loader import read_site
+from lab.replica.site.operation import ClientOperation
 from lab.replica.site.scaffold import create_site_folder_from_example
 from lab.replica.statements import run_sql_file_and_commit
+from lab.services.dbclient.script import split_statements
+from lab.verify.verification import refuse_if_change_needs_left_out, refuse_if_more_is_left_out
 from standin.tests.wire.server_thread import ServerThread
 
 MakeSite = Callable[..., SiteDatabase]
@@ -29,6 +35,51 @@ FIELD_CASES = {
 }
 TABLE = "CREATE TABLE t (n NUMBER NOT NULL, m NUMBER, CONSTRAINT t_pk PRIMARY KEY (n)); INSERT INTO t VALUES (1, 1);\n"
 KINDS = ("VIEW", "SEQUENCE", "INDEX", "SYNONYM", "TRIGGER", "TYPE", "PACKAGE", "FUNCTION", "MATERIALIZED VIEW")
+SQLFILE = """-- CONNECT SYSTEM
+ALTER SESSION SET EVENTS '10150 TRACE NAME CONTEXT FOREVER, LEVEL 1';
+ CREATE USER "STAFF" IDENTIFIED BY VALUES 'S:tiger;T:0F' DEFAULT TABLESPACE "USERS";
+GRANT UNLIMITED TABLESPACE TO "STAFF";
+ ALTER USER "STAFF" DEFAULT ROLE ALL;
+DECLARE SQLSTR VARCHAR2(200);
+BEGIN SQLSTR := 'ALTER USER "STAFF" QUOTA UNLIMITED ON "USERS"'; EXECUTE IMMEDIATE SQLSTR; END;
+/
+BEGIN sys.dbms_logrep_imp.instantiate_schema(schema_name=>'STAFF', inst_scn=>'4711'); COMMIT; END;
+/
+ CREATE SEQUENCE "STAFF"."S" MINVALUE 1 MAXVALUE 9999999999999999999999999999
+  CACHE 20 NOPARTITION NOORDER NOCYCLE NOKEEP NOSCALE GLOBAL ;
+CREATE EDITIONABLE FUNCTION "STAFF"."BED_PRICE" RETURN NUMBER IS BEGIN RETURN 45; END;
+/
+ALTER FUNCTION "STAFF"."BED_PRICE" COMPILE PLSQL_OPTIMIZE_LEVEL= 2 REUSE SETTINGS TIMESTAMP '2025-03-01 08:00:00'
+/
+CREATE INDEX "STAFF"."I" ON "STAFF"."T" ("M") PCTFREE 10 TABLESPACE "USERS" PARALLEL 1 ;
+  ALTER INDEX "STAFF"."I" NOPARALLEL;
+BEGIN DELETE FROM "SYS"."IMPDP_STATS"; DBMS_STATS.IMPORT_TABLE_STATS('"STAFF"', '"T"'); END;
+/
+"""
+INCOMPLETE = """CREATE TABLE scans (id NUMBER, picture BFILE); CREATE INDEX by_id ON scans (id);
+INSERT INTO scans VALUES (1, NULL); COMMENT ON COLUMN scans.id IS 'x';
+CREATE VIEW recent AS SELECT s.id FROM t, scans s; CREATE SYNONYM pictures FOR recent;
+CREATE TABLE visits (scans NUMBER); CREATE VIEW totals AS SELECT SUM(scans) scans FROM visits;
+CREATE TABLE orders (n NUMBER); CREATE VIEW open_orders AS SELECT n FROM orders;
+CREATE TABLE bills (n NUMBER); ALTER TABLE bills ADD CONSTRAINT of_patient FOREIGN KEY (n) REFERENCES lis.patients;
+ALTER TABLE t ADD scan BFILE;
+CREATE TRIGGER audited BEFORE INSERT ON orders FOR EACH ROW BEGIN INSERT INTO scans (id) VALUES (:NEW.n); END;
+/
+CREATE PROCEDURE purge_all IS BEGIN DELETE FROM scans; END;
+/
+CREATE PROCEDURE bill IS BEGIN INSERT INTO bills VALUES (1); END;
+/
+"""
+# An operation on INCOMPLETE, and words of its error.
+NEEDS = {
+    "INSERT INTO visits (scans) SELECT scans FROM totals; SELECT n FROM orders FOR UPDATE": "",
+    'DELETE FROM "STAFF"."SCANS"': "needs TABLE SCANS.*BFILE",
+    "SELECT 1 FROM visits v, pictures p": "needs SYNONYM PICTURES.*needs VIEW RECENT",
+    "BEGIN purge_all; END;": "needs PROCEDURE PURGE_ALL.*needs TABLE SCANS",
+    "SELECT scan FROM t": "ORA-00904.*ALTER TABLE T",
+    "INSERT INTO open_orders VALUES (1)": "ORDERS, which lacks TRIGGER AUDITED.*accept_missing",
+    "BEGIN bill; END;": "BILLS, which lacks CONSTRAINT OF_PATIENT",
+}
 # A script that follows TABLE, what then has exactly one row, and words of the note.
 HABITS = {
     "drops": ("".join(f"DROP {kind} x;" for kind in KINDS) + "ALTER TABLE t DROP CONSTRAINT x;", "t", "10 in all"),
@@ -60,6 +111,37 @@ HABITS = {
     ),
     "no quotes": ('ALTER TABLE t ADD "Bed" DATE; CREATE INDEX i ON t (Bed, M);', "t", "in quotes"),
     "name of a key": ("CREATE SEQUENCE t_pk;", "user_sequences", "suffix _IX"),
+    "storage": (
+        "CREATE TABLE stays (id NUMBER(9)) LOGGING NO INMEMORY; INSERT INTO stays VALUES (1);",
+        "stays",
+        "storage",
+    ),
+    "delete first": ("DELETE FROM a; TRUNCATE TABLE a; CREATE TABLE a AS SELECT n FROM t;", "a", "nothing to delete"),
+    "delete of early rows": (
+        "INSERT INTO a VALUES (1); DELETE a; INSERT INTO a VALUES (2); CREATE TABLE a (n NUMBER);",
+        "a",
+        "run later",
+    ),
+    "another account's synonym": ("CREATE SYNONYM payroll.t FOR staff.t;", "t", "not part of a schema"),
+    "trigger first": (
+        "CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW BEGIN desk.n := :NEW.n; END;\n/\n"
+        "CREATE PACKAGE desk AS n NUMBER; END;\n/",
+        "user_objects WHERE object_name = 'G' AND status = 'VALID'",
+        "",
+    ),
+    "replaced": (
+        "CREATE VIEW v AS SELECT 5 k FROM b; CREATE OR REPLACE VIEW v AS SELECT 8 k FROM t; CREATE TABLE b (n DATE);"
+        "CREATE TABLE old (f BFILE); INSERT INTO old VALUES (NULL); DROP TABLE old;",
+        "v WHERE k = 8",
+        "",
+    ),
+    "impdp sqlfile": (SQLFILE, "t WHERE bed_price = 45", "statistics"),
+    "no terminators": (
+        "--  DDL for Table A\n CREATE TABLE a AS SELECT n FROM t\n"
+        "COMMENT ON TABLE a IS 'x\nALTER y'\n ALTER TABLE a ADD d DATE",
+        "a WHERE d IS NULL",
+        "",
+    ),
     "no slash": (
         "CREATE FUNCTION f RETURN CHAR IS BEGIN RETURN '; DROP x'; END;\n-- it's\nCREATE VIEW v AS SELECT f FROM t;",
         "v WHERE f = '; DROP x'",
@@ -107,7 +189,7 @@ def test_a_habit_of_export_tools_loads(make_site: MakeSite, habit: str) -> None:
     script, rows, note = HABITS[habit]
     database = make_site({"export.sql": TABLE + script})
     summary = database.ensure_schema(recreate_outdated=False)
-    assert note in summary and "tiger" not in summary
+    assert note in summary and "tiger" not in summary and "left out" not in summary
     assert count(database, rows) == 1
 
 
@@ -124,20 +206,62 @@ def test_another_accounts_files_load_in_utf16_with_any_usual_suffix(make_site: M
     assert count(database, "v WHERE s = 'his.t' AND p.f = 1") == 1
 
 
+def try_operation(database: SiteDatabase, sql: str, *accepted: str) -> None:
+    operation = ClientOperation("work", 1, {}, tuple((statement, ()) for statement in split_statements(sql)))
+    replace(database, site=replace(database.site, operations=(operation,), accept_missing=accepted)).check_operations(
+        print
+    )
+
+
+def test_what_is_left_out_is_an_error_only_for_sql_that_needs_it(make_site: MakeSite) -> None:
+    database = make_site({"export.sql": TABLE + INCOMPLETE})
+    assert "warning: left out: INDEX BY_ID (schema/export.sql:2: it needs TABLE SCANS)" in database.ensure_schema(
+        recreate_outdated=False
+    )
+    names = {item.name for item in database.read_left_out()}
+    assert names == {"SCANS", "BY_ID", "RECENT", "PICTURES", "OF_PATIENT", "T", "AUDITED", "PURGE_ALL"}
+    for sql, error in NEEDS.items():
+        with pytest.raises(BadInput, match=error) if error else nullcontext():
+            try_operation(database, sql)
+    try_operation(database, "INSERT INTO orders VALUES (1); INSERT INTO bills VALUES (1)", "audited", "OF_PATIENT")
+    with pytest.raises(BadInput, match="needs TABLE SCANS"):
+        try_operation(database, "DELETE FROM scans", "SCANS")
+    assert "AUDITED" in database.site.find_unmet_needs(database.read_left_out(), {"application/": None})[0]
+
+
 @pytest.mark.thorough
-def test_errors_that_leave_something_missing_are_all_reported_without_values(make_site: MakeSite) -> None:
-    wrong = [
-        "CREATE TABLE t (other DATE)",
-        "CREATE INDEX t_pk ON t (m)",
-        "CREATE INDEX i ON t (m); CREATE UNIQUE INDEX i ON t (m)",
-        "ALTER TABLE t MODIFY (n NOT NULL, m NOT NULL)",
-        "INSERT INTO t VALUES (1, 1)",
-        "INSERT INTO missing VALUES ('Chen Min')",
-        "GRANT SELECT ON missing TO PUBLIC",
-        "CREATE TABLE places (p MDSYS.SDO_GEOMETRY)",
-    ]
+def test_a_change_may_neither_need_nor_add_what_is_left_out(make_site: MakeSite, tmp_path: Path) -> None:
+    database = make_site({"export.sql": TABLE + INCOMPLETE})
+    database.ensure_schema(recreate_outdated=False)
+    script = tmp_path / "change.sql"
+    report = Mock(change=Mock(script_paths=[script]))
+    for sql, name in {
+        "DROP INDEX by_id": "BY_ID",
+        "CREATE TABLE scans (n DATE)": "SCANS",
+        "DROP VIEW totals": "",
+    }.items():
+        script.write_text(sql)
+        refuse_if_change_needs_left_out(report, database)
+        assert name in report.refused and bool(name) == bool(report.refused)
+    report.left_out.remove("VIEW RECENT")
+    refuse_if_more_is_left_out(report, database, is_new=True)
+    assert "the change adds VIEW RECENT" in report.refused
+
+
+@pytest.mark.thorough
+def test_every_error_that_leaves_something_missing_is_named_without_values(make_site: MakeSite) -> None:
+    wrong = {
+        "CREATE TABLE t (other DATE)": "CREATE TABLE T",
+        "CREATE INDEX t_pk ON t (m)": "INDEX T_PK",
+        "CREATE INDEX i ON t (m); CREATE UNIQUE INDEX i ON t (m)": "CREATE INDEX I",
+        "ALTER TABLE t MODIFY (n NOT NULL, m NOT NULL)": "ALTER TABLE T",
+        "INSERT INTO t VALUES ('Chen Min', 1)": "INSERT T",
+        "INSERT INTO missing VALUES ('Chen Min')": "INSERT MISSING",
+        "BEGIN missing('Chen Min'); END;": "BEGIN 7.sql:1",
+        "CREATE TABLE staff.places (p MDSYS.SDO_GEOMETRY)": "TABLE PLACES",
+        "CREATE TABLE lis.t (n DATE)": "TABLE LIS.T",
+    }
     database = make_site({"0.sql": TABLE} | {f"{number}.sql": sql for number, sql in enumerate(wrong, 1)})
-    with pytest.raises(StepFailed, match="ORA-00955.*1.sql: CREATE TABLE t.*8 statements") as raised:
-        database.ensure_schema(recreate_outdated=False)
-    assert len(raised.value.log.splitlines()) == len(wrong) and "Chen" not in raised.value.log
-    assert "unimplemented feature: type SDO_GEOMETRY" in raised.value.log
+    summary = database.ensure_schema(recreate_outdated=False)
+    assert [item.title for item in database.read_left_out()] == list(wrong.values())
+    assert "unimplemented feature: type SDO_GEOMETRY" in summary and "Chen" not in summary

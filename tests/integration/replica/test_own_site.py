@@ -16,6 +16,8 @@ from lab.core.wait import wait_until
 from lab.plan.limits import Limits
 from lab.replica import comparison
 from lab.replica.comparison import (
+    PossibleRowChanges,
+    begin_reading,
     compare_schema_copy_with_source,
     count_emergency_rows_not_merged,
     read_schema_contents,
@@ -94,8 +96,7 @@ def test_names_that_fit_only_in_gbk_need_that_character_set(database: SiteDataba
     settings = (database.site.folder / "site.yml").read_text() + "character_set: ZHS16GBK\n"
     with_file(database, "site.yml", settings).ensure_schema(recreate_outdated=True)
     assert count(database, "names") == 1
-    with pytest.raises(StepFailed, match="ORA-12899"):
-        in_utf8.ensure_schema(recreate_outdated=True)
+    assert "INSERT NAMES (schema/030_names.sql:2: ORA-12899" in in_utf8.ensure_schema(recreate_outdated=True)
     with pytest.raises(BadInput, match="oracle-xe is always AL32UTF8"):
         with_file(database, "site.yml", settings.replace("engine: standin", "engine: oracle-xe"))
 
@@ -109,9 +110,9 @@ def test_generated_rows_fit_narrow_columns_with_chinese_names(database: SiteData
 
 
 def test_a_schema_that_was_left_half_made_is_made_again(database: SiteDatabase) -> None:
-    broken = with_file(database, "schema/015_broken.sql", "CREATE TABLE oops (id NUMBER REFERENCES nobody);")
-    with pytest.raises(StepFailed, match="015_broken.sql: CREATE TABLE oops"):
-        broken.ensure_schema(recreate_outdated=False)
+    broken = with_file(database, "schema/015_broken.sql", "CREATE TABLE oops (id NUMBER NOT NULL CHECK (id <> id));")
+    with pytest.raises(StepFailed, match="No row can be made for OOPS"):
+        replace(broken, site=replace(broken.site, rows=1)).ensure_schema(recreate_outdated=False)
     (broken.site.folder / "schema" / "015_broken.sql").unlink()
     assert "made the schema" in replace(broken, site=read_site(broken.site.folder)).ensure_schema(
         recreate_outdated=False
@@ -412,3 +413,30 @@ def test_a_merge_must_keep_the_values_that_clients_entered(database: SiteDatabas
         result = count_emergency_rows_not_merged(opened, copy, read_schema_contents(connection, opened), columns)
         assert list_db_objects_sql_may_change(connection, ["DELETE FROM postings"]) == {"postings", LEDGER}
     assert (result.compared, [entry["part"] for entry in result.differences]) == (3, ["employees"])
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("groups", [1, 5])
+def test_checksums_show_each_small_difference_as_of_the_readings_start(database: SiteDatabase, groups: int) -> None:
+    database.ensure_schema(recreate_outdated=False)
+    values = {
+        **NEARLY_EQUAL,
+        "DATE": ("DATE '2020-01-01'", "DATE '2020-01-01' + 1/86400"),
+        "RAW(2000)": ("'01'", "'02'"),
+    }
+    kinds = {f"T{place}": kind for place, kind in enumerate(values)}
+    with database.connect() as writer, database.connect() as reader, writer.cursor() as cursor:
+        for table, kind in kinds.items():
+            cursor.execute(f"CREATE TABLE {table} (c {kind}, a CHAR(400), b NVARCHAR2(200), d VARCHAR2(400))")
+            cursor.execute(f"INSERT INTO {table} (c) VALUES ({values[kind][0]})")
+        writer.commit()
+        source = read_schema_contents(reader, summed=dict.fromkeys(kinds, groups))
+        finish = begin_reading(reader, source)
+        for table, kind in kinds.items():
+            cursor.execute(f"UPDATE {table} SET c = {values[kind][1]}")
+        writer.commit()
+        assert finish() == source
+        result = compare_schema_copy_with_source(
+            source, read_schema_contents(reader, source), source, PossibleRowChanges()
+        )
+    assert {entry["part"].upper() for entry in result.differences} == kinds.keys()

@@ -8,12 +8,15 @@ from typing import Any
 import pytest
 
 from lab.core.errors import StepFailed
+from lab.core.settings import LabSettings
 from lab.rehearsal.emergency.server import EmergencyServer
 from lab.replica.docker.execution import CompletedCommand
 
 
 class FakeLab:
     """Answers `lab-emergency status` with this opening, and writes down what else is run."""
+
+    settings = LabSettings()
 
     def __init__(self, opening: dict[str, Any] | None, status: int = 0) -> None:
         self.opening, self.status, self.done = opening, status, []

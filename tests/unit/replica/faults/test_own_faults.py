@@ -20,7 +20,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.replica.docker.execution import CompletedCommand
 from lab.replica.faults import processes, registry, shell
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.site.loader import find_site_problems
+from lab.replica.site.loader import check_site
 
 A, B, NAME = "dbserver-a", "dbserver-b", "only-in-this-test"
 FAULT = {
@@ -156,7 +156,7 @@ def test_a_mistake_is_reported_with_its_file(pair: Pair, changes: dict, error: s
     pair.write(**changes)
     with pytest.raises(BadInput, match=f"^faults/flag.py:.*{error}") as raised:
         load_fault_definitions(pair.folder)
-    assert raised.value.format_one_line() in find_site_problems(pair.folder)
+    assert raised.value.format_one_line() in check_site(pair.folder).problems
 
 
 def test_a_file_without_a_fault_is_a_mistake(pair: Pair) -> None:

@@ -20,7 +20,7 @@ from lab.plan.limits import Limits
 from lab.replica.images.payload import ensure_application_tarball
 from lab.replica.site.application import SiteApplicationSettings, choose_tomcat_version, mark_new_tables_harmless
 from lab.replica.site.application_servers import select_last_lines
-from lab.replica.site.loader import find_site_problems, read_site
+from lab.replica.site.loader import check_site, read_site
 from lab.results.state_diff import diff_replica_snapshots
 
 
@@ -63,7 +63,7 @@ def test_a_new_site_for_a_war_needs_only_its_locustfile(folder: Path) -> None:
     assert servers["app_server_own"]["packages"] == ["default-jre-headless", "libtomcat9-java"]
     assert site.supports_fault("kill-ce00") and not site.supports_fault("kill-ce01")
     (folder / "locustfile.py").unlink()
-    assert [line.partition(":")[0] for line in find_site_problems(folder)] == ["locustfile.py"]
+    assert [line.partition(":")[0] for line in check_site(folder).problems] == ["locustfile.py"]
 
 
 @pytest.mark.parametrize("source", ["missing.jar", "."])
@@ -93,7 +93,7 @@ def test_a_wrong_source_creates_nothing(tmp_path: Path, source: str) -> None:
 )
 def test_a_wrong_setting_gets_one_line(folder: Path, settings: dict[str, Any], message: str) -> None:
     set_application(folder, **settings)
-    (line,) = find_site_problems(folder)
+    (line,) = check_site(folder).problems
     assert message in line
 
 

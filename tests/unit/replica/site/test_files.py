@@ -9,12 +9,16 @@ import oracledb
 import pytest
 
 from lab.cli import main
+from lab.core.errors import BadInput
+from lab.replica.site.dump import list_left_out_of_import
 from lab.replica.site.export_reader import ExportedStatement, read_export
 from lab.replica.site.export_runner import run_exported_statements
-from lab.replica.site.loader import find_site_problems, read_site
+from lab.replica.site.loader import check_site, read_site
 from lab.replica.site.locust_imports import find_import_problems
 from lab.replica.site.scaffold import EXAMPLE, create_site_folder_from_example
+from lab.replica.site.trial_load import require_size_within_limit
 from lab.replica.site.unused_files import list_unused_files
+from standin.api import mistake
 
 
 def make_site(folder: Path, files: dict[str, str]) -> Path:
@@ -28,8 +32,8 @@ def make_site(folder: Path, files: dict[str, str]) -> Path:
 @pytest.mark.parametrize(
     ("name", "text", "words"),
     [
-        ("schema/030_TRIGGERS.SQL", "CREATE TABEL t;", "ORA-00901"),
-        ("schema/040_billing.pkb", "CREATE TABEL t;", "ORA-00901"),
+        ("schema/030_TRIGGERS.SQL", "HOST ls", "only SQL*Plus"),
+        ("schema/040_billing.pkb", "HOST ls", "only SQL*Plus"),
         ("schema/HIS.DMP", "", "patient data"),
         ("schema/rows.csv", "", "cannot load"),
         ("schema/old/t.sql", "COMMIT;", "would not be run"),
@@ -43,7 +47,7 @@ def make_site(folder: Path, files: dict[str, str]) -> Path:
     ],
 )
 def test_a_file_that_cannot_work_is_named(tmp_path: Path, name: str, text: str, words: str) -> None:
-    problem = find_site_problems(make_site(tmp_path, {name: text}))[0]
+    problem = check_site(make_site(tmp_path, {name: text})).problems[0]
     assert problem.startswith(name) and words in problem
 
 
@@ -52,6 +56,63 @@ def test_called_scripts_run_once_and_in_the_callers_order(tmp_path: Path) -> Non
     files |= {"schema/all.sql": "@C:\\My export\\tables\\x.sql\n@@a\n@'INDEXES/X.sql';", "schema/empty.sql": ""}
     statements = read_site(make_site(tmp_path, files)).schema_statements
     assert [statement.sql[-1] for statement in statements if statement.sql.startswith("DROP")] == ["T", "a", "I"]
+
+
+@pytest.mark.parametrize(
+    ("order", "skipped"),
+    [
+        ("V1__a V1.2__b V1_10__c V2__d V10__e R__a_view R__b", "U2__d"),
+        ("beforeMigrate z/V1__a a/V02__b V3__c afterMigrate", ""),
+        ("B5__all V6__more", "V1__a V5__b B2__all"),
+        ("2_tables 10_rows release-9/a release-10/a", ""),
+        ("Sequences/s TABLES/t data/t indexes/i views/v triggers/t", ""),
+    ],
+)
+def test_scripts_run_in_the_order_of_their_versions_and_kinds(tmp_path: Path, order: str, skipped: str) -> None:
+    files = {f"schema/{name}.sql": f'DROP TABLE "{name}";' for name in f"{order} {skipped}".split()}
+    site = read_site(make_site(tmp_path, files))
+    assert [statement.subject[1] for statement in site.schema_statements if statement.verb == "DROP"] == order.split()
+    assert list_unused_files(site) == sorted(f"schema/{name}.sql" for name in skipped.split())
+
+
+def test_two_migrations_of_one_version_are_refused(tmp_path: Path) -> None:
+    make_site(tmp_path, {"schema/V1__a.sql": "COMMIT;", "schema/mysql/V1.0__a.sql": "COMMIT;"})
+    assert "the same version" in check_site(tmp_path).problems[0]
+
+
+def test_the_check_parses_once_and_names_what_is_left_out(tmp_path: Path, monkeypatch, capsys) -> None:
+    parser = MagicMock(wraps=mistake)
+    monkeypatch.setattr("lab.replica.site.export_runner.mistake", parser)
+    monkeypatch.setattr("lab.replica.site.loader.mistake", parser)
+    sql = "CREATE TABLE scans (f BFILE)"
+    make_site(tmp_path, {"schema/a.sql": f"CREATE USER a IDENTIFIED BY VALUES 'S:1F';\n{sql};"})
+    assert main(["site", "check", str(tmp_path)]) == 0
+    assert [call.args for call in parser.call_args_list].count((sql,)) == 1
+    output = capsys.readouterr().out
+    assert (
+        "TABLE SCANS (schema/a.sql:2" in output and "exclude=STATISTICS,USER" in output and "No SQL has run" in output
+    )
+    (tmp_path / "checks/scans.sql").write_text("SELECT 1 FROM scans;")
+    assert check_site(tmp_path).problems[0].startswith("checks/scans.sql: it needs TABLE SCANS")
+
+
+def test_what_impdp_could_not_create_is_left_out() -> None:
+    output = """ORA-39083: Object type REF_CONSTRAINT:"STAFF"."F" failed to create with error:
+ORA-00942: table or view does not exist
+
+Failing sql is:
+ALTER TABLE "STAFF"."T" ADD CONSTRAINT "F" FOREIGN KEY ("N") REFERENCES "LIS"."U" ("N") ENABLE
+
+ORA-31693: Table data object "STAFF"."V" failed to load/unload and is being skipped due to error:
+"""
+    left_out = list_left_out_of_import(Path("a.dmp"), output)
+    assert [(item.title, item.tables) for item in left_out] == [("CONSTRAINT F", ["T"]), ("INSERT V", ["V"])]
+
+
+def test_data_beyond_the_engines_limit_are_refused_with_it() -> None:
+    require_size_within_limit(5 << 30, "standin")
+    with pytest.raises(BadInput, match="limit with oracle-xe is 4 GiB"):
+        require_size_within_limit(5 << 30, "oracle-xe")
 
 
 @pytest.mark.parametrize("word", ["女", "诊室"])
@@ -65,9 +126,11 @@ def test_statements_keep_their_text_below_a_heading_in_gbk(tmp_path: Path, word:
 def test_a_tablespace_that_oracle_lacks_is_replaced() -> None:
     connection, sql = MagicMock(), "CREATE TABLE t (s CLOB DEFAULT 'tablespace x') "  # the stand-in accepts any name
     execute = connection.cursor().__enter__().execute
-    execute.side_effect = [oracledb.DatabaseError(MagicMock(code=959)), None]
-    (note,) = run_exported_statements(connection, [ExportedStatement(Path("a.sql"), sql + 'tablespace "DATA"')])
-    assert "USERS" in note and execute.call_args.args == (sql + "TABLESPACE USERS",)
+    execute.side_effect = [oracledb.DatabaseError(MagicMock(code=959)), *[MagicMock()] * 4]
+    (note,), _left_out = run_exported_statements(
+        connection, [ExportedStatement(Path("a.sql"), sql + 'tablespace "DATA"')]
+    )
+    assert "USERS" in note and execute.call_args_list[1].args == (sql + "TABLESPACE USERS",)
 
 
 def test_imports_are_followed_into_own_modules_and_optional_ones_are_accepted(tmp_path: Path) -> None:
@@ -88,5 +151,5 @@ def test_files_that_the_lab_does_not_read_are_listed(tmp_path: Path) -> None:
 def test_the_check_prints_what_is_not_used(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     make_site(tmp_path, {"tables.sql": "", "schema/a.sql": "CREATE USER lis IDENTIFIED BY tiger;"})
     assert main(["site", "check", str(tmp_path)]) == 0
-    note, warning, summary = capsys.readouterr().out.splitlines()
+    _password, note, warning, summary, _next_step = capsys.readouterr().out.splitlines()
     assert note.endswith("CREATE USER lis") and "tables.sql" in warning and "see the warnings" in summary

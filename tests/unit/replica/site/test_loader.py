@@ -16,7 +16,7 @@ from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings, load_lab_settings, save_lab_settings
 from lab.core.topology import read_topology
 from lab.replica.site.dump import _open_decrypted_dump, require_safe_importable_dump
-from lab.replica.site.loader import find_site_problems, read_site
+from lab.replica.site.loader import check_site, read_site
 from lab.replica.site.operation import list_bind_names
 from lab.replica.site.scaffold import EXAMPLE, create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change import PlannedProductionChange
@@ -101,10 +101,6 @@ WRONG = {
         written("schema/010_tables.sql", "-- later"),
         "schema/010_tables.sql: the file has no statement",
     ),
-    "a misspelt table": (
-        line_added("schema/010_tables.sql", "CREATE TABEL pay (id NUMBER);"),
-        "schema/010_tables.sql: CREATE TABEL pay …: ORA-00901: invalid CREATE command, at 'TABEL pay (id'",
-    ),
     "a statement that ends too soon": (
         line_added(HIRE, "INSERT INTO postings VALUES (1, 2;"),
         f"{HIRE}: INSERT INTO postings …: ORA-00917: missing comma, at its end",
@@ -155,7 +151,7 @@ WRONG = {
 
 
 def test_the_example_and_sites_made_from_it_are_valid(folder: Path) -> None:
-    assert find_site_problems(EXAMPLE) == find_site_problems(folder) == []
+    assert check_site(EXAMPLE).problems == check_site(folder).problems == []
     assert [operation.name for operation in read_site(folder).operations] == ["hire", "transfer"]
 
 
@@ -163,7 +159,7 @@ def test_the_example_and_sites_made_from_it_are_valid(folder: Path) -> None:
 def test_an_error_is_one_line_that_names_the_file(case: str, folder: Path) -> None:
     change, words = WRONG[case]
     change(folder)
-    (line,) = find_site_problems(folder)
+    (line,) = check_site(folder).problems
     assert line.startswith(words) and "\n" not in line
     with pytest.raises(BadInput, match="lab site check"):
         read_site(folder)
@@ -179,9 +175,10 @@ def test_all_errors_are_reported_together(folder: Path, capsys: pytest.CaptureFi
 
 def test_oracles_own_sql_is_not_judged_by_the_stand_in(folder: Path) -> None:
     line_added("schema/010_tables.sql", "CREATE VECTOR INDEX near ON pay (face);")(folder)
-    assert len(find_site_problems(folder)) == 1
+    (left_out,) = check_site(folder).left_out
+    assert "schema/010_tables.sql:" in left_out.place and "ORA-00901" in left_out.error
     said("site.yml", "engine: standin", "engine: oracle-xe")(folder)
-    assert find_site_problems(folder) == []
+    assert check_site(folder).left_out == []
 
 
 def test_an_application_runs_on_the_application_servers(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -189,3 +189,8 @@ def test_a_failover_without_a_fault_fails_unless_the_machine_was_overloaded(
     run = with_samples(run, lambda sample: replace(sample, open=(node_at(sample.time),)))
     verdict = compute_run_verdict(replace(run, limits=LIMITS.with_overrides({"takeover": takeover})), ["takeover"])
     assert verdict.verdict is expected and "without a fault" in verdict.findings[0].summary
+
+
+def test_what_is_left_out_of_the_schema_is_named() -> None:
+    run = replace(sound_run(), run={**sound_run().run, "left_out": ["TABLE OLD_SCANS"]})
+    assert "TABLE OLD_SCANS" in str(compute_run_verdict(run).caveats)

@@ -1,0 +1,165 @@
+"""What the engine could not create of a site's `schema/`, and whether other SQL needs it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from lab.core.text import COMMA, _, escaped
+from lab.replica.site.export_reader import FLAGS, ExportedStatement
+from lab.replica.site.references import (
+    CODE_KINDS,
+    RELATION_KINDS,
+    SchemaReferences,
+    find_references,
+    list_altered_tables,
+    list_defined_names,
+    list_words,
+)
+
+NEEDS = _("it needs {}")
+# Statements without which a table behaves differently for its writers.
+AFFECTS_WRITES = re.compile(r"(CREATE|ALTER|DROP) (TABLE|TRIGGER|CONSTRAINT)|INSERT|UPDATE|DELETE|TRUNCATE")
+UNIQUE_INDEX = re.compile(r"CREATE\s+UNIQUE\b", FLAGS)
+
+
+@dataclass(frozen=True)
+class LeftOut:
+    """An object that was not created, or another statement that was not applied.
+
+    Attributes:
+        kind: An object's kind, such as `TABLE`, or the first words of another statement, such as `ALTER TABLE`.
+        name: The object's name in the data dictionary; the file and line for a statement that names none.
+        place: The file and line of the first such statement.
+        error: The engine's error; empty if the cause is `needs`, the title of something else that is left out.
+        tables: The tables that exist, but lack a trigger, a constraint, a column or rows because of this.
+    """
+
+    kind: str
+    name: str
+    place: str
+    error: str = ""
+    needs: str = ""
+    tables: Sequence[str] = ()
+
+    @property
+    def title(self) -> str:
+        """The kind and the name, such as `TABLE OLD_SCANS`."""
+        return f"{self.kind} {self.name}"
+
+    def describe(self) -> str:
+        """Return the title, the place and the cause in one line."""
+        return escaped(_("{} ({}: {})").format(self.title, self.place, self.error or NEEDS.format(self.needs)))
+
+    def is_used_by(self, sql: str) -> bool:
+        """Tell whether the SQL refers to this object. A column of the same name does not count."""
+        references = find_references(sql)
+        if self.kind in RELATION_KINDS and self.name in references.relations:
+            return True
+        return self.kind in CODE_KINDS and self.name in references.programs
+
+
+def list_left_out(statements: Sequence[ExportedStatement], errors: Mapping[ExportedStatement, str]) -> list[LeftOut]:
+    """List what is missing because some of the statements failed with `errors`, and all that depends on it."""
+    remaining = _without_replaced_definitions(statements, errors)
+    created = {statement.subject for statement in remaining if statement.verb == "CREATE" and statement not in errors}
+    items: dict[ExportedStatement, LeftOut] = {}
+    for statement in filter(errors.__contains__, remaining):
+        items[statement] = _make_item(statement, error=errors[statement], exists=statement.subject in created)
+    candidates = [statement for statement in remaining if statement.verb == "CREATE" or statement in errors]
+    causes = list({item.title: item for item in items.values() if item.kind in RELATION_KINDS | CODE_KINDS}.values())
+    for cause in causes:  # the list grows
+        for statement in candidates:
+            if statement.verb == "CREATE" and statement.subject == (cause.kind, cause.name):
+                continue
+            if statement.subject == ("TABLE", cause.name) and cause.kind == "TABLE":
+                items.pop(statement, None)  # its rows, columns and comments need no lines of their own
+            elif _depends_on(statement, cause):
+                item = _make_item(statement, needs=cause.title)
+                if statement not in items:
+                    causes.append(item)
+                items[statement] = item
+    first_by_title: dict[str, LeftOut] = {}
+    for item in sorted(items.values(), key=lambda item: bool(item.needs)):
+        first_by_title.setdefault(item.title, item)
+    return list(first_by_title.values())
+
+
+def _depends_on(statement: ExportedStatement, cause: LeftOut) -> bool:
+    if cause.kind.endswith("BODY") and statement.kind != "TRIGGER":  # a caller compiles with the specification alone
+        return False
+    return statement.subject == (f"{cause.kind} BODY", cause.name) or cause.is_used_by(statement.sql)
+
+
+def _without_replaced_definitions(
+    statements: Sequence[ExportedStatement], failed: Collection[ExportedStatement]
+) -> list[ExportedStatement]:
+    """Remove the statements about an object that a later one drops or replaces, as in a history of migrations."""
+    remaining = []
+    ended: set[tuple[str, str]] = set()
+    for statement in reversed(statements):
+        has_lost_rows = statement.verb == "INSERT" and statement in failed  # they may have run after the DROP
+        if (has_lost_rows or statement.subject not in ended) and not statement.reason_not_to_run:
+            remaining.append(statement)
+        if statement.replaces or (statement.verb == "DROP" and statement.kind and statement not in failed):
+            ended.add(statement.subject)
+    return remaining[::-1]
+
+
+def _make_item(statement: ExportedStatement, *, error: str = "", needs: str = "", exists: bool = False) -> LeftOut:
+    kind, name = statement.subject
+    action = f"{statement.verb} {kind}".strip()
+    is_missing = statement.verb == "CREATE" and bool(kind) and not exists
+    tables = set[str]()
+    if not kind or AFFECTS_WRITES.match(action) or UNIQUE_INDEX.match(statement.sql):
+        tables = list_altered_tables(statement.sql)
+        if kind == "TABLE" and not is_missing:
+            tables.add(name)
+    if not is_missing:
+        kind = action if statement.verb in ("CREATE", "ALTER", "DROP") else statement.verb
+    return LeftOut(kind, name or statement.place.rpartition("/")[2], statement.place, error, needs, sorted(tables))
+
+
+def format_warnings(left_out: Iterable[LeftOut]) -> list[str]:
+    """Return one line for each thing that is left out."""
+    return [_("warning: left out: {}").format(item.describe()) for item in left_out]
+
+
+def find_unmet_needs(
+    left_out: Sequence[LeftOut], schema: SchemaReferences, users: Mapping[str, str | None], accepted: Collection[str]
+) -> Iterator[str]:
+    """Yield a message for each user that needs a missing object, or that writes to an incomplete table.
+
+    Args:
+        users: The SQL of each operation, check or change, by file. None is unknown SQL, which may write to any table.
+        accepted: The names in `accept_missing` of site.yml.
+    """
+    accepted = {name.upper() for name in accepted}
+    missing_tables = {item.name for item in left_out if item.kind == "TABLE"}
+    for file, sql in users.items():
+        reached = schema.follow(sql or "")
+        defined = list_defined_names(sql or "")
+        if needed := [item for item in left_out if item.name in defined or any(map(item.is_used_by, reached.texts))]:
+            message = _("{}: it needs {}, which is left out. Correct that statement, or do not use the object")
+            yield message.format(file, needed[-1].describe())
+            continue
+        gaps = []
+        for item in left_out:
+            tables = set(item.tables) - missing_tables
+            if sql is not None and reached.is_complete:
+                tables &= reached.written
+            if tables and item.name.upper() not in accepted:
+                gaps.append(item)
+        if gaps:
+            names = ", ".join(dict.fromkeys(item.name for item in gaps))
+            message = _(
+                "{}: it may write to {}, which lacks {}. Correct that, or write `accept_missing: [{}]` into site.yml"
+            )
+            yield message.format(file, COMMA.join(gaps[0].tables), gaps[0].describe(), escaped(names))
+
+
+def list_mentioned(left_out: Iterable[LeftOut], text: str) -> list[LeftOut]:
+    """Return what is left out and has its name anywhere in the text. This can explain an error, but proves none."""
+    words = list_words(text)
+    return [item for item in left_out if item.name in words and item.kind != "COMMENT"]
