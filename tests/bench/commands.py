@@ -117,7 +117,7 @@ def takeover(options: Options, runs: int, trigger: str | None, production: bool,
     return 0 if all(measurement.within_budget for measurement in measured) else 1
 
 
-@command.command(epilog="Example: lab bench nightly --size full --gigabytes 0.1 --gigabytes 1 --gigabytes 4")
+@command.command(epilog="Example: lab bench nightly --gigabytes 0.1 --gigabytes 2")
 @click.option(
     "--gigabytes", type=click.FloatRange(0.01, 100), multiple=True, default=(0.1,), show_default=True,
     help="Size of the main database; may be repeated.",

@@ -3,20 +3,23 @@ would be with the hospital's 40 GB."""
 
 from __future__ import annotations
 
+import math
 import subprocess
 import threading
 import time
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from statistics import median
 from typing import Any
 
 import oracledb
 
-from lab.core.errors import BadInput, StepFailed
+from lab.core.errors import StepFailed
 from lab.core.text import Say
 from lab.rehearsal.emergency.server import EmergencyServer
 from lab.rehearsal.final_reads import connect_as_schema_owner
+from lab.replica.docker.preflight import measure_free_resources, require_room_for_data
+from lab.replica.docker.servers import COPIES
 from lab.replica.faults.processes import (
     PROC,
     get_container_init_pid,
@@ -111,21 +114,21 @@ def _own_kib(pid: int) -> int:
 def measure(lab: Lab, gigabytes: Sequence[float], say: Say) -> Values:
     """Time a nightly copy at each database size, smallest first.
 
-    The lab's data are put back afterwards. Raises BadInput for a size that the array has no room for, StepFailed.
+    The array grows if the data need it. The lab's data are put back afterwards. Raises LabError.
     """
     wanted = sorted(set(gigabytes))
+    large = lab
     if wanted[-1] * GB * ROOM > lab.topology.lun_size_bytes:
-        raise BadInput(
-            f"{wanted[-1]:g} GB do not fit on the array",
-            where=f"it has {lab.topology.lun_size_bytes >> 30} GiB at the size {lab.settings.size!r}",
-            todo="Measure fewer, or use a lab of --size full",
-        )
+        large = Lab(replace(lab.settings, data_gib=math.ceil(wanted[-1])))
+        require_room_for_data(measure_free_resources(lab.client), large.settings.data_gib)
     try:
-        sizes = [_one_size(lab, size, say) for size in wanted]
+        large.up(say, new_data=True)
+        sizes = [_one_size(large, size, say) for size in wanted]
     except oracledb.Error as error:
         raise StepFailed("The data could not be created", where=str(error)) from None
     finally:
-        lab.reset(say)
+        lab.down()
+        lab.up(say)
     return {"sizes": sizes, "projection": project(sizes), **judged(sizes)}
 
 
@@ -169,6 +172,11 @@ def lines(figures: Values) -> list[str]:
             f"{size}, s: {stages}; export and import {size_figures['mb_per_s']:.1f} MB/s{against}; "
             f"memory {size_figures['memory_mib']:.0f} MiB"
         )
+        urgent = ", ".join(f"{name} {two_digits(seconds)}" for name, seconds in size_figures["urgent_s"].items())
+        whole = sum(size_figures["seconds"].values())
+        report_lines.append(
+            f"{size_figures['bytes'] / GB:.2f} GB, s: whole copy with verification {whole:.1f}, {urgent}"
+        )
     projection = figures["projection"]
     hours = ", ".join(f"{name} {value:.2f}" for name, value in projection["hours"].items())
     return [
@@ -199,13 +207,26 @@ def _round(lab: Lab, gigabytes: float, say: Say) -> Values:
         night = server.run_nightly_copy(f"{gigabytes:g} GB")
     if night["failed"]:
         raise StepFailed(f"The nightly copy of {gigabytes:g} GB failed", where=night["failed"])
+    urgent = _time_status_and_declaration(server)
     by_hand = {kind: _by_hand(lab, active, server.name, kind == ENCRYPTED, say) for kind in (PLAIN, ENCRYPTED)}
     return {
         "seconds": night["seconds"],
+        "urgent_s": urgent,
         "dump_bytes": server.status()["current"]["size"],
         "by_hand_s": {kind: seconds for kind, seconds in by_hand.items() if seconds},
         "memory_mib": memory.peak_mib,
     }
+
+
+def _time_status_and_declaration(server: EmergencyServer) -> dict[str, float]:
+    """Return the median seconds of the copy's check in `lab status`, and of a declaration."""
+    status = []
+    declaration = []
+    for _ in range(ROUNDS):
+        status.append(_seconds(lambda: server.command("status", "--verify")))
+        declaration.append(_seconds(lambda: server.command("declare", "--by", "bench", "--main-is-up")))
+        server.lab.exec(server.name, ["rm", f"{COPIES}/opening.json"])
+    return {"status": median(status), "declaration": median(declaration)}
 
 
 def of_rounds(size: int, rounds: Sequence[Values]) -> Values:
@@ -222,6 +243,7 @@ def of_rounds(size: int, rounds: Sequence[Values]) -> Values:
         "rounds": len(rounds),
         "dump_bytes": rounds[-1]["dump_bytes"],
         "seconds": seconds,
+        "urgent_s": {name: median(round_["urgent_s"][name] for round_ in rounds) for name in rounds[0]["urgent_s"]},
         "mb_per_s": round(size / 1e6 / median(_through(round_["seconds"], "export", "import") for round_ in rounds), 1),
         "by_hand_s": [round_["by_hand_s"] for round_ in rounds],
         "by_hand_mb_per_s": hand,

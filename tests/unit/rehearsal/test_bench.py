@@ -82,7 +82,7 @@ def _night(gigabytes: float, seconds: float, memory: float, ratio: float | None 
     stages = {"begin": 0.1, "export": seconds, "copy": 1.0, "import": 2 * seconds, "verify": seconds, "switch": 0.0}
     return {
         "bytes": int(gigabytes * nightly.GB), "dump_bytes": int(gigabytes * nightly.GB / 2), "seconds": stages,
-        "rounds": 1, "mb_per_s": 50.0, "by_hand_s": [], "by_hand_mb_per_s": {"plain": 50.0} if ratio else {},
+        "rounds": 1, "mb_per_s": 50.0, "by_hand_s": [], "urgent_s": {"status": 0.5}, "by_hand_mb_per_s": {"plain": 50.0} if ratio else {},
         "ratio": {"plain": ratio, "encrypted": 2.0} if ratio else {}, "memory_mib": memory,
     }  # fmt: skip
 
@@ -117,7 +117,7 @@ def test_size_figures_are_medians_and_paired_ratios() -> None:
     def one(night: float, by_hand: float, memory: float) -> dict[str, Any]:
         stages = {"export": night, "copy": 9.0, "import": night}
         plain = {"dump": by_hand, "copy": 9.0, "restore": by_hand}
-        return {"seconds": stages, "dump_bytes": 7, "by_hand_s": {"plain": plain}, "memory_mib": memory}
+        return {"seconds": stages, "urgent_s": {}, "dump_bytes": 7, "by_hand_s": {"plain": plain}, "memory_mib": memory}
 
     summary = nightly.of_rounds(10**8, [one(4.0, 2.0, 60.0), one(1.0, 1.0, 70.0), one(2.0, 1.8, 65.0)])
     assert summary["seconds"]["export"] == 2.0 and summary["mb_per_s"] == 25.0 and summary["ratio"] == {"plain": 0.9}
