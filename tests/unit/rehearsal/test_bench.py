@@ -82,7 +82,8 @@ def _night(gigabytes: float, seconds: float, memory: float, ratio: float | None 
     stages = {"begin": 0.1, "export": seconds, "copy": 1.0, "import": 2 * seconds, "verify": seconds, "switch": 0.0}
     return {
         "bytes": int(gigabytes * nightly.GB), "dump_bytes": int(gigabytes * nightly.GB / 2), "seconds": stages,
-        "rounds": 1, "mb_per_s": 50.0, "by_hand_s": [], "urgent_s": {"status": 0.5}, "by_hand_mb_per_s": {"plain": 50.0} if ratio else {},
+        "rounds": 1, "mb_per_s": 50.0, "by_hand_s": [],
+        "urgent_s": {"status": 0.5}, "by_hand_mb_per_s": {"plain": 50.0} if ratio else {},
         "ratio": {"plain": ratio, "encrypted": 2.0} if ratio else {}, "memory_mib": memory,
     }  # fmt: skip
 
