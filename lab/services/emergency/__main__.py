@@ -67,6 +67,8 @@ def print_emergency_server_status(settings: EmergencySettings, verify: bool) -> 
     problems = copies.list_problems(settings, now)
     if verify and copies.current and (opening is None or opening.merged):
         problems += filter(None, [describe_checksum_mismatch(settings, copies.current)])
+        if not copies.current.checksums:
+            problems.append(f"{copies.current.schema} has no checksums, so it was not checked. Make a new copy")
     age = round(copies.current.age(now).total_seconds(), 1) if copies.current else None
     summary = {"age_s": age, "concerns": problems, "opening": opening.as_dict() if opening else None}
     print_json(

@@ -17,9 +17,11 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+from click.testing import CliRunner
 
 from lab.core.errors import BadInput, LabBusy, LabError, StepFailed
 from lab.services.emergency import commands, declaration, nightly
+from lab.services.emergency.__main__ import print_emergency_server_status
 from lab.services.emergency.business import EmergencyDbActivationStep
 from lab.services.emergency.commands import DataPumpDumpFile, Deadline, MainServerDumpClient
 from lab.services.emergency.copies import (
@@ -482,3 +484,10 @@ def test_rows_that_the_main_system_deleted_meanwhile_are_not_missed(settings: Em
     world.copy = replace(MAIN, rows={"INSURED_PERSONS": 119})
     world.fail_at["export"] = lambda: setattr(world, "main", world.copy)
     assert run(settings).schema == "COPY2"
+
+
+def test_a_copy_without_checksums_is_not_healthy(settings: EmergencySettings) -> None:
+    copy = replace(YESTERDAY, moment=utc_now().isoformat(), checksums={})
+    write_database_copy_catalog(settings.state, DatabaseCopyCatalog(copy))
+    result = CliRunner().invoke(print_emergency_server_status, ["--verify"], obj=settings)
+    assert result.exit_code == 1 and "has no checksums" in result.stdout
