@@ -151,7 +151,6 @@ def test_a_wrong_password_from_a_parfile_is_refused(standin):
     assert wrong.returncode == 1 and "ORA-01017" in wrong.stderr
 
 
-@pytest.mark.thorough
 @pytest.mark.parametrize(
     ("sql", "named"),
     [
