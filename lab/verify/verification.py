@@ -5,6 +5,8 @@ Only one replica works at a time, because two overload a machine with two cores.
 
 from __future__ import annotations
 
+import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -116,8 +118,18 @@ def refuse_if_more_is_left_out(report: ChangeVerificationReport, database: Hospi
     left_out = database.read_left_out()
     if not is_new:
         report.left_out = [item.title for item in left_out]
-    elif added := [item for item in left_out if item.title not in report.left_out]:
-        report.refused = _("the change adds {}, which does not load").format(added[0].describe())
+        return
+    known = Counter(map(_without_line_number, report.left_out))  # a statement without a name may have moved
+    for item in sorted(left_out, key=lambda item: item.title not in report.left_out):
+        title = _without_line_number(item.title)
+        if not known[title]:
+            report.refused = _("the change adds {}, which does not load").format(item.describe())
+            return
+        known[title] -= 1
+
+
+def _without_line_number(title: str) -> str:
+    return re.sub(r":\d+$", "", title)
 
 
 def compare_working_tree_with_commit(

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path, PureWindowsPath
 
 from lab.core.text import _, escaped, labelled
-from lab.replica.site.export_reader import ExportedStatement
+from lab.replica.site.export_reader import CALL, ExportedStatement
 
 # Source: Flyway's manual, "Migrations". V is versioned, B a baseline, U an undo, and R repeatable.
 MIGRATION = re.compile(r"(?:V|[BU](?=.*__))(?P<version>\d+(?:[._]\d+)*)(?:__.*)?")
@@ -112,7 +112,7 @@ def order_statements(
 
 def _find_script(call: ExportedStatement, scripts: Iterable[Path]) -> Path | None:
     """Return the one script whose path ends most like the called one, which is often that on the exporting PC."""
-    name = PureWindowsPath(call.sql.strip("@\"'; \t").lower())
+    name = PureWindowsPath(CALL.sub("", call.sql, count=1).strip("\"'; \t").lower())
     wanted = [name.name if name.suffix else f"{name.name}.sql", *name.parts[-2::-1]]
     wanted += str(call.path.parent).lower().split("/")[::-1]
     scores = {

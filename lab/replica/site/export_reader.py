@@ -12,13 +12,16 @@ from pathlib import Path
 
 from lab.core.errors import BadInput
 from lab.core.text import COMMA, _
-from lab.replica.site.operation import read_text_file, refuse_sqlplus_commands
+from lab.replica.site.operation import read_text_file
 from lab.services.dbclient.script import COMMENT_OR_STRING, STORED_CODE, split_statements
 
 FLAGS = re.IGNORECASE | re.DOTALL
 SCRIPT_SUFFIX = re.compile(
     r"\.(sql|ddl|tab|seq|syn|vw|mvw|trg|prc|fnc|pls|plb|pck|pkg|pks|pkb|spc|bdy|typ|tps|tpb|pdc)", FLAGS
 )
+BACKUP_SUFFIX = re.compile(r"\.(bak|old|orig|off|disabled|tmp)|.*~.*", FLAGS)
+MAX_UNKNOWN_FILE_BYTES = 50_000_000  # a larger one is data, and is not read to find that out
+MAX_DAMAGED_SHARE = 0.05
 NAME = r'(?:"[^"]+"|[\w$#]+)'
 # The start of a statement, up to the object that it creates or changes.
 HEAD = re.compile(
@@ -38,6 +41,7 @@ VISIBLE_CLAUSE = re.compile(
     r"|CREATE|ALTER|DROP|INSERT\s+INTO|COMMENT|GRANT)\b",  # or a semicolon is missing
     FLAGS,
 )
+CALL = re.compile(r"@+|START\s", FLAGS)
 ON_COMMIT = re.compile(r"\bON\s+COMMIT\s+\w+\s+ROWS\b", FLAGS)
 ONLY_USING_INDEX = re.compile(r"\s*USING\s+INDEX\b(?!.*\b(DISABLE|NOVALIDATE|DEFERRABLE|DEFERRED)\b)", FLAGS)
 PRIVATE_VALUES = re.compile(r"\bIDENTIFIED\s+BY\b|\bIMPDP_STATS\b|\bDBMS_STATS\.SET_COLUMN_STATS\b", FLAGS)
@@ -61,6 +65,7 @@ NEVER_RUN = {
         rf"(USER|ROLE|PROFILE|TABLESPACE|DIRECTORY|PUBLIC\s+SYNONYM)\s+{NAME}",
         FLAGS,
     ),
+    _("all statements run as `owner`"): re.compile(r"CONN(ECT)?\b", FLAGS),
     _("a link would lead out of the replica"): re.compile(
         rf"(CREATE|ALTER|DROP)\s+((SHARED|PUBLIC)\s+)*DATABASE\s+LINK\s+{NAME}", FLAGS
     ),
@@ -86,12 +91,18 @@ NAMES_IN_NOTE = 5
 
 @dataclass(frozen=True)
 class ExportedStatement:
-    """One statement of a script in `schema/`. `is_foreign` marks one that works in another account than the owner."""
+    """One statement of a script in `schema/`.
+
+    Attributes:
+        is_foreign: Whether it works in another account than the owner.
+        guessed_encoding: The encoding in which its text was read, if that may be wrong.
+    """
 
     path: Path
     sql: str
     line: int = 0
     is_foreign: bool = False
+    guessed_encoding: str = ""
 
     @property
     def place(self) -> str:
@@ -151,7 +162,7 @@ class ExportedStatement:
     @property
     def is_call(self) -> bool:
         """Whether this is SQL*Plus's command to run another script."""
-        return self.sql.startswith("@")
+        return bool(CALL.match(self.sql))
 
     @property
     def title(self) -> str:
@@ -179,8 +190,31 @@ def normalize_name(name: str) -> str:
 
 
 def read_export(path: Path, character_set: str) -> list[ExportedStatement]:
-    """Read a script in UTF-8, UTF-16 or the site's character set. Raises BadInput."""
-    return list(_read_statements(path, _decode_export(path, character_set)))
+    """Read a script in UTF-8, UTF-16 or the site's character set, or else in a guessed encoding. Raises BadInput."""
+    text = _decode_export(path, character_set)
+    if text is not None:
+        return list(_read_statements(path, text))
+    encoding = _guess_encoding(path)
+    statements = _read_statements(path, read_text_file(path, encoding, "replace"))
+    return [replace(statement, guessed_encoding=encoding) for statement in statements]
+
+
+def is_script(path: Path) -> bool:
+    """Tell whether a file is an SQL script: by its suffix, or else by its first statement. Raises BadInput."""
+    if SCRIPT_SUFFIX.fullmatch(path.suffix):
+        return True
+    if BACKUP_SUFFIX.fullmatch(path.suffix) or path.stat().st_size > MAX_UNKNOWN_FILE_BYTES:
+        return False
+    return bool(HEAD.match(next(split_statements(read_text_file(path, errors="replace")), "")))
+
+
+def _guess_encoding(path: Path) -> str:
+    """Return the encoding in which nearly all characters are valid. Tools cut long texts in the middle of one."""
+    for encoding in ("UTF-8", "GBK"):
+        characters = re.findall(r"[^\x00-\x7f]", read_text_file(path, encoding, "replace"))
+        if characters.count("\N{REPLACEMENT CHARACTER}") <= MAX_DAMAGED_SHARE * len(characters):
+            return encoding
+    return "Windows-1252"
 
 
 @lru_cache(maxsize=10_000)  # a command reads its site several times
@@ -194,7 +228,6 @@ def _read_statements(path: Path, text: str) -> list[ExportedStatement]:
             previous = begin
             end = begin + len(sql)
         statements += [ExportedStatement(path, part, line) for part in _adapt_statement(sql)]
-    refuse_sqlplus_commands([statement.sql for statement in statements if not statement.is_call])
     return statements
 
 
@@ -209,8 +242,11 @@ def _adapt_statement(sql: str) -> list[str]:
     return [sql]
 
 
-def _decode_export(path: Path, character_set: str) -> str:
-    """Return a script's text. Tools write their headings in the PC's encoding, also above statements in UTF-8."""
+def _decode_export(path: Path, character_set: str) -> str | None:
+    """Return a script's text, or None if its encoding is unknown.
+
+    Tools write their headings in the PC's encoding, also above statements in UTF-8.
+    """
     text = read_text_file(path, errors="surrogateescape")
     if not UNDECODED_BYTE.search(text):
         return text
@@ -222,7 +258,7 @@ def _decode_export(path: Path, character_set: str) -> str:
     if character_set == "ZHS16GBK" and not (is_utf8 and re.search(r"[\u4e00-\u9fff]", sql)):
         with suppress(BadInput):
             return read_text_file(path, "gb18030")
-    return text if is_utf8 else read_text_file(path)  # raises BadInput
+    return text if is_utf8 else None
 
 
 def _split_export(text: str) -> list[str]:

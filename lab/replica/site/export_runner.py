@@ -22,7 +22,7 @@ from lab.replica.site.export_reader import (
 )
 from lab.replica.site.left_out import LeftOut, list_left_out
 from lab.replica.statements import ERRORS, recompile_and_find_errors
-from lab.services.dbclient.script import COMMENT_OR_STRING
+from lab.services.dbclient.script import COMMAND, COMMENT_OR_STRING
 from standin.api import mistake
 
 # Numbers of ORA errors.
@@ -101,6 +101,9 @@ class _ExportRunner:
 
     def run_all(self, statements: Sequence[ExportedStatement]) -> list[LeftOut]:
         for statement in statements:
+            if statement.guessed_encoding and not (statement.sql.isascii() or COMMAND.match(statement.sql)):
+                remark = _("read as {}, which is a guess (convert the file to UTF-8 if it is wrong)")
+                self.notes.append((statement, remark.format(statement.guessed_encoding)))
             if statement.replaces or (statement.verb == "DROP" and statement.kind):
                 self._forget_failed_definition(statement.subject)
             if failure := self._run(statement):
@@ -206,6 +209,8 @@ class _ExportRunner:
         return self._execute(failure.statement)
 
     def _execute(self, statement: ExportedStatement) -> _Failure | None:
+        if COMMAND.match(statement.sql):
+            return _Failure(statement, 0, _("only SQL*Plus can run `{}`").format(statement.verb))
         try:
             with self.connection.cursor() as cursor:
                 cursor.execute(statement.sql)

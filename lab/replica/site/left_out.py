@@ -21,6 +21,7 @@ from lab.replica.site.references import (
 NEEDS = _("it needs {}")
 # Statements without which a table behaves differently for its writers.
 AFFECTS_WRITES = re.compile(r"(CREATE|ALTER|DROP) (TABLE|TRIGGER|CONSTRAINT)|INSERT|UPDATE|DELETE|TRUNCATE")
+ROW_KINDS = ("INSERT", "UPDATE", "DELETE", "TRUNCATE")
 UNIQUE_INDEX = re.compile(r"CREATE\s+UNIQUE\b", FLAGS)
 
 
@@ -129,7 +130,7 @@ def format_warnings(left_out: Iterable[LeftOut]) -> list[str]:
 def find_unmet_needs(
     left_out: Sequence[LeftOut], schema: SchemaReferences, users: Mapping[str, str | None], accepted: Collection[str]
 ) -> Iterator[str]:
-    """Yield a message for each user that needs a missing object, or that writes to an incomplete table.
+    """Yield a message for each user that needs a missing object, or that uses an incomplete table.
 
     Args:
         users: The SQL of each operation, check or change, by file. None is unknown SQL, which may write to any table.
@@ -144,17 +145,19 @@ def find_unmet_needs(
             message = _("{}: it needs {}, which is left out. Correct that statement, or do not use the object")
             yield message.format(file, needed[-1].describe())
             continue
+        read = set[str]().union(*(find_references(text).relations for text in reached.texts))
         gaps = []
         for item in left_out:
             tables = set(item.tables) - missing_tables
             if sql is not None and reached.is_complete:
-                tables &= reached.written
+                # A check on a table that lacks rows could pass only because of that.
+                tables &= (reached.written | read) if item.kind in ROW_KINDS else reached.written
             if tables and item.name.upper() not in accepted:
                 gaps.append(item)
         if gaps:
             names = ", ".join(dict.fromkeys(item.name for item in gaps))
             message = _(
-                "{}: it may write to {}, which lacks {}. Correct that, or write `accept_missing: [{}]` into site.yml"
+                "{}: it may use {}, which lacks {}. Correct that, or write `accept_missing: [{}]` into site.yml"
             )
             yield message.format(file, COMMA.join(gaps[0].tables), gaps[0].describe(), escaped(names))
 

@@ -22,7 +22,7 @@ from lab.replica.site.application import SiteApplicationSettings
 from lab.replica.site.connection import load_site_connection
 from lab.replica.site.dump import DUMP, is_data_pump_file_name, require_safe_importable_dump
 from lab.replica.site.export_order import list_skipped_migrations, order_statements, sort_schema_files
-from lab.replica.site.export_reader import SCRIPT_SUFFIX, ExportedStatement, read_export, remap_owner
+from lab.replica.site.export_reader import ExportedStatement, is_script, read_export, remap_owner
 from lab.replica.site.export_runner import predict_left_out
 from lab.replica.site.left_out import LeftOut
 from lab.replica.site.locust_imports import find_import_problems, parse_python_file
@@ -231,7 +231,7 @@ class _SiteLoader:
         for path in sort_schema_files(self.folder / "schema", set(paths) - list_skipped_migrations(paths)):
             with self._record_errors_for_file(str(path.relative_to(self.folder))):
                 is_dump = is_data_pump_file_name(path) and path.parent == self.folder / "schema"
-                if not path.is_file() or not (is_dump or SCRIPT_SUFFIX.fullmatch(path.suffix)):
+                if not path.is_file() or not (is_dump or is_script(path)):
                     todo = _("Put only .sql and Data Pump files directly into schema/")
                     raise BadInput(_("the lab cannot load this"), todo=todo)
                 if is_dump:

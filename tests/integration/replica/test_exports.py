@@ -265,3 +265,31 @@ def test_every_error_that_leaves_something_missing_is_named_without_values(make_
     summary = database.ensure_schema(recreate_outdated=False)
     assert [item.title for item in database.read_left_out()] == list(wrong.values())
     assert "unimplemented feature: type SDO_GEOMETRY" in summary and "Chen" not in summary
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize(("text", "encoding"), [("门诊", "GBK"), ("José, año", "Windows-1252")])
+def test_an_unknown_encoding_is_guessed_aloud(make_site: MakeSite, text: str, encoding: str) -> None:
+    script = f"CREATE TABLE t (s VARCHAR2(30)); INSERT INTO t VALUES ('{text}');"
+    database = make_site({"export.txt": script}, "", encoding)
+    assert f"read as {encoding}, which is a guess" in database.ensure_schema(recreate_outdated=False)
+    assert count(database, f"t WHERE s = '{text}'") == 1
+
+
+@pytest.mark.thorough
+def test_commands_of_sqlplus_are_named_without_their_passwords(make_site: MakeSite) -> None:
+    database = make_site({"a.sql": "conn scott/tiger@production\nDEFINE password=tiger\nHOST echo tiger\n" + TABLE})
+    summary = database.ensure_schema(recreate_outdated=False)
+    assert [item.title for item in database.read_left_out()] == ["DEFINE a.sql:2", "HOST a.sql:3"]
+    assert "all statements run as `owner`" in summary and "tiger" not in summary
+    report = Mock(refused="", left_out=["DEFINE a.sql:8", "HOST a.sql:9"])
+    refuse_if_more_is_left_out(report, database, is_new=True)
+    assert not report.refused, "they have only moved"
+
+
+@pytest.mark.thorough
+def test_a_check_cannot_pass_for_lack_of_rows(make_site: MakeSite) -> None:
+    database = make_site({"a.sql": TABLE + "INSERT INTO t VALUES ('x', -1);"})
+    database.ensure_schema(recreate_outdated=False)
+    (problem,) = database.site.find_unmet_needs(database.read_left_out(), {"check": "SELECT n FROM t WHERE m < 0"})
+    assert "lacks INSERT T" in problem

@@ -32,8 +32,9 @@ def make_site(folder: Path, files: dict[str, str]) -> Path:
 @pytest.mark.parametrize(
     ("name", "text", "words"),
     [
-        ("schema/030_TRIGGERS.SQL", "HOST ls", "only SQL*Plus"),
-        ("schema/040_billing.pkb", "HOST ls", "only SQL*Plus"),
+        ("schema/030_TRIGGERS.SQL", "@missing", "one other script"),
+        ("schema/040_billing.pkb", "START missing", "one other script"),
+        ("schema/010_tables.sql.bak", "CREATE TABLE t (n NUMBER);", "cannot load"),
         ("schema/HIS.DMP", "", "patient data"),
         ("schema/rows.csv", "", "cannot load"),
         ("schema/old/t.sql", "COMMIT;", "would not be run"),

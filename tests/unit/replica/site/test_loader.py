@@ -110,8 +110,8 @@ WRONG = {
         "checks/half-done.sql: SELECT id WHERE …: ORA-00923: FROM keyword not found where expected, at 'WHERE id >'",
     ),
     "another encoding": (
-        lambda folder: (folder / "schema" / "020_data.sql").write_bytes("SELECT '门诊';".encode("gb18030")),
-        "schema/020_data.sql: the file is not UTF-8",
+        lambda folder: (folder / "checks" / "a.sql").write_bytes("SELECT '门诊';".encode("gb18030")),
+        "checks/a.sql: the file is not UTF-8",
     ),
     "nobody says how often": (written(HIRE, "DELETE FROM employees;"), f"{HIRE}: `every` is missing"),
     "too seldom": (said(HIRE, "0.4", "3600"), f"{HIRE}: `every` must be 0.05 to 10 seconds"),
