@@ -120,7 +120,7 @@ lint: $(DEVELOPS) ## ruff, mypy, shellcheck, ansible-lint, yamllint, and the bui
 # Most scripts have no extension, so they are found by the interpreter in their first line.
 scripts = $(shell find ansible .ci setup.sh -type f ! -name '*.pyc' -exec awk 'FNR == 1 && /^.!.*$(1)/ {print FILENAME}' {} +)
 PYTHON_SCRIPTS = $(sort $(call scripts,python) $(shell find ansible -name '*.py'))
-SHELL_SCRIPTS = $(sort $(call scripts,sh) $(shell find ansible -name '*.sh'))
+SHELL_SCRIPTS = $(sort $(call scripts,sh) $(shell find ansible lab -name '*.sh' ! -path '*/bin/*'))
 
 .PHONY: schemas lint-python lint-scripts lint-shell lint-yaml lint-ansible lint-docs
 lint-python:

@@ -10,6 +10,7 @@ import re
 from pathlib import Path
 
 from lab.core.errors import StepFailed
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
@@ -18,6 +19,7 @@ from lab.replica.faults.fault import LabAccessForFaults
 CONFIGURATION = "/etc/corosync/corosync.conf"
 BEGIN, END = "# BEGIN timing profile", "# END timing profile"
 PAUSE_TIMER_S = TimingProfile.RAC.misscount_s / 5  # until this old timer expires, Corosync ignores membership messages
+RELOAD = ShellScript(__file__, "reload_corosync.sh")
 RELOAD_TIMEOUT_S = 90.0  # Corosync reloads nothing while it waits for a silent node
 
 
@@ -81,15 +83,10 @@ def format_profile_block(profile: TimingProfile, running: dict[str, int]) -> str
 def _edit_block_and_reload(lab: LabAccessForFaults, sed_command: str, append: str = "") -> None:
     """Edit the block on both nodes, and wait until each Corosync that runs has the token time-out of its file."""
     write = f"""sed -i '/^{BEGIN}/,/^{END}/{sed_command}' {CONFIGURATION} && printf %s "$0" >>{CONFIGURATION}"""
-    reload = f"""
-        token=$(awk '$1 == "token:" {{last = $2}} END {{print last}}' {CONFIGURATION})
-        loaded() {{ corosync-cmapctl -g runtime.config.totem.token | grep -q "= $token$"; }}
-        ! pgrep -x corosync || {{ corosync-cfgtool -R && loaded; }}
-    """
     for node in _node_names(lab):
         lab.exec(node, ["sh", "-c", write, append])
     wait_until(
-        lambda: [lab.exec(node, ["sh", "-c", reload]) for node in _node_names(lab)],
+        lambda: [lab.exec(node, RELOAD.argv(CONFIGURATION)) for node in _node_names(lab)],
         RELOAD_TIMEOUT_S,
         _("Corosync to reload its time-outs"),
     )

@@ -17,6 +17,7 @@ write_index() {
 apt_get() { apt-get -qy -o Dir::Etc::SourceParts=/tmp/sources -o Dir::Cache::pkgcache=pkgcache.bin "$@"; }
 
 for file in /given/*/*; do
+  # shellcheck disable=SC2016 # the fields of dpkg-deb
   package=$(dpkg-deb --show --showformat '${Package}=${Version}' "$file") || package=
   [[ $package =~ ^[a-z0-9][a-z0-9+.-]+=[[:alnum:].+~:-]+$ ]] || { echo "E: ${file##*/} is not a Debian package"; exit 1; }
   cp "$file" "${package//[=:]/_}.deb"

@@ -13,6 +13,7 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.privacy import mask_secrets
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.execution import run_in_container
@@ -32,15 +33,7 @@ EXECUTED_QUERIES = {
 }
 LAST_UPDATE_SIZE_QUERY = """SELECT COUNT(*) FROM databasechangelog WHERE deployment_id =
     (SELECT deployment_id FROM databasechangelog ORDER BY orderexecuted DESC FETCH FIRST 1 ROW ONLY)"""
-# Its arguments are the tool's name, its main class and the tool's own arguments. The password is on standard input.
-START_SCRIPT = f"""
-IFS= read -r password; launcher={WORK_FOLDER}/tool/$1 main=$2; shift 2
-export FLYWAY_PASSWORD="$password" LIQUIBASE_COMMAND_PASSWORD="$password" HOME=/tmp LC_ALL=C.UTF-8
-export LIQUIBASE_ANALYTICS_ENABLED=false REDGATE_DISABLE_TELEMETRY=true JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1
-cd {WORK_FOLDER}/migrations
-if [ -f "$launcher" ]; then exec bash "$launcher" "$@"; fi
-exec java -cp "$(find {WORK_FOLDER}/tool -name '*.jar' | sort | paste -sd:)" "$main" "$@"
-"""
+START_SCRIPT = ShellScript(__file__, "migrations.sh")
 # What a failed tool prints, the most telling first.
 ERROR_PATTERNS = (r"\b(?:ORA|PLS)-\d+.*", r"(?<=running Liquibase: ).+(?:\n +\S.*)*", r"(?<=ERROR: ).+", r"\S.*\s*\Z")
 FAILED_SCRIPT = re.compile(r"(?:failed for change ?set |Location +: (?:\S*/)?)(\S*[^\s:])")
@@ -168,7 +161,7 @@ def _run_tool(lab: Lab, migration: Migration, container: str, *command: str) -> 
     if migration.config:
         option = "--defaults-file" if migration.changelog else "-configFiles"
         arguments.insert(0, f"{option}={WORK_FOLDER}/config{migration.config.suffix}")
-    argv = ["sh", "-ec", START_SCRIPT, "sh", name, MAIN_CLASSES[name], *arguments]
+    argv = START_SCRIPT.argv(WORK_FOLDER, name, MAIN_CLASSES[name], *arguments)
     result = run_in_container(container, argv, timeout=TIMEOUT_S, check=False, stdin=f"{password}\n", user=TOOL_USER)
     # Without its optional flyway-reports.jar, Flyway exits with 0 after a failed migration.
     stdout_errors = "".join(re.findall(r"(?ms)^ERROR: .*", result.stdout))

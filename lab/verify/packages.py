@@ -18,6 +18,7 @@ from docker.types import Mount
 
 from lab.core.errors import StepFailed
 from lab.core.settings import state_root_folder
+from lab.core.shell import ShellScript
 from lab.core.text import Say, _
 from lab.replica.docker.engine import connect
 from lab.replica.docker.execution import run_in_container
@@ -30,13 +31,7 @@ from lab.replica.provision import Lab, convert_docker_errors
 FETCH_SCRIPT = Path(__file__).with_name("fetch_packages.sh")
 REPOSITORY = Path("/var/cache/lab-packages")  # on the servers
 CACHE_LIFETIME_S = 24 * 3600  # after that, the mirror may have newer versions
-# The policy-rc.d of Debian's published image would keep a package from restarting its service, as it does on a server.
-USE_REPOSITORY_SCRIPT = f"""
-echo 'deb [trusted=yes] file:{REPOSITORY} ./' >/etc/apt/lab.list
-echo 'Dir::Etc::SourceList "lab.list"; Dir::Etc::SourceParts "/dev/null";' >/etc/apt/apt.conf.d/99lab-packages
-rm -f /usr/sbin/policy-rc.d
-[ ! -s {REPOSITORY}/Packages ] || apt-get update -qq
-"""
+USE_REPOSITORY = ShellScript(__file__, "use_repository.sh")
 
 
 def fetch_package_repository(packages: Sequence[str | Path], say: Say) -> Path:
@@ -116,4 +111,4 @@ def copy_repository_into_container(container: Container, archive: Path) -> None:
     """Unpack the repository in a running container, and configure apt there to use it. Raises LabError."""
     with archive.open("rb") as file:
         container.put_archive(str(REPOSITORY.parent), file)
-    run_in_container(str(container.name), ["sh", "-ec", USE_REPOSITORY_SCRIPT], timeout=120)
+    run_in_container(str(container.name), USE_REPOSITORY.argv(REPOSITORY), timeout=120)

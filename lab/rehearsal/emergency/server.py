@@ -11,6 +11,7 @@ from typing import Any, Protocol
 import httpx
 
 from lab.core.errors import LabError, StepFailed
+from lab.core.shell import ShellScript
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
 from lab.rehearsal.copies.audit import DatabaseCopyVerifier
@@ -25,21 +26,7 @@ COPY_START_S, COPY_DUE_S = (
     2,
     12,
 )  # seconds from the start of the timers until the nightly copy begins, and until it must be ready
-# Override the timers and the settings with these two short delays. $1 and $2 are the second one in seconds and hours.
-SHORTEN_TIMERS = f"""
-set -eu
-for one in {TIMER}:{COPY_START_S} {WATCH_TIMER}:$1; do
-  place=/run/systemd/system/${{one%:*}}.d
-  mkdir -p $place
-  printf '[Timer]\\nOnCalendar=\\nOnActiveSec=%s\\nAccuracySec=100ms\\n' ${{one#*:}} >$place/soon.conf
-done
-systemctl daemon-reload
-cp -an {SETTINGS} {SETTINGS}.soon
-sed -i 's/"limit_hours": [0-9.]*/"limit_hours": '$2'/' {SETTINGS}"""
-RESTORE_TIMERS = f"""
-rm -rf /run/systemd/system/{TIMER}.d/soon.conf /run/systemd/system/{WATCH_TIMER}.d/soon.conf
-systemctl daemon-reload
-[ ! -e {SETTINGS}.soon ] || mv -f {SETTINGS}.soon {SETTINGS}"""
+TIMERS_SCRIPT = ShellScript(__file__, "timers.sh")
 PROGRAMS = ("haproxy.service", "ce@00.service", "ce@01.service")
 Values = dict[str, Any]
 
@@ -141,11 +128,12 @@ class EmergencyServer:
         One timer starts the nightly copy. The other timer checks that the copy is ready.
         """
         due_s = self._copy_due_s
-        self.lab.exec(self.name, ["bash", "-c", SHORTEN_TIMERS, "bash", str(due_s), f"{due_s / 3600:.6f}"])
+        delays = (f"{TIMER}:{COPY_START_S}", f"{WATCH_TIMER}:{due_s}")
+        self.lab.exec(self.name, TIMERS_SCRIPT.argv("shorten", SETTINGS, f"{due_s / 3600:.6f}", *delays))
         try:
             yield
         finally:
-            self.lab.exec(self.name, ["bash", "-c", RESTORE_TIMERS])
+            self.lab.exec(self.name, TIMERS_SCRIPT.argv("restore", SETTINGS))
 
     def start_systemd_timers(self, *, with_alarm_timer: bool) -> None:
         """Start all enabled systemd timers on the emergency server.

@@ -5,34 +5,29 @@ from __future__ import annotations
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.execution import run_in_container
 
-# Blocks until the boot is over; older systemd has no --wait.
-STATE = "{ systemctl is-system-running --wait 2>/dev/null || systemctl is-system-running; } | tail -n 1"
-BOOTED = ("running", "degraded")
-START = "systemctl start --no-block default.target"
-# The units that hold up the boot, each with its last log lines.
-PENDING = """for unit in $(systemctl list-jobs --no-legend | awk '$4 == "running" { print $2 }'); do
-  echo "$unit:"; journalctl --no-pager --output=cat --lines=3 --unit="$unit"; done"""
+BOOT = ShellScript(__file__, "boot.sh")
+START = ("systemctl", "start", "--no-block", "default.target")
 MAX_PARALLEL = 4
 
 
-def wait_booted(container: str, timeout_s: float = 60, *, after_boot: str = "") -> None:
+def wait_booted(container: str, timeout_s: float = 60, *, after_boot: Iterable[str] = ()) -> None:
     """Wait until systemd has finished booting in a container, even if some services have failed.
 
-    If a shell command is given in `after_boot`, run it in the container after the boot.
+    If a command is given in `after_boot`, run it in the container after the boot.
     Raises TimedOut after `timeout_s` seconds.
     """
-    command = after_boot or ":"
-    script = f'state=$({STATE}); case $state in {"|".join(BOOTED)}) {command};; *) echo "$state"; exit 1;; esac'
+    command = BOOT.argv("wait_for_boot", *after_boot)
 
     def booted() -> bool:
-        return run_in_container(container, ["sh", "-c", script], check=False, timeout=timeout_s).status == 0
+        return run_in_container(container, command, check=False, timeout=timeout_s).status == 0
 
     def pending() -> str:
-        result = run_in_container(container, ["sh", "-c", PENDING], check=False, timeout=10)
+        result = run_in_container(container, BOOT.argv("list_pending_units"), check=False, timeout=10)
         return result.stdout or result.stderr
 
     wait_until(booted, timeout_s, _("{} to boot").format(container), interval=0.1, context=pending)

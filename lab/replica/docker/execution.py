@@ -21,6 +21,7 @@ import docker
 from docker.errors import DockerException
 
 from lab.core.errors import StepFailed, TimedOut
+from lab.core.shell import describe_command
 from lab.core.text import _
 from lab.replica.docker.engine import find_local_docker_socket_path, make_local_client
 
@@ -75,7 +76,7 @@ def run_in_container(
     if check and result.status:
         last = (result.stderr.strip() or result.stdout.strip() or "no output").splitlines()[-1]
         raise StepFailed(
-            _("`{}` exited with status {} on {}").format(" ".join(argv), result.status, container), where=last
+            _("`{}` exited with status {} on {}").format(describe_command(argv), result.status, container), where=last
         )
     return result
 
@@ -106,7 +107,7 @@ class ContainerShell:
         except (OSError, ValueError) as error:
             self.close()
             if isinstance(error, TimeoutError):
-                raise _make_timeout_error(self._container, [script], timeout) from None
+                raise _make_timeout_error(self._container, script, timeout) from None
             return None
         texts = (os.pread(file, os.fstat(file).st_size, at) for file, at in zip(self._outputs, starts, strict=True))
         return CompletedCommand(status, *(text.decode(errors="replace") for text in texts))
@@ -192,4 +193,4 @@ def _get_docker_client() -> docker.DockerClient:
 
 
 def _make_timeout_error(container: str, argv: Sequence[str], timeout: float) -> TimedOut:
-    return TimedOut(_("`{}` on {} did not finish in {:g} s").format(" ".join(argv), container, timeout))
+    return TimedOut(_("`{}` on {} did not finish in {:g} s").format(describe_command(argv), container, timeout))

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 import docker
 
 from lab.core.topology import Host, Topology
+from lab.replica.docker.boot import BOOT
 from lab.replica.docker.containers import INIT, ContainerSpec
 from lab.replica.docker.engine import find_local_docker_socket_path
 from lab.replica.docker.labels import HOST, docker_labels_for_lab_object
@@ -19,8 +20,6 @@ DISK_DIRECTORY = "/srv/disk"
 START_FIRST = ("disk", "controller")  # a controller goes on without a disk that is late
 CONTROLLER_STATE = "/var/lib/array"
 ENGINE, PROXIED = "/run/docker.sock", "/srv/proxied"  # in the container of the engine's proxy
-# Without the proxy, a server boots after about ten seconds, with the machine's boot id.
-WAIT_FOR_FIRMWARE = f'for try in $(seq 200); do [ -e {BOOT_PREPARED} ] && break; sleep 0.05; done; exec "$0"'
 
 
 @dataclass(frozen=True)
@@ -80,7 +79,7 @@ class ContainerSpecFactory:
             networks=tuple((self.topology.networks[n].full_name, a) for n, a in host.addresses.items()),
             binds=self._build_volume_mounts(host, needs),
             capabilities=(*needs.capabilities, "SYS_BOOT"),  # reboot(2) ends only the container
-            command=("/bin/sh", "-c", WAIT_FOR_FIRMWARE, INIT),
+            command=tuple(BOOT.argv("start_after_firmware", BOOT_PREPARED, INIT)),
             mounts=needs.mounts,
             fuse=needs.fuse,
             scratch_mib=needs.scratch_mib,

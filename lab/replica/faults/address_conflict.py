@@ -5,8 +5,7 @@ As after a laptop with a typed-in address, or a server restored from a backup: R
 
 from __future__ import annotations
 
-from shlex import quote
-
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.faults.shell import ShellFault
 
@@ -23,14 +22,13 @@ with socket.socket(socket.AF_PACKET, socket.SOCK_RAW) as raw:
     arp = struct.pack("!HHBBH6s4s6s4s", 1, 0x0800, 6, 4, 1, mac, ip, b"\\0" * 6, ip)
     raw.send(b"\\xff" * 6 + mac + struct.pack("!H", 0x0806) + arp)
 """
-EACH = "for taken in $service_address $vips; do {}; done"  # clients of the SCAN name use a node's VIP
-HOLDS = EACH.format("ip -brief -4 addr show to $taken")
+SCRIPT = ShellScript(__file__, "address_conflict.sh")
 FAULT = ShellFault(
     name="address-conflict",
     description=_("another server takes the database's service address, and announces it"),
     symptom="address-conflict",
     fits=("appserver", "emergency"),
-    inject=EACH.format(f"python3 -c {quote(TAKE)} $taken $address"),
-    heal=f"{HOLDS} | while read -r device _ taken; do ip addr del $taken dev ${{device%@*}}; done",
-    shows=f"{HOLDS} | grep .",
+    inject=SCRIPT.command("inject", TAKE),
+    heal=SCRIPT.command("heal"),
+    shows=SCRIPT.command("shows"),
 )

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.containers import RUNNING, find_container
@@ -12,14 +13,7 @@ from lab.replica.faults.processes import file_exists_on_server, is_running
 
 UNIT = "disk-array.service"
 LOST_DIRECTORY = f"{DISK_DIRECTORY}/lost"
-FILES = "disk.json platters checksums"
-LOSE = f"""
-systemctl stop {UNIT}
-mkdir -p {LOST_DIRECTORY}; cd {DISK_DIRECTORY}
-for file in {FILES}; do [ -e lost/$file ] || mv $file lost/; done
-systemctl start {UNIT}
-"""
-PUT_BACK = f"cd {DISK_DIRECTORY}; [ ! -d lost ] || {{ mv -f lost/* .; rmdir lost; }}"
+SCRIPT = ShellScript(__file__, "disks_lost.sh")
 
 
 class DiskDataLossFault(Fault):
@@ -31,7 +25,7 @@ class DiskDataLossFault(Fault):
 
     def inject(self, lab: LabAccessForFaults, host: str) -> None:
         """Simulate data loss: move the disk's data files to a backup folder, and restart the disk with no data."""
-        lab.exec(host, ["sh", "-ec", LOSE], timeout=60)
+        lab.exec(host, SCRIPT.argv("inject", DISK_DIRECTORY, UNIT), timeout=60)
 
     def heal(self, lab: LabAccessForFaults, host: str) -> None:
         """Power on the disk array, and restore the data files that this fault moved to a backup folder.
@@ -53,7 +47,7 @@ class DiskDataLossFault(Fault):
         for name in (*controllers, *disks):
             lab.exec(name, ["systemctl", "stop", UNIT], timeout=60)
         for name in disks:
-            lab.exec(name, ["sh", "-ec", PUT_BACK], timeout=60)
+            lab.exec(name, SCRIPT.argv("heal", DISK_DIRECTORY), timeout=60)
         stop_controllers_and_erase_nvram(lab)
         for name in (*disks, *controllers):
             lab.exec(name, ["systemctl", "start", UNIT], timeout=60)

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from zlib import crc32
 
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.faults.shell import MARKER_DIRECTORY, ShellFault
 
+SCRIPT = ShellScript(__file__, "drift.sh")
 AGENTS = "/usr/lib/ocf/resource.d/lab"
 
 
@@ -18,15 +20,14 @@ def _make_file_edit_fault(
     The fault first makes a backup of the file. Healing the fault restores that backup.
     """
     backup = f"{MARKER_DIRECTORY}/.{crc32(name.encode()):08x}.orig"
-    state = 'state() { stat -c %a%N $1 | sed "s|$1||"; md5sum <$1; } 2>&1'
     return ShellFault(
         name=name,
         description=description,
         fits=(fits,),
         symptom=symptom or f"servers-differ:{path}",
-        inject=f"[ -e {backup} ] || cp -a {path} {backup}; {edit_command} {path}",
-        heal=f"[ ! -e {backup} ] || mv {backup} {path}",
-        shows=f'{state}; [ -e {backup} ] && [ "$(state {path})" != "$(state {backup})" ] && echo {path} was changed',
+        inject=f"{SCRIPT.command('inject', backup)} {path} {edit_command}",
+        heal=f"{SCRIPT.command('heal', backup)} {path}",
+        shows=f"{SCRIPT.command('shows', backup)} {path}",
     )
 
 

@@ -12,6 +12,7 @@ from contextlib import suppress
 from typing import Any
 
 from lab.core.errors import MachineNotReady
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.docker.execution import PATH
 from lab.replica.docker.servers import COPIES, EMERGENCY_SETTINGS
@@ -19,28 +20,8 @@ from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
 from lab.replica.faults.processes import PROC, get_container_init_pid
 from lab.replica.faults.shell import ShellFault
 
-SHADOWS = "/usr/local/sbin"  # comes first in the PATH of systemd's units
-SOURCE, SOURCE_SETTINGS = "/usr/local/bin/lab-dump-source", "/etc/lab-dump-source.env"
+SCRIPT = ShellScript(__file__, "nightly_copy.sh")
 EXPORT, TRANSFER, IMPORT = ("3.2.1-A",), ("3.2.1-B",), ("3.2.1-C",)
-PRELUDE = r"""
-program() { printf '#!/bin/bash\n%s\n' "$2" >"$1.new"; chmod 755 "$1.new"; mv -f "$1.new" "$1"; }
-put_back() { [ ! -e "$1.before" ] || mv -f "$1.before" "$1"; }
-"""
-FETCHED = """real={source}.before
-case "${{SSH_ORIGINAL_COMMAND:-$*}}" in
-  fetch\\ *) {spoil} ;;
-  *) exec $real "$@" ;;
-esac"""
-# Cuts the links after SSH has connected, before any data are sent. The kernel forgets their default route.
-CUT = r"""
-for word; do [ "$word" != fetch ] || fetch=1; done
-[ -n "${fetch:-}" ] || exec $real "$@"
-ip route show default >>/run/routes-before-cut
-exec $real -o PermitLocalCommand=yes -o "LocalCommand=for one in /sys/class/net/*; do
-  [ \$one = /sys/class/net/lo ] || ip link set \${one##*/} down; done" "$@" """
-LINKS_UP = """for device in /sys/class/net/*; do ip link set ${device##*/} up; done
-[ ! -e /run/routes-before-cut ] || sed 's/^/route replace /' /run/routes-before-cut | ip -batch -
-rm -f /run/routes-before-cut"""
 SECONDS_LEFT = 15
 AGE = r"""
 import datetime, json, pathlib, sys
@@ -102,36 +83,30 @@ class DumpDirectoryFull(Fault):
             )
 
 
-def _make_damaged_dump_fault(damage_command: str, **fields: Any) -> ShellFault:
-    """Define a fault that damages the nightly database dump while it is sent to the emergency server.
-
-    `damage_command` is a shell command that runs on the database server and outputs the damaged dump.
-    """
-    script = FETCHED.format(source=SOURCE, spoil=damage_command)
+def _make_damaged_dump_fault(function: str, **fields: Any) -> ShellFault:
+    """Define a fault that sends the nightly dump through a function of nightly_copy.sh, which damages it."""
     return ShellFault(
         fits=("dbserver",),
         clauses=TRANSFER,
-        inject=f"{PRELUDE}[ -e {SOURCE}.before ] || cp -a {SOURCE} {SOURCE}.before; program {SOURCE} '{script}'",
-        heal=f"{PRELUDE}put_back {SOURCE}",
-        shows=f"grep -HoF '{damage_command}' {SOURCE}",
+        inject=SCRIPT.command("damage_dumps", function),
+        heal=SCRIPT.command("repair_dumps"),
+        shows=SCRIPT.command("are_dumps_damaged", function),
         **fields,
     )
 
 
 def _make_replaced_program_fault(
-    program: str, script: str, *, on_inject: str = "", on_heal: str = "", **fields: Any
+    program: str, function: str, *, on_inject: str = "", on_heal: str = "", **fields: Any
 ) -> ShellFault:
-    """Define a fault that replaces a program on the emergency server with a shell script.
+    """Define a fault that replaces a program on the emergency server with a function of nightly_copy.sh.
 
-    The script can call the original program as `$real`. `on_inject` is an extra shell command to run when the
-    fault is injected. `on_heal` is an extra shell command to run when the fault is healed.
+    `on_inject` and `on_heal` are further shell commands.
     """
-    shadow, real = f"{SHADOWS}/{program}", f"real=$(type -aP {program} | grep -v ^{SHADOWS}/ | head -n 1)"
     return ShellFault(
         fits=("emergency",),
-        inject=f"{PRELUDE}program {shadow} '{real}\n{script}'\n{on_inject}",
-        heal=f"{PRELUDE}rm -f {shadow}\n{on_heal}",
-        shows=f'[ "$(PATH={PATH} type -P {program})" = {shadow} ] && echo {program} is now the script {shadow}',
+        inject=f"{SCRIPT.command('replace_program', program, function)}\n{on_inject}",
+        heal=f"{SCRIPT.command('restore_program', program)}\n{on_heal}",
+        shows=SCRIPT.command("is_replaced", program, PATH),
         **fields,
     )
 
@@ -143,28 +118,26 @@ FAULTS = (
         symptom="nightly-copy:export",
         fits=("dbserver",),
         clauses=EXPORT,
-        inject=f". {SOURCE_SETTINGS}; [ -e $DIRECTORY.mode ] || stat -c %a $DIRECTORY >$DIRECTORY.mode\n"
-        "chmod 0000 $DIRECTORY",
-        heal=f". {SOURCE_SETTINGS}; [ ! -e $DIRECTORY.mode ] || chmod $(cat $DIRECTORY.mode) $DIRECTORY\n"
-        "rm -f $DIRECTORY.mode",
-        shows=f". {SOURCE_SETTINGS}; stat -c '%A %n' $DIRECTORY | grep ^d---",
+        inject=SCRIPT.command("export_folder", "close"),
+        heal=SCRIPT.command("export_folder", "open"),
+        shows=SCRIPT.command("export_folder", "is-closed"),
     ),
     _make_damaged_dump_fault(
-        '$real "$@" | head -c -1024',
+        "lose_end",
         name="dump-truncated",
         description=_("the dump is cut off a kilobyte before its end"),
         symptom="nightly-copy:copy",
     ),
     _make_damaged_dump_fault(
-        '{ head -c 20000; head -c 1 | tr "\\000-\\377" "\\001-\\377\\000"; cat; } < <($real "$@")',
+        "change_byte",
         name="dump-damaged",
         description=_("one byte in the middle of the dump is changed"),
         symptom="nightly-copy:copy",
     ),
     _make_replaced_program_fault(
         "ssh",
-        CUT,
-        on_heal=LINKS_UP,
+        "cut_links",
+        on_heal=SCRIPT.command("restore_links"),
         name="cut-in-copy",
         description=_("the emergency server's cable is pulled while the dump is being copied"),
         symptom="nightly-copy:copy",
@@ -173,7 +146,7 @@ FAULTS = (
     ),
     _make_replaced_program_fault(
         "impdp",
-        '/usr/local/sbin/lab-engine kill; exec $real "$@"',
+        "crash_database",
         on_heal="systemctl restart emergency-database.service",
         name="import-fails",
         description=_("the emergency server's database crashes when the import begins"),
@@ -182,10 +155,9 @@ FAULTS = (
     ),
     _make_replaced_program_fault(
         "impdp",
-        "exec sleep 3600",
-        on_inject=f"cp -an {EMERGENCY_SETTINGS} {EMERGENCY_SETTINGS}.before\n"
-        f'sed -i \'s/"limit_hours": [0-9.]*/"limit_hours": {SECONDS_LEFT / 3600:.6f}/\' {EMERGENCY_SETTINGS}',
-        on_heal=f"put_back {EMERGENCY_SETTINGS}",
+        "hang",
+        on_inject=SCRIPT.command("shorten_night", EMERGENCY_SETTINGS, f"{COPIES}/copies.json", SECONDS_LEFT),
+        on_heal=SCRIPT.command("put_back", EMERGENCY_SETTINGS),
         name="import-hangs",
         description=_("the import hangs, and the copy must be ready in {} s").format(SECONDS_LEFT),
         symptom="nightly-copy:import",

@@ -5,25 +5,16 @@ from __future__ import annotations
 import signal
 from typing import Any
 
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.core.topology import SCAN_NAME
 from lab.replica.faults import processes
 from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
 from lab.replica.faults.filters import INPUT, OUTPUT, make_packet_drop_fault
-from lab.replica.faults.shell import MARKER_DIRECTORY, ShellFault
+from lab.replica.faults.shell import ShellFault
 
-SETTINGS_FILE, SETTINGS_BACKUP = "/etc/his/ce.env", f"{MARKER_DIRECTORY}/.ce.env.orig"
-# A program keeps the string that it was started with. In a container, only its own account may read its environment.
-PRINT_CONNECT_STRINGS = rf"""{{ cat {SETTINGS_FILE}
-setpriv --reuid his --regid his --clear-groups cat /proc/[0-9]*/environ 2>/dev/null | tr '\0' '\n'
-}} | sed -n 's/^HIS_DSN=//p' | tr -d "\"'" | sort -u"""
-RESTART_PROGRAMS = "systemctl try-restart ce@00; systemctl try-restart ce@01"
-# Sets $active_vip and $passive_vip. If the database is down, the second node counts as the active one.
-FIND_VIPS = """read -r active_vip passive_vip <<<$vips
-timeout 2 bash -c ": </dev/tcp/$active_vip/1521" 2>/dev/null || read -r passive_vip active_vip <<<$vips"""
-FIND_SESSION_PORTS = """ports=$(ss -Htn state established \
-  "( dst ${vips/ / or dst } or dst $service_address or dport = :1521 )" | awk '{ sub(/.*:/, "", $3); print $3 }')
-: "${ports:?the server has no database session}"; ports=$(paste -sd, <<<$ports)"""
+SCRIPT = ShellScript(__file__, "rac.sh")
+PRINT_CONNECT_STRINGS = SCRIPT.command("print_connect_strings")
 VIP_RESOURCE = "crm_resource --resource vip-$node"
 SCAN_LISTENER = _("the SCAN listener")
 
@@ -34,29 +25,11 @@ def _make_connect_string_fault(sed_script: str, grep_arguments: str, **fields: A
     The fault is present while `grep_arguments` select the string of the settings file or of a running program.
     """
     return ShellFault(
-        inject=f"{FIND_VIPS}; [ -e {SETTINGS_BACKUP} ] || cp -a {SETTINGS_FILE} {SETTINGS_BACKUP}\n"
-        f'sed -i "/^HIS_DSN=/{sed_script}" {SETTINGS_FILE}; {RESTART_PROGRAMS}',
-        heal=f"[ -e {SETTINGS_BACKUP} ] || exit 0\n"
-        f"cp -a {SETTINGS_BACKUP} {SETTINGS_FILE}; {RESTART_PROGRAMS}; rm {SETTINGS_BACKUP}",
-        shows=f"[ -e {SETTINGS_BACKUP} ] && {PRINT_CONNECT_STRINGS} | grep -Ei {grep_arguments}",
+        inject=f'{SCRIPT.command("edit_connect_string")} "{sed_script}"',
+        heal=SCRIPT.command("restore_connect_string"),
+        shows=f"{SCRIPT.command('grep_edited_connect_string')} {grep_arguments}",
         fits=("appserver",),
         sample_only=True,
-        **fields,
-    )
-
-
-def _make_hosts_file_fault(addresses_variable: str, awk_condition: str, **fields: Any) -> ShellFault:
-    """Define a fault that turns lines of an application server's /etc/hosts into comments.
-
-    Their address is one of those in the shell variable `addresses_variable`, and they meet `awk_condition`.
-    """
-    awk = f'awk -v pattern="^#*(${{{addresses_variable}// /|}})$"'
-    save = 'echo "$hosts" >/etc/hosts'  # the file is a mount point, so it cannot be replaced
-    return ShellFault(
-        inject=f"{FIND_VIPS}; hosts=$({awk} -v passive_vip=$passive_vip "
-        f"""'$1 ~ pattern && {awk_condition} {{ printf "#" }} 1' /etc/hosts); {save}""",
-        heal=f"""hosts=$({awk} '$1 ~ pattern {{ sub(/^#+/, "") }} 1' /etc/hosts); {save}""",
-        fits=("appserver",),
         **fields,
     )
 
@@ -93,7 +66,7 @@ def list_scan_listener_pids(lab: LabAccessForFaults, host: str) -> list[int]:
 
 FAULTS = (
     _make_connect_string_fault(
-        "s/HOST=[^)]*/HOST=$(getent hosts $active_vip | awk '{ print $2 }')/",
+        f"s/HOST=[^)]*/HOST=$({SCRIPT.command('active_vip_name')})/",
         f'-v "{SCAN_NAME}|db-vip|$service_address|${{scan// /|}}|a-vip.*b-vip|b-vip.*a-vip|${{vips/ /.*}}"',
         name="connect-string-one-node",
         description=_("the application's connect string names only the active node's VIP: it fails after a failover"),
@@ -113,18 +86,20 @@ FAULTS = (
         description=_("the application's connect string has no connect time-out"),
         symptom="connect-string-weak:no-connect-timeout",
     ),
-    _make_hosts_file_fault(
-        "scan",
-        "lines_of_name[$2]++",
+    ShellFault(
+        fits=("appserver",),
+        inject=SCRIPT.command("hide_further_scan_addresses"),
+        heal=f'{SCRIPT.command("restore_hosts")} "$scan"',
         shows=f"[ $(getent -s files hosts {SCAN_NAME} | wc -l) = 1 ] && getent -s files hosts {SCAN_NAME}",
         name="scan-one-address",
         description=_("the SCAN name is one line in the server's hosts file, so only one address is tried"),
         symptom=f"name-resolves-wrongly:{SCAN_NAME}",
     ),
-    _make_hosts_file_fault(
-        "vips",
-        "$1 == passive_vip",
-        shows="for vip in $vips; do getent -s files hosts $vip >/dev/null || echo $vip has no name; done | grep .",
+    ShellFault(
+        fits=("appserver",),
+        inject=SCRIPT.command("hide_passive_vip"),
+        heal=f'{SCRIPT.command("restore_hosts")} "$vips"',
+        shows=SCRIPT.command("list_unnamed_vips"),
         name="vip-name-unknown",
         description=_("the server does not know the name of the passive node's VIP: it fails after a failover"),
         symptom="name-resolves-wrongly:*-vip",
@@ -132,7 +107,7 @@ FAULTS = (
     make_packet_drop_fault(
         "inet whitelist",
         f"{OUTPUT} ip daddr $passive_vip",
-        setup_script=FIND_VIPS,
+        setup_script=f"passive_vip=$({SCRIPT.command('passive_vip')})",
         fits="appserver",
         name="vip-blocked",
         description=_("a firewall keeps the server from reaching the passive node's VIP: it fails after a failover"),
@@ -150,7 +125,7 @@ FAULTS = (
         "inet stateful",
         f"{INPUT} tcp dport {{ $ports }}",
         f"{OUTPUT} tcp sport {{ $ports }}",
-        setup_script=FIND_SESSION_PORTS,
+        setup_script=f"ports=$({SCRIPT.command('session_ports')})",
         fits="appserver",
         name="sessions-dropped",
         description=_("a firewall forgets the server's open database sessions: their calls hang, but new ones work"),
@@ -162,9 +137,7 @@ FAULTS = (
         symptom="vip-moved",
         fits=("dbserver",),
         cluster=True,
-        inject=f"""{VIP_RESOURCE} --meta --set-parameter resource-stickiness --parameter-value INFINITY
-{VIP_RESOURCE} --ban --node $node; trap "{VIP_RESOURCE} --clear --node $node" EXIT
-until {VIP_RESOURCE} --locate --quiet | grep -vx $node; do [ $SECONDS -lt 30 ]; sleep 0.3; done""",
+        inject=SCRIPT.command("move_vip_for_good"),
         heal=f"{VIP_RESOURCE} --clear --node $node; {VIP_RESOURCE} --meta --delete-parameter resource-stickiness",
         shows=f"{VIP_RESOURCE} --meta --get-parameter resource-stickiness | grep -q INF && {VIP_RESOURCE} --locate",
     ),

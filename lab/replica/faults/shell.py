@@ -120,9 +120,8 @@ class ShellFault(Fault):
         address, service = lab.topology.host(host).addresses.get(LAN, ""), lab.topology.service_addresses["db_vip"]
         pair = ",".join(node.addresses[LAN] for node in lab.topology.group("dbservers"))
         vips, scan = " ".join(lab.topology.node_vips.values()), " ".join(lab.topology.scan_addresses)
-        text = (
-            f"node={host} address={address} vips='{vips}' scan='{scan}' pair={pair} service_address={service}; {script}"
-        )
+        variables = f"node={host} address={address} vips='{vips}' scan='{scan}' pair={pair} service_address={service}"
+        text = f"export {variables}; {script}"
         result = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=TIMEOUT_S, check=False)
         if error_text and result.status:
             output = result.stderr.strip() or result.stdout.strip() or _("exit status {}").format(result.status)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.docker.standby import convert_broker_errors, make_broker_client
 from lab.replica.faults.fault import LabAccessForFaults, RepairerRole
@@ -12,13 +13,12 @@ from lab.replica.faults.shell import ShellFault
 from lab.services.standby.broker import UNREACHABLE
 from lab.services.standby.state import DR, MAIN, PORT, Role
 
-DBSTANDBY = """$(sed -nE 's/.*"engine_command": "([^"]*)".*/\\1/p' /etc/lab-standby/settings.json)"""
+SCRIPT = ShellScript(__file__, "standby.sh")
 INPUT = "type filter hook input priority 0;"
 SHORT_REPLY_BYTES = 6000  # enough for a TLS handshake and the answer to a broker's command
 # A connection that is older than these rules has no mark.
 DROP_LONG_TRANSFERS = f"""tcp sport != {PORT} accept; tcp flags syn ct mark set 1;
 ct mark 1 ct reply bytes < {SHORT_REPLY_BYTES} accept; counter drop;"""
-HALF_SWITCHED = "[ $(lab-standby status | grep -cE '^(main +[^ ]+ +closed|dr +[^ ]+ +standby)') = 2 ]"
 
 
 class StandbyFault(ShellFault):
@@ -58,7 +58,9 @@ class ArchiveLogGapFault(StandbyFault):
 
     def _inject_on_primary(self, lab: LabAccessForFaults, active_node: str) -> None:
         try:
-            self._run_script(lab, active_node, active_node, f"{DBSTANDBY} delete-logs", _("cannot be injected"))
+            self._run_script(
+                lab, active_node, active_node, SCRIPT.command("engine", "delete-logs"), _("cannot be injected")
+            )
         finally:
             with convert_broker_errors():
                 make_broker_client(lab.topology).edit(transport=True)
@@ -126,18 +128,6 @@ class InterSiteLinkCutFault(ShellFault):
         return [server.name for group in groups for server in lab.topology.group(group)]
 
 
-def _script_testing_property_off(property_name: str) -> str:
-    """Return a shell script that succeeds if this setting of the standby database is off on the server.
-
-    The script does not need the broker (the service that manages the standby).
-    """
-    return f""". /etc/lab-engine.env; grep -q '"role": "standby".*"{property_name}": false' $ENGINE_DATA/standby.json"""
-
-
-def _script_setting_property_on(property_name: str) -> str:
-    return f"if {_script_testing_property_off(property_name)}; then lab-standby edit --{property_name} on; fi"
-
-
 FAULTS = (
     StandbyFault(
         name="standby-transport-stopped",
@@ -154,8 +144,8 @@ FAULTS = (
         symptom="standby-apply-off",
         fits=("standby",),
         inject="lab-standby edit --apply off",
-        heal=_script_setting_property_on("apply"),
-        shows=f"{_script_testing_property_off('apply')} && echo redo apply is off",
+        heal=SCRIPT.command("switch_on", "apply"),
+        shows=SCRIPT.command("is_off", "apply"),
     ),
     InterSiteLinkCutFault(
         name="cut-site-link",
@@ -173,7 +163,7 @@ FAULTS = (
         symptom="standby-gap",
         fits=("standby",),
         inject="lab-standby edit --transport off",
-        heal=_script_setting_property_on("transport"),
+        heal=SCRIPT.command("switch_on", "transport"),
         shows="lab-standby status | grep -o 'the primary no longer has redo[^;]*'",
     ),
     ArchiveLogSpaceFullFault(
@@ -181,9 +171,9 @@ FAULTS = (
         description=_("the primary's archive area is full, and the database stops working (ORA-00257)"),
         symptom="archive-full",
         fits=("dbserver",),
-        inject=f"{DBSTANDBY} archive-limit 0",
-        heal=f"! lab-storage status || {DBSTANDBY} archive-limit default",
-        shows=f"lab-storage status >/dev/null && {DBSTANDBY} archive-limit | grep -qx 0 && echo 0 MiB for the logs",
+        inject=SCRIPT.command("engine", "archive-limit", 0),
+        heal=SCRIPT.command("free_archive"),
+        shows=SCRIPT.command("is_archive_full"),
         cluster=True,
     ),
     StandbyFault(
@@ -193,7 +183,7 @@ FAULTS = (
         fits=("standby",),
         # The command ends when it cannot print its second step, as when its terminal is lost.
         inject="lab-standby switchover --to dr | grep -m 1 close",
-        heal=f"if {HALF_SWITCHED}; then lab-standby switchover --to main; fi",
-        shows=f"{HALF_SWITCHED} && echo main is closed, and dr is still the standby",
+        heal=SCRIPT.command("switch_back"),
+        shows=SCRIPT.command("is_half_switched"),
     ),
 )

@@ -13,6 +13,7 @@ from testinfra.backend.base import CommandResult
 from testinfra.host import Host
 
 from lab.core.problems import Code, Problem
+from lab.core.shell import describe_command
 from lab.core.text import _
 from lab.plan.clause import ManualCommand
 from lab.plan.procedure import Procedure
@@ -91,7 +92,7 @@ class HealthCheckTarget:
         """Return what a command prints. Raises HealthCheckAborted unless it succeeds."""
         result = self.run(command, *args, root=root)
         if result.rc:
-            raise HealthCheckAborted(Code.CHECK_FAILED(command.split()[0], _first_error_line(result)))
+            raise HealthCheckAborted(Code.CHECK_FAILED(describe_command(command).split()[0], _first_error_line(result)))
         return str(result.stdout.strip())
 
     def list_runbook_commands(self, procedure: Procedure) -> list[ManualCommand]:

@@ -11,6 +11,7 @@ from testinfra.backend.base import CommandResult
 from testinfra.backend.ssh import SshBackend
 from testinfra.host import Host
 
+from lab.core.shell import describe_command
 from lab.core.text import _
 from lab.plan.production import ProductionServerSettings
 
@@ -27,7 +28,7 @@ class _SshBackend(SshBackend):  # type: ignore[misc]
         except RuntimeError as error:  # testinfra's word for ssh's own failure
             raise ConnectionError(error.args[0].stderr.strip().rpartition("\n")[2]) from None
         if result.rc == TIMED_OUT:
-            raise TimeoutError(_("`{}` did not finish in {} s").format(command_line, SECONDS))
+            raise TimeoutError(_("`{}` did not finish in {} s").format(describe_command(command_line), SECONDS))
         return result
 
 

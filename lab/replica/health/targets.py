@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
@@ -11,6 +10,7 @@ from typing import Any
 from testinfra.host import Host
 
 from lab.core.errors import BadInput
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.plan import commands
 from lab.plan.production import (
@@ -36,10 +36,7 @@ RECORD = f"{COPIES}/copies.json"
 SAME_FILES = """/etc/array /etc/corosync /etc/default /etc/haproxy/errors /etc/his /etc/lab-engine.env
 /etc/lab-storage.json /etc/pacemaker /etc/systemd/system /usr/lib/ocf/resource.d/lab /usr/local/bin /usr/local/sbin
 /usr/sbin/fence_lab_bmc /usr/sbin/fence_lab_storage /usr/sbin/fence_redfish /etc/lab-standby"""
-# Runs the fence agent as Pacemaker does, but with the action `status`.
-FENCE_TEST = r"""{ echo action=status; cibadmin --query --xpath "//instance_attributes[@id='fence-$0-params']" |
-  sed -nE '/pcmk_/d; s/.* name="([^"]*)" value="([^"]*)".*/\1=\2/p'; } |
-env $(systemctl show -p Environment --value pacemaker) timeout 8 fence_lab_bmc | grep 'Status: ON'"""
+FENCE_TEST = ShellScript(__file__, "fence_test.sh")
 
 
 def find_last_passed_rehearsals() -> Runs:
@@ -108,7 +105,7 @@ def _replica_inventory_entries(lab: Lab, dr_is_primary: bool) -> Iterator[dict[s
             "passwords": {"bmc": secrets["bmc_passwords"][host.name], "database": secrets["oracle_password"]},
             "bmc": containers[host.name].bmc,
             "bmc_authority": lab.settings.bmc_ca_file,
-            "fence_test": shlex.join(["sh", "-c", FENCE_TEST, partner]),
+            "fence_test": FENCE_TEST.command(partner),
             "same_files": SAME_FILES.split(),
             "database": database if "dbservers" in host.groups else None,
             "data": ORADATA,

@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 import json
 import os
-import shlex
 import subprocess
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
@@ -18,6 +17,7 @@ from docker.models.containers import Container
 
 from lab.core.errors import BadInput, LabError, MachineNotReady, StepFailed
 from lab.core.settings import state_root_folder
+from lab.core.shell import ShellScript
 from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.replica.docker import programs
 from lab.replica.docker.containers import find_container, remove_containers
@@ -82,41 +82,11 @@ UNUSED = (
 )
 # An interrupted build is discarded, so dpkg need not sync. Copyright files stay, since a bundle passes the images on.
 DPKG = ("force-unsafe-io", *(f"path-exclude={path}" for path in UNUSED), "path-include=/usr/share/doc/*/copyright")
-# Placeholders stop the SSH package from generating host keys, which takes seconds.
-KEYS = tuple(f"/etc/ssh/ssh_host_{kind}_key" for kind in ("rsa", "ecdsa", "ed25519"))
-# Keys that other packages generate. No server uses them, and a bundle must hold none.
-UNUSED_KEYS = ("/etc/ssl/private/ssl-cert-snakeoil.key", "/etc/pacemaker/authkey", "/etc/corosync/qnetd/nssdb")
-# Services that packages enable by default; the roles enable them per server.
-SERVICES = ("corosync", "corosync-qdevice", "corosync-qnetd", "haproxy", "logd", "pacemaker", "postgresql", "ssh")
-# Scripts around the installation; $ROOT is the image's root. Databases are made by the engine. Python is
-# compiled once, not per package; without that, the programs of a failover take twice as long to start.
-BEFORE = (
-    "set -e; "
-    f"printf '%s\\n' {' '.join(map(shlex.quote, DPKG))} >\"$ROOT/etc/dpkg/dpkg.cfg.d/lab\"; "
-    f'for key in {" ".join(KEYS)}; do install -D /dev/null "$ROOT$key"; done; '
-    'mkdir -p "$ROOT/etc/postgresql-common"; '
-    'echo create_main_cluster=false >"$ROOT/etc/postgresql-common/createcluster.conf"; '
-    'chroot "$ROOT/" dpkg-divert --quiet --local --rename --add /usr/bin/py3compile; '
-    'ln -s /bin/true "$ROOT/usr/bin/py3compile"'
-)
-AFTER = (
-    "set -e; "
-    f'chroot "$ROOT/" systemctl --quiet disable {" ".join(SERVICES)}; '
-    f'for key in {" ".join(KEYS)}; do rm "$ROOT$key"; done; rm "$ROOT/usr/bin/py3compile"; '
-    'chroot "$ROOT/" dpkg-divert --quiet --local --rename --remove /usr/bin/py3compile; '
-    f'chroot "$ROOT/" rm -rf {" ".join(UNUSED_KEYS)}; '
-    'chroot "$ROOT/" python3 -m compileall -q -j 0 /usr/lib/python3 /usr/share/fence'
-)
-INSTALL = (
-    f"{BEFORE}; apt-get update -qq --error-on=any; "
-    f"DEBIAN_FRONTEND=noninteractive apt-get install -qq -y --no-install-recommends {' '.join(PACKAGES)}; "
-    f"{AFTER}; rm -rf /var/lib/apt/lists/* /var/cache/apt/*.bin"
-)
-INSPECT = (
-    f"for name in {' '.join(PACKAGES)}; do "
-    """[ "$(dpkg-query -W -f '${db:Status-Status}' $name)" = installed ] || { echo "no $name" >&2; exit 1; }; done; """
-    "ls -L /sbin/init; python3 -c 'import apt'"
-)
+SCRIPT = ShellScript(__file__, "base.sh")
+BEFORE = SCRIPT.command("before_installation", *DPKG)
+AFTER = SCRIPT.command("after_installation")
+INSTALL = " && ".join([BEFORE, SCRIPT.command("install_packages", *PACKAGES), AFTER])
+INSPECT = SCRIPT.command("require_packages", *PACKAGES)
 # mmdebstrap copies its options and sources into the image, and both may hold passwords.
 FORGET_PASSWORDS = (
     'set -e; rm "$1/etc/apt/apt.conf.d/99mmdebstrap"; '
@@ -206,7 +176,7 @@ def _pull_debian_image() -> str:
 
 def _install_packages_on_image(client: docker.DockerClient, source_image: str) -> str:
     """Add any missing server packages to the Debian 12 image `source_image`, and return the new image's id."""
-    script = f"if sh -ec {shlex.quote(INSPECT)} 2>/dev/null; then exit; fi; {INSTALL}"
+    script = f"{INSPECT} 2>/dev/null || ({INSTALL})"
     with (
         temporary_apt_config() as apt,
         run_in_temp_container(
@@ -231,8 +201,8 @@ def build_minimal_debian_image(
             "--variant=minbase",
             f"--include={','.join(packages)}",
             f"--aptopt={apt.options}",
-            f"--essential-hook=ROOT=$1; {script_before}",
-            f"--customize-hook=ROOT=$1; {script_after}",
+            f"--essential-hook=export ROOT=$1; {script_before}",
+            f"--customize-hook=export ROOT=$1; {script_after}",
             f"--customize-hook={FORGET_PASSWORDS}",
             SUITE,
             "-",

@@ -6,6 +6,7 @@ import zlib
 from dataclasses import dataclass
 from pathlib import Path
 
+from lab.core.shell import ShellScript
 from lab.core.text import Text, _
 from lab.replica.faults.application_programs import (
     PROGRAMS,
@@ -19,28 +20,7 @@ from lab.replica.faults.processes import file_exists_on_server
 
 PATCHES = Path(__file__).parent / "patches"
 HOTFIX_DIR = "/run/his-hotfix"  # as an administrator in a hurry would do it; nothing on a server names a fault
-# A client stays with the program that served it last, which is now the other one. So that one is restarted too, as in
-# any maintenance, before the patch takes effect.
-START = r"""
-set -e
-unit=$1 place=$2
-path=$(systemctl show -p Environment "$unit" | tr ' ' '\n' | sed -n 's/^\(Environment=\)\?PYTHONPATH=//p')
-mkdir -p "$place" "/run/systemd/system/$unit.d"
-printf %s "$3" > "$place/sitecustomize.py"
-chmod -R a+rX "${place%/*}"
-printf '[Service]\nEnvironment=PYTHONPATH=%s:%s\n' "$place" "$path" > "/run/systemd/system/$unit.d/hotfix.conf"
-systemctl daemon-reload
-/opt/his/release restart "$unit" "$4"
-touch "$place/now"
-"""
-STOP = r"""
-set -e
-unit=$1 place=$2
-rm -rf "$place" "/run/systemd/system/$unit.d/hotfix.conf"
-rm -f "$3"
-systemctl daemon-reload
-/opt/his/release restart "$unit"
-"""
+SCRIPT = ShellScript(__file__, "broken_program.sh")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -60,13 +40,13 @@ class FaultyApplicationPatch(ApplicationInstanceFault):
         text = (PATCHES / f"{self.patch}.py").read_text(encoding="utf-8")
         (other,) = set(PROGRAMS) - {self.instance}
         arguments = [self.unit, self._patch_dir, text, get_systemd_unit_name(other)]
-        lab.exec(host, ["bash", "-c", START, "break", *arguments], timeout=60)
+        lab.exec(host, SCRIPT.argv("inject", *arguments), timeout=60)
 
     def heal(self, lab: LabAccessForFaults, host: str) -> None:
         """Remove the patch and restart the program."""
         if self._is_patch_installed(lab, host):
             memory = f"/run/his-{self.instance[2:]}/ends"
-            lab.exec(host, ["bash", "-c", STOP, "mend", self.unit, self._patch_dir, memory], timeout=60)
+            lab.exec(host, SCRIPT.argv("heal", self.unit, self._patch_dir, memory), timeout=60)
 
     def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
         """Return a message if the application program is running with the faulty patch. Otherwise return ""."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from shlex import quote
 from typing import Any
 
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.faults.fault import Fault, LabAccessForFaults
@@ -31,19 +32,13 @@ print("REGISTRATIONS is locked", file=open("/run/report/state", "w"), flush=True
 signal.pause()
 """
 JOB = "systemd-run --quiet --collect --unit report -p EnvironmentFile=/etc/his/ce.env -p RuntimeDirectory=report"
-GREP_EVIDENCE = 'grep -oP "^seen: \\K.*" <<<"$output"'
-HARMLESS_ERRORS = "ORA-(00942|00904|00955|01430|00001|02380):"  # it is not there any more, or there already
+SYSDBA = ShellScript(__file__, "sysdba.sh")
+GREP_EVIDENCE = r" | grep -oP '^seen: \K.*'"
 TABLE = "SELECT 'seen: table HIS.{0}, rows: ' || COUNT(*) AS proof FROM HIS.{0};"
 
 
 def _build_sysdba_script(statements: str) -> str:
-    """Build a shell script that runs SQL as SYSDBA and stores the result in $output."""
-    text = quote(f"ALTER SESSION SET CONTAINER = XEPDB1;\n{statements}\nEXIT")
-    return f"""
-lab-engine status >/dev/null || {{ echo "the database is not open there" >&2; exit 1; }}
-output=$(runuser -u oracle -- sqlplus -s / as sysdba <<<{text})
-if grep ORA- <<<"$output" | grep -vE '{HARMLESS_ERRORS}' >&2; then exit 1; fi
-"""
+    return f"{SYSDBA.command()} <<<{quote(statements)}"
 
 
 def _build_fault_from_sql(*, inject_sql: str, heal_sql: str, detection_query: str, **fault_fields: Any) -> ShellFault:
@@ -87,10 +82,7 @@ class PasswordExpired(Fault):
 
     def _run_as_sysdba(self, lab: LabAccessForFaults, statement: str) -> str:
         holders = (host for host in self.applicable_hosts(lab.topology) if list_database_pids(lab, host))
-        return "".join(
-            lab.exec(host, ["bash"], stdin=f'{_build_sysdba_script(statement)}echo "$output"').stdout
-            for host in holders
-        )
+        return "".join(lab.exec(host, SYSDBA.argv(), stdin=statement).stdout for host in holders)
 
 
 FAULTS = (

@@ -16,9 +16,7 @@ from lab.services.array.loop_device import attach_loop_device
 from lab.services.array.paths import IoRequest, Multipath
 from lab.services.array.wire import ArrayError
 
-DEVICES = "for number in $(seq 0 127); do [ -e /dev/loop$number ] || mknod /dev/loop$number b 7 $number; done"
-WRITE_AND_READ = """mke2fs -q -t ext4 -b 4096 "$0"; mount "$0" /mnt; echo written >/mnt/file; umount /mnt
-mount "$0" /mnt; trap 'umount /mnt' EXIT; grep -q written /mnt/file"""
+SCRIPT = Path(__file__).with_suffix(".sh")
 
 
 class MemoryLun:
@@ -37,10 +35,10 @@ class MemoryLun:
 
 async def _run_selftest() -> int:
     file = Path("/run/selftest-lun")
-    subprocess.call(["sh", "-ec", DEVICES])
+    subprocess.call(["sh", SCRIPT, "make_loop_devices"])
     FuseLunFile(cast(Multipath, MemoryLun()), file, lambda: None).mount()
     device, keeper = await attach_loop_device(file)
-    user = await asyncio.create_subprocess_exec("sh", "-ec", WRITE_AND_READ, device)
+    user = await asyncio.create_subprocess_exec("sh", SCRIPT, "write_and_read", device)
     status = await user.wait()
     keeper.kill()
     await keeper.wait()

@@ -7,6 +7,7 @@ import re
 from lab.core.connect_review import Weakness, review_connect_string
 from lab.core.connect_string import parse_connect_string
 from lab.core.problems import Code
+from lab.core.shell import ShellScript
 from lab.core.topology import LAN, SCAN_NAME
 from lab.replica.faults.rac import PRINT_CONNECT_STRINGS
 from lab.replica.health.check import APPSERVERS, Check, Problems
@@ -14,10 +15,7 @@ from lab.replica.health.server import HealthCheckTarget
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.provision import Lab
 
-# Prints those of the SCAN addresses ($0) and VIPs ($1) that answer. A refusal is the passive node's normal answer.
-PRINT_ANSWERING_ADDRESSES = """dial() { LC_ALL=C timeout 2 bash -c "exec 3<>/dev/tcp/$address/1521 && $1" 2>&1; }
-for address in $0; do dial 'printf "?" >&3 && read -n 1 -u 3' >/dev/null && echo $address & done
-for address in $1; do dial 'echo accepted' | grep -qE 'accepted|refused' && echo $address & done; wait"""
+NETWORK = ShellScript(__file__, "network.sh")
 RETRANSMITTING_SOCKET = re.compile(r"([\d.]+)\]?:\d+ +timer:\((?:on|persist),[^,]*,(\d+)\)")
 DEAD_AFTER_RETRANSMISSIONS = 3
 
@@ -66,12 +64,12 @@ def check_scan_listeners_and_vips_answer(server: HealthCheckTarget, lab: Lab) ->
     """Check that this server gets an answer from each SCAN listener and both VIPs, or from the standby server."""
     if lab.topology.host(server.name).is_in_second_site:
         address = lab.topology.group("standby")[0].addresses[LAN]
-        if not server.read_command_output("bash -c %s '' %s", PRINT_ANSWERING_ADDRESSES, address):
+        if not server.read_command_output(NETWORK.command("list_answering", "", address)):
             yield Code.STANDBY_SERVER_UNREACHABLE(address)
     else:
         scan, vips = lab.topology.scan_addresses, lab.topology.node_vips
-        arguments = PRINT_ANSWERING_ADDRESSES, " ".join(scan), " ".join(vips.values())
-        answering = server.read_command_output("bash -c %s %s %s", *arguments).split()
+        command = NETWORK.command("list_answering", " ".join(scan), " ".join(vips.values()))
+        answering = server.read_command_output(command).split()
         yield from (Code.SCAN_LISTENER_UNREACHABLE(address) for address in scan if address not in answering)
         yield from (Code.VIP_UNREACHABLE(node) for node, vip in vips.items() if vip not in answering)
 

@@ -12,6 +12,7 @@ from statistics import median
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.problems import CODES, Code, Problem
+from lab.core.shell import ShellScript
 from lab.core.topology import LAN
 from lab.replica.docker.changes import without_comments
 from lab.replica.docker.status import can_appserver_commit_transaction, http_get, read_emergency_server_status
@@ -35,8 +36,7 @@ LISTENER_PORT = 1521
 SLOW_STORAGE = 3  # exit status of `lab-engine probe`
 SLOW_S, SLOW_FACTOR, COMMITS_KEPT = 0.4, 10, 100  # a commit is slow if it takes this long, and so many times the usual
 FAILURES, FAILURES_REPORTED_S = 3, 600  # so many operations of one kind in a row, the last of them this recent
-DUPLICATE = "for a in $0; do timeout 0.5 arping -D -f -I $(ip -o addr show to $a | cut -d' ' -f2) $a & done; wait"
-PING = "for size in 56 1472; do timeout -s INT 2 ping -nq -c 50 -f -W 0.5 -s $size %s; done"
+NETWORK = ShellScript(__file__, "network.sh")
 LOSS_REPORTED = 0.05
 
 
@@ -70,7 +70,7 @@ def check_database_can_start_here(server: HealthCheckTarget, lab: Lab) -> Proble
 def check_database_services_run(server: HealthCheckTarget, lab: Lab) -> Problems:
     """Check that the primary offers each of its named services."""
     if server.runs_primary_database:
-        listed = server.read_command_output("lab-engine services status || case $? in 5 | 7) ;; *) false ;; esac")
+        listed = server.read_command_output("lab-engine services status || [ $? = 5 -o $? = 7 ]")
         yield from map(Code.SERVICE_STOPPED, re.findall(r"(\S+) stopped", listed))
 
 
@@ -79,8 +79,8 @@ def check_storage_speed_and_vip(server: HealthCheckTarget, lab: Lab) -> Problems
     """Check the primary for slow storage, and each server for a conflict on an address at which it serves."""
     if server.runs_primary_database and server.run("lab-engine probe").rc == SLOW_STORAGE:
         yield Code.STORAGE_SLOW()
-    addresses = " ".join([*lab.topology.service_addresses.values(), lab.topology.host(server.name).addresses[LAN]])
-    if not server.is_down and "Unicast reply" in server.run("sh -c %s %s", DUPLICATE, addresses).stdout:
+    addresses = [*lab.topology.service_addresses.values(), lab.topology.host(server.name).addresses[LAN]]
+    if not server.is_down and "Unicast reply" in server.run(NETWORK.command("find_duplicates", *addresses)).stdout:
         yield Code.ADDRESS_CONFLICT()
 
 
@@ -106,7 +106,9 @@ def check_packet_loss_mtu_and_port(server: HealthCheckTarget, lab: Lab) -> Probl
 
 
 def _find_ping_problem(server: HealthCheckTarget, address: str) -> Problem | None:
-    counts = re.findall(r"(\d+) packets transmitted, (\d+)", server.run(PING, address).stdout)
+    counts = re.findall(
+        r"(\d+) packets transmitted, (\d+)", server.run(NETWORK.command("ping_small_and_large", address)).stdout
+    )
     small, large = [1 - int(received) / max(1, int(sent)) for sent, received in counts] or (1, 1)
     if 1 in (small, large):
         return Code.LAN_UNREACHABLE(server.name) if small == 1 else Code.MTU_WRONG()

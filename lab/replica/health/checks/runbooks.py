@@ -7,14 +7,13 @@ from itertools import takewhile
 from pathlib import PurePosixPath
 
 from lab.core.problems import Code
+from lab.core.shell import ShellScript
 from lab.plan.clause import ManualCommand
 from lab.plan.procedure import Procedure
 from lab.replica.health.check import Check, Problems
 from lab.replica.health.server import HealthCheckTarget
 
-FIND = (
-    'case $0 in /*) readlink -e "$0";; *) IFS=:; for d in $1 /usr/local/sbin $PATH; do readlink -e "$d/$0"; done; esac'
-)
+FIND = ShellScript(__file__, "find_program.sh")
 OPERATORS = ("&&", "||", ";", "|")
 
 
@@ -45,7 +44,7 @@ def _split_shell_commands(manual: ManualCommand) -> Iterator[list[str]]:
 
 def _find_reasons_command_cannot_run(server: HealthCheckTarget, account: str, argv: list[str]) -> Problems:
     program, *arguments = argv
-    lines = server.run("sh -c %s %s %s", FIND, program, ":".join(server.described.path)).stdout.splitlines()
+    lines = server.run(FIND.command(program, ":".join(server.described.path))).stdout.splitlines()
     if not lines:
         yield Code.PROGRAM_MISSING(program)
     elif not _has_execute_permission(server, account, PurePosixPath(lines[0])):

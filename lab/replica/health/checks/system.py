@@ -7,6 +7,7 @@ from dataclasses import replace
 from fnmatch import fnmatchcase
 
 from lab.core.problems import Code, Severity
+from lab.core.shell import ShellScript
 from lab.core.terms import translate_status_word
 from lab.core.text import _
 from lab.replica.docker.changes import is_harmless_file, without_comments
@@ -15,18 +16,9 @@ from lab.replica.health.server import HealthCheckTarget
 
 MAX_CLOCK_SKEW_S = 5.0
 WARNING_PERCENT, ERROR_PERCENT = 90, 98
-# A container's /etc/hosts is mounted from the machine's disk, which is not the server's own.
-DISKS = """foreign=$(mountpoint -q /etc/hosts && df --output=source /etc/hosts | tail -n 1)
-df -l --output=source,pcent,ipcent,target -x overlay -x devtmpfs -x squashfs -x iso9660 -x efivarfs |
-  awk -v foreign="$foreign" 'NR > 1 && $1 != foreign { $1 = ""; $2 += 0; $3 += 0; print }'"""
+DISKS = ShellScript(__file__, "disks.sh").command()
 NIGHTLY_TIMER = "emergency-nightly.timer"  # stopped during every rehearsal, but never disabled
-UNITS = rf"""cd /etc/systemd/system
-systemctl show -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,MainPID,NRestarts,InactiveExitTimestampMonotonic \
-  -- $({{ find multi-user.target.wants sockets.target.wants timers.target.wants -type l -printf '%f\n'
-  ls {NIGHTLY_TIMER}; systemctl list-units --state=running,exited,failed --plain --no-legend |
-    awk '$3 == "failed" || $1 !~ /^(systemd-|dbus[.]|init[.])/ {{ print $1 }}'
-  }} 2>/dev/null | sort -u) || exit
-echo; echo "Uptime=$(cut -d' ' -f1 /proc/uptime)"; echo Stopped=$(ps -eo s,pid | sed -n 's/^T//p')"""
+UNITS = ShellScript(__file__, "units.sh").command(NIGHTLY_TIMER)
 MATCHING_UNITS = "systemctl list-unit-files --no-legend -- %s; systemctl list-units --plain --no-legend -- %s"
 ONE_UNIT = "systemctl show -p Id,Type,RemainAfterExit,ActiveState,UnitFileState,LoadState -- %s"
 # systemd restarts these, so nothing else shows a crash. It is reported for a while, or until `systemctl reset-failed`.

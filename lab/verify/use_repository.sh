@@ -1,0 +1,8 @@
+#!/bin/sh
+# Usage: FOLDER. Makes it the only source of apt.
+set -e
+echo "deb [trusted=yes] file:$1 ./" >/etc/apt/lab.list
+echo 'Dir::Etc::SourceList "lab.list"; Dir::Etc::SourceParts "/dev/null";' >/etc/apt/apt.conf.d/99lab-packages
+# In Debian's published image, this keeps a package from restarting its service, as it does on a server.
+rm -f /usr/sbin/policy-rc.d
+[ ! -s "$1/Packages" ] || apt-get update -qq
