@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput, RunDataIncomplete
+from lab.core.ownership import give_to_sudo_user
 from lab.core.settings import runs_root_folder
 from lab.core.text import _, translations
 from lab.core.wait import deliberate_sleep
@@ -163,7 +164,7 @@ def create_run_folder(
 
 
 def ensure_private_runs_folder() -> Path:
-    """Create the folder for stored runs if needed, restrict it to its owner, and return its path.
+    """Create the folder for stored runs if needed, restrict it to the user who runs the lab, and return its path.
 
     Access is restricted because request logs contain the data that clients entered. If $LAB_RUNS names a
     shared folder such as /tmp, the permissions of that folder are not changed.
@@ -173,6 +174,7 @@ def ensure_private_runs_folder() -> Path:
     if root.name == "runs" or not any(root.iterdir()):
         with contextlib.suppress(PermissionError):  # another user's
             root.chmod(0o700)
+        give_to_sudo_user(root)
     return root
 
 
@@ -280,6 +282,7 @@ def create_dated_folder(parent: Path, started: datetime) -> Path:
         path = parent / (stem if number == 1 else f"{stem}-{number}")
         with contextlib.suppress(FileExistsError):
             path.mkdir(mode=0o700)
+            give_to_sudo_user(path)
             return path
     raise BadInput(_("No free name is left for the run's folder"), where=str(parent))
 

@@ -13,6 +13,7 @@ from xml.etree.ElementTree import Element, ElementTree, SubElement
 
 from lab.core.errors import BadInput
 from lab.core.installation import require_papers_extra
+from lab.core.ownership import give_to_sudo_user
 from lab.core.text import Say, _, reader_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.letterhead import hospital_name, read_letterhead
@@ -94,6 +95,7 @@ def new_dossier_folder(output_folder: Path) -> Iterator[Path]:
         yield folder
         write_manifest(folder, signing_key())
         folder.rename(output_folder)
+        give_to_sudo_user(output_folder)
 
 
 def create_default_details_and_letterhead(forms_folder: Path) -> dict[Path, bool]:

@@ -15,6 +15,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 
 from lab.core.errors import BadInput
+from lab.core.ownership import give_to_sudo_user
 from lab.core.settings import RESOURCES
 from lab.core.text import _, local
 from lab.core.yamlfile import read_and_validate_yaml
@@ -52,6 +53,8 @@ class ExerciseFolder:
         Also write a .gitignore file that excludes the printable documents and the secret keys.
         """
         path.mkdir(parents=True, exist_ok=True, mode=0o700)
+        if not any(path.iterdir()):
+            give_to_sudo_user(path)
         (path / ".gitignore").write_text("/secrets/\n/papers*/\n")
         schema = os.path.relpath(RESOURCES / "docs" / "schemas" / "exercise.json", path)
         values = config.model_dump(mode="json") | {"date": config.date}

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import count
 from pathlib import Path
 
+from lab.core.ownership import give_to_sudo_user
 from lab.core.plugins import load_plugin
 from lab.core.text import SEMICOLON, Say, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
@@ -75,6 +76,7 @@ def write_printable_documents(folder: ExerciseFolder, paper_forms: Forms, letter
             file.chmod(0o600)
         earlier = _archive_old_documents(folder.printouts_folder)
         staging.rename(folder.printouts_folder)
+        give_to_sudo_user(folder.printouts_folder)
     return earlier
 
 
