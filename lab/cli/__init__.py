@@ -119,8 +119,14 @@ site_option = partial(
 @click.group(cls=LazyImportCommandGroup, help=HELP, context_settings={**HELP_OPTION, "max_content_width": 110})
 @click.version_option(package_name=DISTRIBUTION, cls=BilingualOption, help=_("Show the version and exit."))
 @site_option(envvar="LAB_SITE")
-def cli() -> None:
+@option("-v", "--verbose", is_flag=True, help=_("Log each command, task and wait on standard error."))
+@click.pass_context
+def cli(context: click.Context, verbose: bool) -> None:
     """Define `lab`, the group of all commands."""
+    if verbose:
+        from lab.cli.verbose import log_to_standard_error  # slow to import
+
+        context.with_resource(log_to_standard_error())
 
 
 def main(argv: list[str] | None = None) -> int | Any:

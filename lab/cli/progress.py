@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import sys
 import time
 from collections.abc import Iterator
@@ -13,6 +14,7 @@ import click
 
 from lab.core.text import Language, Say, _, local
 
+logger = logging.getLogger(__name__)
 LONGEST_SILENCE_S = 12
 
 
@@ -22,7 +24,9 @@ def progress(*, quiet: bool = False, language: Language | None = None) -> Iterat
 
     On a terminal, each message replaces the previous message, but warnings and notes stay visible.
     """
-    if quiet:
+    if logging.getLogger("lab").handlers:  # `lab -v`
+        yield lambda text: logger.info("%s", local(text, language))
+    elif quiet:
         yield lambda text: None
     elif sys.stderr.isatty():
         from rich.console import Console  # slow to import

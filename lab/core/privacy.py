@@ -10,6 +10,7 @@ from typing import Any
 from lab.core.text import Language, Text, local
 
 HIDDEN = "***"
+SHORTEST_SECRET = 16  # characters; a file of secrets also has addresses, which are shorter
 # Columns that identify a person even where a schema makes them a key, in English, pinyin and Chinese.
 PERSONAL_COLUMN = re.compile(
     r"name|card|ident|(^|_)id_?(no|num)|national|citizen|resident|passport|ssn|social|insur|phone|mobile|(^|_)tel|mail"
@@ -104,6 +105,16 @@ def mask_secrets(text: str, known: Collection[str] = ()) -> str:
     for pattern in SECRET_PATTERNS:
         text = re.sub(pattern, rf"\1{HIDDEN}", text, flags=re.IGNORECASE | re.MULTILINE)
     return text
+
+
+def list_secret_values(secrets: object) -> list[str]:
+    """List the passwords, and the lines of the keys, in a lab's nested secrets."""
+    if not isinstance(secrets, Mapping):
+        return [word for word in str(secrets).split() if len(word) >= SHORTEST_SECRET]
+    values = []
+    for nested in secrets.values():
+        values += list_secret_values(nested)
+    return values
 
 
 def extract_error_codes(error: str) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import logging
 import time
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
@@ -11,6 +12,7 @@ from lab.core.errors import ServiceFailedPermanently, StepFailed, TimedOut
 from lab.core.interruption import sleep_unless_cancelled
 from lab.core.text import SEMICOLON, _, labelled
 
+logger = logging.getLogger(__name__)
 T = TypeVar("T")
 Context = Callable[[], str]
 
@@ -30,6 +32,7 @@ def wait_until(
         TimedOut: The time is over. The message shows the probe's last value or exception.
         StepFailed: Ctrl-C cancelled this thread.
     """
+    logger.debug("waiting up to %g s for %s", deadline, what)
     end = time.monotonic() + deadline
     while True:
         value, last_result = _call_probe_catching_errors(probe)

@@ -7,6 +7,7 @@ failed. Otherwise the reader of GV$SESSION gets it, if that needs one.
 from __future__ import annotations
 
 import itertools
+import logging
 import ssl
 import threading
 import time
@@ -27,6 +28,7 @@ from lab.measure.recorder import ClientState, Recorder
 from lab.measure.statements import ProbeTable
 from lab.results.measurement import CLIENTS, DROPPED, GET, LOGON, PERIODS_S, SESSION, STALL_S, overdue_after_s
 
+logger = logging.getLogger(__name__)
 RETRY_S, CLIENTS_PERIOD_S = 0.2, 10.0
 MAX_SESSIONS = 4  # that stay open, for one target
 DISCOVERY_S = 3.0  # of quick logons at the start, so that a load balancer soon leads to every instance
@@ -144,6 +146,7 @@ class DatabaseProbe:
 
     def _log_on(self, recorder: Recorder, sent: float) -> Session | None:
         """Log on, record the result, and return the session if its database serves."""
+        logger.debug("logging on to %s", self.key)
         try:
             connection, identity = self.connector.connect()
         except BadInput as error:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import logging
 import os
 import shlex
 import subprocess
@@ -19,6 +20,7 @@ from lab.core.privacy import mask_secrets
 from lab.core.settings import ANSIBLE, PROJECT, RESOURCES, LabSettings
 from lab.core.text import _
 
+logger = logging.getLogger(__name__)
 Event = dict[str, Any]
 OnEvent = Callable[[Event], None]
 GUARDED = ("-P", "-m", "lab.replica.guard")  # Python's arguments for ansible-playbook
@@ -100,6 +102,7 @@ def run_playbook(
     name = log_name or path.stem
     log = settings.state / "logs" / f"{name}.log"
     log.parent.mkdir(parents=True, exist_ok=True)
+    logger.info("running %s; its output goes to %s", path, log)
     collector = _TaskEventCollector(on_event)
     with (
         defer_keyboard_interrupt() as stop,
@@ -179,6 +182,8 @@ class _TaskEventCollector:
     def __call__(self, event: Event) -> bool:
         data = event.get("event_data") or {}
         kind = event.get("event", "")
+        if kind.startswith("runner_on_"):
+            logger.debug("%s: %s: %s", data.get("host"), kind.removeprefix("runner_on_"), data.get("task"))
         if kind.startswith("runner_on_") and kind not in ("runner_on_start",):
             self._tasks.append(_task_result_from_ansible_event(kind, data))
         if self._on_event is not None:

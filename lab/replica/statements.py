@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import re
 from collections.abc import Iterable
 from contextlib import suppress
@@ -14,6 +15,7 @@ from lab.core.privacy import mask_secrets
 from lab.core.text import _
 from lab.services.dbclient.script import split_statements
 
+logger = logging.getLogger(__name__)
 PROGRAM = re.compile(
     r"CREATE\s+(?:OR\s+REPLACE\s+)?(?:(?:FORCE|(?:NON)?EDITIONABLE)\s+)*"
     r"(FUNCTION|PROCEDURE|TRIGGER|VIEW|PACKAGE|TYPE)\s+(BODY\s+)?(?:[\w$#\"]+\.)?(\"[^\"]+\"|[\w$#]+)",
@@ -24,6 +26,7 @@ ERRORS = "SELECT type, name, line, text FROM user_errors WHERE attribute = 'ERRO
 
 def run_sql_file_and_commit(connection: oracledb.Connection, script: Path) -> None:
     """Run an SQL file and commit. Raises StepFailed at the first error, without undoing earlier statements."""
+    logger.info("running %s", script)
     for statement in split_statements(script.read_text(encoding="utf-8")):
         try:
             with connection.cursor() as cursor:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from typing import Any
@@ -9,8 +10,10 @@ from typing import Any
 from testinfra.backend import base
 
 from lab.core.errors import TimedOut
+from lab.core.shell import describe_command
 from lab.replica.docker.execution import CompletedCommand, ContainerShell, run_in_container
 
+logger = logging.getLogger(__name__)
 TIMEOUT_S = 30.0
 TIMED_OUT, KILLED, NOT_STARTED = 124, 137, 255
 # Docker exits with 1 for a stopped container, which testinfra would take for the command's own "no".
@@ -41,6 +44,7 @@ class LabBackend(base.BaseBackend):  # type: ignore[misc]
     def run(self, command: str, *args: str, **options: Any) -> base.CommandResult:
         """Run a shell command. Its exit status is 124 after a time-out, and 255 if the server is off or frozen."""
         text = self.get_command(command, *args)
+        logger.debug("%s: %s", self.name, describe_command(text))
         try:
             result = (self._shell and self._shell.run(text, TIMEOUT_S)) or self._run_in_new_shell(text)
         except TimedOut as error:

@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import platform
 import zipfile
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import suppress
 from datetime import datetime
 from pathlib import Path
 
 from lab.core.errors import LabError
-from lab.core.privacy import mask_secrets
+from lab.core.privacy import list_secret_values, mask_secrets
 from lab.core.settings import runs_root_folder
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
@@ -22,7 +22,6 @@ STATE_FILES = ("doctor.json", "control.json", "logs/*.log")
 SUITE_FILES = ("summary.txt", "pytest.log", "junit.xml")
 RUN_FILES = ("*/2*/run.json", "*/2*/verdict.json", "*/2*/timeline.json", "*/2*/logs/*")
 SERVER_LOGS = "journalctl --no-pager --lines=2000; tail -n 2000 /var/log/pacemaker/pacemaker.log; {}"
-SHORTEST_SECRET = 16  # characters; the file also has addresses, which are shorter
 
 
 def write_bug_report(path: Path, topology: Topology, db_log_command: str) -> None:
@@ -55,15 +54,8 @@ def keep_server_logs(topology: Topology, db_log_command: str) -> None:
 
 def _without_secrets(topology: Topology, logs: Iterator[tuple[str, str]]) -> dict[str, str]:
     secrets = read_secrets(topology.settings.secrets) if topology.settings.secrets.exists() else {}
-    known = list(_flatten_secret_values(secrets))
+    known = list_secret_values(secrets)
     return {name: mask_secrets(text, known) for name, text in logs}
-
-
-def _flatten_secret_values(secrets: object) -> Iterator[str]:
-    if isinstance(secrets, Mapping):
-        yield from (value for nested in secrets.values() for value in _flatten_secret_values(nested))
-    else:
-        yield from (word for word in str(secrets).split() if len(word) >= SHORTEST_SECRET)
 
 
 def _collect_logs(topology: Topology, db_log_command: str) -> Iterator[tuple[str, str]]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import logging
 import re
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
@@ -18,6 +19,7 @@ from docker.types import EndpointConfig
 
 from lab.replica.docker.labels import HASH
 
+logger = logging.getLogger(__name__)
 # What systemd needs as PID 1, on cgroup v1 and v2 alike (design 4). A private cgroup namespace together with this bind
 # would write into the host's root cgroup, hence "host".
 SYSTEMD: dict[str, Any] = {
@@ -85,6 +87,7 @@ class ContainerSpec:
 
 def create_container(client: docker.DockerClient, spec: ContainerSpec) -> Container:
     """Create the container and plug it into its networks; it is not started."""
+    logger.info("creating %s from %s", spec.name, spec.image)
     image_id: str = client.images.get(spec.image).id or ""
     first, *others = spec.networks or (("bridge", ""),)
     container = client.containers.create(
@@ -187,6 +190,7 @@ def _start_unless_cold_spare(container: Container, is_cold_spare: bool) -> bool:
         return False
     if container.status == RUNNING:
         return False
+    logger.info("starting %s", container.name)
     container.unpause() if container.status == "paused" else container.start()
     return True
 
@@ -213,6 +217,7 @@ def _kill_container(container: Container) -> None:
 
 
 def _remove_container(container: Container) -> None:
+    logger.info("removing %s", container.name)
     with suppress(NotFound):
         container.remove(force=True, v=True)
 

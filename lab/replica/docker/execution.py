@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import os
 import re
 import shlex
@@ -25,6 +26,7 @@ from lab.core.shell import describe_command
 from lab.core.text import _
 from lab.replica.docker.engine import find_local_docker_socket_path, make_local_client
 
+logger = logging.getLogger(__name__)
 PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"  # the engine's, for a container without one
 CGROUP_ROOT = Path("/sys/fs/cgroup")
 CONTAINER = re.compile(r"\b[0-9a-f]{64}\b")  # in the names of control groups, whichever way the engine makes them
@@ -56,6 +58,7 @@ def run_in_container(
         TimedOut: The command did not finish in time.
         StepFailed: `check` is true, and the exit status is not 0.
     """
+    logger.debug("%s: %s", container, describe_command(argv))
     find_local_docker_socket_path()  # refuses an engine on another machine, which `docker exec` would use
     by_engine = (["docker", "exec", "-i", *(["-u", user] if user else []), container], None)
     prefix, environment = (None if user else _build_nsenter_command(container)) or by_engine
@@ -71,6 +74,8 @@ def run_in_container(
         err.seek(0)
         status = status if status >= 0 else 128 - status  # of a command that a signal ended, as the engine says it
         result = CompletedCommand(status, *(file.read().decode(errors="replace") for file in (out, err)))
+    if result.status:
+        logger.debug("%s: exit status %d of %s", container, result.status, describe_command(argv))
     if result.status == 137 and check:
         raise _make_timeout_error(container, argv, timeout)
     if check and result.status:

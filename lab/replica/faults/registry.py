@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import logging
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
@@ -24,6 +25,7 @@ from lab.replica.faults.processes import (
 )
 from lab.results.store import write_atomically
 
+logger = logging.getLogger(__name__)
 EFFECT_TIMEOUT_S = 60.0  # until a fault that needs some work takes effect
 FENCED = _("injected, and the server was switched off before more could be seen")
 
@@ -63,6 +65,7 @@ def inject(lab: LabAccessForFaults, name: str, host: str, *, clients_running: bo
         BadInput: The fault does not apply to this server.
         StepFailed: The fault did not take effect.
     """
+    logger.info("injecting %s on %s", name, host)
     fault, before = get_fault_by_name(name, lab.settings.site), read_unhealed_faults_file(lab)
     if fault.needs_second_site:
         lab.topology.require_second_site(name)
@@ -113,6 +116,7 @@ def heal(lab: LabAccessForFaults, name: str, host: str) -> None:
 
     If the server's container no longer exists, only the file is updated.
     """
+    logger.info("healing %s on %s", name, host)
     fault = get_fault_by_name(name, lab.settings.site)
     exists = find_container(lab.client, lab.topology.host(host).container) is not None
     if exists and host in fault.applicable_hosts(lab.topology):

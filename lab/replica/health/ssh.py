@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -15,6 +16,7 @@ from lab.core.shell import describe_command
 from lab.core.text import _
 from lab.plan.production import ProductionServerSettings
 
+logger = logging.getLogger(__name__)
 OPTIONS = "-o BatchMode=yes -o StrictHostKeyChecking=yes -o ForwardAgent=no -o ServerAliveInterval=5"
 SECONDS, TIMED_OUT = 20, 124
 LIMITED = f'env LC_ALL=C PATH="$PATH:/usr/sbin:/sbin" timeout -k 2 {SECONDS} sh -c %s'
@@ -23,6 +25,7 @@ LIMITED = f'env LC_ALL=C PATH="$PATH:/usr/sbin:/sbin" timeout -k 2 {SECONDS} sh 
 class _SshBackend(SshBackend):  # type: ignore[misc]
     def run(self, command: str, *args: str, **options: Any) -> CommandResult:
         command_line = self.get_command(command, *args)
+        logger.debug("%s: %s", self.hostname, describe_command(command_line))
         try:
             result = self.run_ssh(self.quote(LIMITED, command_line))
         except RuntimeError as error:  # testinfra's word for ssh's own failure

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
@@ -25,6 +26,7 @@ from lab.replica.statements import ERRORS, recompile_and_find_errors
 from lab.services.dbclient.script import COMMAND, COMMENT_OR_STRING
 from standin.api import mistake
 
+logger = logging.getLogger(__name__)
 # Numbers of ORA errors.
 NO_SUCH_OBJECT = {942, 1418, 1434, 2289, 2441, 2443, 4042, 4043, 4080, 12003}
 # A type, a function, a trigger that sets the key, a key, a parent row, or stored code that is not valid yet.
@@ -209,6 +211,7 @@ class _ExportRunner:
         return self._execute(failure.statement)
 
     def _execute(self, statement: ExportedStatement) -> _Failure | None:
+        logger.debug("%s: %s %s %s", statement.place, statement.verb, *statement.subject)
         if COMMAND.match(statement.sql):
             return _Failure(statement, 0, _("only SQL*Plus can run `{}`").format(statement.verb))
         try:
