@@ -121,7 +121,8 @@ def command(
     for name in sorted(set(procedures) - {rehearsal.procedure for rehearsal in session.rehearsals.values()}):
         read_emergency_plan().procedure(name)
     if listing or not session.planned:
-        _print_rehearsals_not_offered(filter(choose, session.rehearsals.values()))
+        offered = {case.procedure for case in session.rehearsals.values() if not case.why_not_offered}
+        _print_rehearsals_not_offered(filter(choose, session.rehearsals.values()), offered)
     if not session.planned:
         raise BadInput(
             _("No rehearsal matches"), where=" ".join(procedures), todo=_("`lab rehearse --list --all` names them")
@@ -159,10 +160,14 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
     return EXIT_STATUS[reporter.outcome]
 
 
-def _print_rehearsals_not_offered(rehearsals: Iterable[Rehearsal]) -> None:
+def _print_rehearsals_not_offered(rehearsals: Iterable[Rehearsal], offered_procedures: set[str]) -> None:
     """Print one line for each procedure and reason, on standard error."""
     for (procedure, reason), count in Counter((case.procedure, case.why_not_offered) for case in rehearsals).items():
-        if reason:
+        if not reason:
+            continue
+        if procedure in offered_procedures:
+            echo(_("{} is offered without {} of its rehearsals: {}").format(procedure, count, reason), err=True)
+        else:
             echo(_("not offered: {} ({}): {}").format(procedure, count, reason), err=True)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable
 from contextlib import ExitStack, closing
 from dataclasses import dataclass, field, replace
@@ -63,6 +64,7 @@ class RehearsalSuitePlugin:
     _workload: SimulatedClientsManager | None = None
     _closing: ExitStack = field(default_factory=ExitStack)
     _needs_reset: bool = False
+    _start_s: float = 0.0
     __name__ = "lab-day"
 
     def read_rehearsal_marks(self, items: list[pytest.Function]) -> None:
@@ -104,6 +106,11 @@ class RehearsalSuitePlugin:
     def pytest_collection_finish(self, session: pytest.Session) -> None:
         """Store the final list of rehearsals to run."""
         self.planned = [self.rehearsals[item] for item in session.items if item in self.rehearsals]
+
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        """Keep the replica's start out of the first test's recorded duration, on which estimates and shards rest."""
+        report.duration -= self._start_s
+        self._start_s = 0.0
 
     def start_or_reuse_replica(self, item: pytest.Item) -> Hospital:
         """Return the running replica for a test.
@@ -151,7 +158,9 @@ class RehearsalSuitePlugin:
         self._closing.enter_context(lab_lock(self.lab.settings))
         if not self.keep:
             self._closing.callback(self.lab.down)
+        begin = time.monotonic()
         self.lab.up(self.say, new_data=True)
+        self._start_s = time.monotonic() - begin
         self._workload = self._closing.enter_context(
             closing(SimulatedClientsManager(reuse_clients=len(self.planned) > 1))
         )

@@ -52,6 +52,7 @@ def test_a_new_sites_default_suite_fits_its_application(
     listed, reasons = capsys.readouterr()
     assert "power-loss, appserver-1" in listed and "kill-ce00" not in listed
     assert "not offered: dr-failover (1): it needs `standby: true`" in reasons
+    assert "3.1.1-array is offered without" in reasons and "not offered: 3.1.1-array" not in reasons
     site = read_site(folder)
     assert site.limits_with_site_overrides(Limits()).planned_stop_s == 60 + 120
     assert replace(site, limits={"planned_stop_s": 50}).limits_with_site_overrides(Limits()).planned_stop_s == 50
