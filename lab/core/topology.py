@@ -255,6 +255,10 @@ def read_topology(settings: LabSettings, source: Path = INVENTORY_FILE) -> Topol
 
 
 def _parse_inventory(source: Path) -> dict[str, Any]:
+    for folder in (source.with_name("group_vars"), source.with_name("host_vars")):
+        if any(folder.glob("[!.]*")):  # Ansible gets a generated inventory, which is made from `source` alone
+            todo = _("Move its values to the groups and hosts in {}").format(source.name)
+            raise BadInput(_("The lab does not read this folder"), where=str(folder), todo=todo)
     try:
         document = yaml.load(source.read_text(), LOADER)
     except (OSError, yaml.YAMLError) as error:

@@ -11,12 +11,16 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import PROJECT
+from lab.replica.docker.changes import find_files_differing_from_image
 from lab.replica.faults import registry
+from lab.replica.health.check import CHECKS
 from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.provision import Lab
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
-STORY, LOSS, *_ = re.findall(r"```python\n(.*?)```", (PROJECT / "docs/how-to/extending.md").read_text(), re.DOTALL)
+STORY, LOSS, FAULT, HEALTH_CHECK, *_ = re.findall(
+    r"```python\n(.*?)```", (PROJECT / "docs/how-to/extending.md").read_text(), re.DOTALL
+)
 
 
 @pytest.mark.parametrize(
@@ -38,3 +42,23 @@ def test_the_example_is_judged_and_the_replica_healed(
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
     assert done.returncode == bool(ending) and re.search(expected_text, done.stdout), done.stdout
     assert registry.describe_detected_faults(lab) == [] and not run_replica_health_checks(lab).errors
+
+
+def test_the_example_check_finds_the_example_fault(lab: Lab) -> None:
+    example = {}
+    exec(FAULT + HEALTH_CHECK, example)
+    try:
+        assert not run_replica_health_checks(lab).errors
+        example["FAULT"].inject(lab, "appserver-1")
+        problems = run_replica_health_checks(lab).problems
+    finally:
+        example["FAULT"].heal(lab, "appserver-1")
+        del CHECKS[example["check_journal_is_written"]]
+    assert any(problem.matches("unit-hangs:systemd-journald.*") for problem in problems)
+
+
+def test_trying_a_command_in_a_shell_changes_no_server(lab: Lab) -> None:
+    before = find_files_differing_from_image(lab.container("appserver-2"))
+    command = [sys.executable, "-m", "lab.cli", "shell", "--lab", lab.settings.name, "appserver-2", "true"]
+    subprocess.run(command, stdin=subprocess.DEVNULL, check=True)
+    assert find_files_differing_from_image(lab.container("appserver-2")) == before

@@ -27,7 +27,7 @@ IGNORED = """
 /dev /proc /sys /run /tmp /var/tmp /var/log /var/cache /var/backups */__pycache__ */.ansible */.cache
 /.dockerenv /etc/hostname /etc/hosts /etc/resolv.conf /etc/machine-id /etc/mtab /etc/.pwd.lock /etc/.updated
 /var/.updated /var/lib/systemd /var/lib/private /var/lib/dbus /var/lib/logrotate /var/lib/misc/.*
-/var/lib/corosync /var/lib/pacemaker /var/lib/array /var/lib/lab-standby
+/var/lib/corosync /var/lib/pacemaker /var/lib/array /var/lib/lab-standby /root/.lab-shell
 */oracle/oradata */oracle/admin/*dump */oracle/diag */oracle/audit */oracle/cfgtoollogs */oracle/*/log
 */oracle/*/audit */oracle/*/dbs/hc_* */oracle/*/dbs/lk* */oracle/*/dbs/snapcf_* */oradiag_*
 /oracle/var/tmp /oracle/etc/hosts /oracle/etc/localtime /oracle/etc/resolv.conf /oracle/*.7z /oracle/opt/oracle/hc-*

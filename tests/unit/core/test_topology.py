@@ -73,3 +73,11 @@ def test_an_empty_database_of_oracles_fits_the_disk_array_beside_the_hospitals_d
         read_topology(LabSettings(engine=name, size="tiny")).lun_size_bytes for name in ("oracle-xe", "standin")
     )
     assert own >= standin + 2.7 * (1 << 30)
+
+
+@pytest.mark.parametrize("folder", ["group_vars", "host_vars"])
+def test_variables_beside_the_inventory_are_refused(tmp_path: Path, folder: str) -> None:
+    (tmp_path / folder).mkdir()
+    (tmp_path / folder / "all.yml").write_text("a: 1")
+    with pytest.raises(BadInput, match="does not read this folder"):
+        read_topology(LabSettings(), tmp_path / "hosts.yml")
