@@ -61,3 +61,6 @@ report:
   script:
     - .ci/job report --merge part-*
     - LAB_TRUST="$(tail -n 2000 runs/.keys)" .venv/bin/lab report --trend
+  artifacts:
+    when: always
+    paths: [runs/index.html, runs/*/2*/report.html]

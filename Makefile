@@ -8,14 +8,14 @@ READY := $(VENV)/.ready
 DEVELOPS := $(VENV)/.develops
 SPHINX_READY := $(VENV)/.sphinx
 PYTHON ?= python3
-# Options for `make rehearse`, e.g. ARGS="--shard 1/4".
+# Options for `make start` and `make rehearse`, e.g. ARGS="--shard 1/4".
 ARGS ?=
 # Every program that is started would compile all of its Python anew.
 unexport PYTHONDONTWRITEBYTECODE
 COMPILE = $(BIN)/uv pip compile --quiet --python-version 3.11 --generate-hashes --no-emit-index-url --no-header \
 	--no-emit-package lab-standin
 
-.PHONY: docs schemas messages help setup environment rehearse test test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock wheels clean
+.PHONY: docs schemas messages help setup environment start rehearse test test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock wheels clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 16
@@ -36,7 +36,14 @@ $(SPHINX_READY): docs/requirements.lock $(READY)
 
 environment: $(READY) ## Make the Python environment (.venv) with only what the lab needs
 
-rehearse: $(READY) ## Build the replica, rehearse the plan on it, print the verdicts
+NEXT_en = Open the report in a browser. To rehearse the whole plan, in about 20 minutes:
+NEXT_zh = 请用浏览器打开报告。演练整个预案（约 20 分钟）：
+start: $(READY) ## Begin here: set everything up, and rehearse one failover
+	@$(BIN)/lab rehearse 3.1-one-node --trigger freeze --target active $(ARGS)
+	@echo '$(if $(findstring zh,$(ARGS) $(or $(LAB_LANG),$(LC_ALL),$(LANG))),$(NEXT_zh),$(NEXT_en))'
+	@echo '  sudo make rehearse$(if $(ARGS), ARGS="$(ARGS)")'
+
+rehearse: $(READY) ## Build the replica, rehearse the whole plan on it, print the verdicts
 	@$(BIN)/lab rehearse $(ARGS)
 
 ENGINE ?= oracle-xe

@@ -1,4 +1,5 @@
 # Runs the README's two commands, word for word, on each Ubuntu image that GitHub offers as a virtual machine.
+# A pull request uses only one of them.
 name: README's commands
 on:
   push:
@@ -20,7 +21,9 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        image: [ubuntu-22.04, ubuntu-24.04, ubuntu-26.04, ubuntu-22.04-arm, ubuntu-24.04-arm, ubuntu-26.04-arm]
+        image: >-
+          ${{ fromJSON(github.event_name == 'pull_request' && '["ubuntu-24.04"]' ||
+          '["ubuntu-22.04", "ubuntu-24.04", "ubuntu-26.04", "ubuntu-22.04-arm", "ubuntu-24.04-arm", "ubuntu-26.04-arm"]') }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -28,12 +31,12 @@ jobs:
       - name: Provide the Python that the README asks for (Ubuntu 22.04 has 3.10)
         if: startsWith(matrix.image, 'ubuntu-22.04')
         run: sudo ln -s "$RUNNER_TOOL_CACHE"/Python/3.12.*/*/bin/python3.12 /usr/local/bin/python3
-      - run: sudo make rehearse
+      - run: sudo make start
       - run: sudo make test
         if: ${{ !cancelled() }}
       - name: Pack the logs
         if: failure()
-        run: sudo .venv/bin/lab doctor --bug-report && sudo chown -R "$USER" runs
+        run: sudo .venv/bin/lab doctor --bug-report
       - if: failure()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

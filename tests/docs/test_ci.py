@@ -33,8 +33,17 @@ def test_a_sites_pipelines_upload_runs_only_when_asked() -> None:
     gitlab = yaml.safe_load((PLACES[1] / ".gitlab-ci.yml").read_text())
     paths = [path for job in ("rehearse", "compare") for path in gitlab[job]["artifacts"]["paths"]]
     assert {gitlab["variables"][path.removeprefix("$")] for path in paths} == {"verdict.md"}
+    assert gitlab["report"]["rules"][0] == {"if": '$LAB_UPLOAD_RUNS != "true"', "when": "never"}
     uploads = re.findall(r".*\b(?:stash|archiveArtifacts) .*", (PLACES[1] / "Jenkinsfile").read_text())
     assert uploads and all("LAB_UPLOAD_RUNS == 'true'" in line for line in uploads)
+
+
+def test_the_pipelines_publish_the_merged_index() -> None:
+    for place in PLACES:
+        steps = yaml.safe_load((place / ".github/workflows/failover.yml").read_text())["jobs"]["report"]["steps"]
+        assert any("runs/index.html" in step["with"]["path"] for step in steps if "upload" in step.get("uses", ""))
+        gitlab = yaml.safe_load((place / ".gitlab-ci.yml").read_text())
+        assert "runs/index.html" in gitlab["report"]["artifacts"]["paths"]
 
 
 def test_every_action_is_pinned_by_commit() -> None:

@@ -73,3 +73,6 @@ report:
   script:
     - .ci/job report --merge part-*
     - .ci/job report --trend
+  artifacts:
+    when: always
+    paths: [runs/index.html, runs/*/2*/report.html]

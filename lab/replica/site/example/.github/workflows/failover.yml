@@ -86,6 +86,14 @@ jobs:
         run: .ci/job report --trend
       - if: always()
         run: .ci/job clean
+      - name: Publish index.html with the reports that it links
+        if: always()
+        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        with:
+          name: report
+          path: |
+            runs/index.html
+            runs/*/2*/report.html
       - name: Keep the runs for the next time
         if: always()
         uses: actions/cache/save@0057852bfaa89a56745cba8c7296529d2fc39830 # v4.3.0
