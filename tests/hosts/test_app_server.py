@@ -12,7 +12,7 @@ import pytest
 
 from lab.core.wait import wait_until
 from lab.replica.provision import Lab
-from lab.sample.faults.bad_release import BROKEN, DEPLOY, UNDO
+from lab.sample.faults.bad_release import BROKEN, SCRIPT
 from lab.sample.operations import PATHS
 
 pytestmark = pytest.mark.lab
@@ -92,9 +92,9 @@ def test_both_programs_are_restarted_one_by_one(lab: Lab, desk: httpx.Client) ->
 def test_a_broken_release_is_rolled_back(lab: Lab, desk: httpx.Client) -> None:
     status = json.loads(lab.exec(SERVER, ["/opt/his/release", "status"]).stdout)
     try:
-        answers = during(lab, desk, ["bash", "-c", DEPLOY, "deploy", BROKEN])
+        answers = during(lab, desk, SCRIPT.argv("inject", BROKEN))
     finally:
-        lab.exec(SERVER, ["bash", "-c", UNDO, "undo", BROKEN], timeout=180)
+        lab.exec(SERVER, SCRIPT.argv("heal", BROKEN), timeout=180)
     assert not_done(answers) in AT_MOST_ONE
     assert json.loads(lab.exec(SERVER, ["/opt/his/release", "status"]).stdout) == status
 
