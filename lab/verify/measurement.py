@@ -14,6 +14,8 @@ from lab.core.privacy import mask_data_in_error
 from lab.core.text import Language, Text, _, local
 from lab.rehearsal.runner import RunResult
 from lab.replica.docker.pressure import CpuPressureHistory, is_machine_busy
+from lab.replica.faults.application_programs import ApplicationInstanceFault
+from lab.replica.faults.catalogue import load_fault_definitions
 from lab.results.checkers.attempts import attempts_from_ledger, pair_attempts_with_first_send_time
 from lab.results.checkers.checker import CHANGE, CheckerCategory, get_run_purpose
 from lab.results.checkers.judge import CHECKERS
@@ -48,6 +50,7 @@ class Measurement:
         folder: Where the run is stored.
         failures: The kind and the message of each check that did not pass, by checker. The cause comes first.
         outage_s: The longest outage; without a fault, the longest outage or wait of a client, with its retries.
+            If one program is broken, it is at least the longest wait of a probe.
             It is also None if some clients were never served again.
         cpu_pressure: The machine's CPU pressure (0 to 1) during a wait above the RTO, or else during the fault.
             Of a starved run, it is that of the whole run.
@@ -117,6 +120,8 @@ def read_measurement(run: RunResult, pressure_between: Callable[[float, float], 
         failures[WAIT] = FailureKind.TIME, message.format(wait_s, operation, data.limits.rto_s)
     if outage_s is not None and get_run_purpose(data) == CHANGE:
         outage_s = round(max(outage_s, wait_s), 2)
+    elif outage_s is not None:
+        outage_s = max([outage_s, *_list_waits_for_broken_program(data)])
     pressure, phases = data.cpu_pressure, {}
     with suppress(RunDataIncomplete):
         fault, phases = data.faults[0], seconds_from_fault_to_each_event(data)
@@ -140,6 +145,22 @@ def read_measurement(run: RunResult, pressure_between: Callable[[float, float], 
         phases_s=phases,
     )
     return _add_response_times(result, data) if verdict.trigger == WITHOUT_FAULT and result.has_begun else result
+
+
+def _list_waits_for_broken_program(data: RunData) -> list[float]:
+    """List the seconds that each probe waited, if it was sent just after a fault of one application program.
+
+    The other program goes on answering, which cuts the outage into pieces of random length.
+    The wait of a probe shows steadily how long the load balancer needs to give the broken one up.
+    """
+    waits = []
+    for fault in data.timeline_entries("fault"):
+        if not isinstance(load_fault_definitions().get(fault.name), ApplicationInstanceFault):
+            continue
+        for probe in attempts_from_ledger(data.probes):
+            if fault.time <= probe.invoked <= fault.end + MIN_PERIOD_S:
+                waits.append(round(min(probe.ended, data.end) - probe.invoked, 2))
+    return waits
 
 
 def _add_response_times(result: Measurement, data: RunData) -> Measurement:

@@ -119,3 +119,17 @@ def test_the_usual_errors_of_more_runs_are_not_more_errors(tmp_path: Path) -> No
 def test_without_samples_for_the_period_the_whole_runs_pressure_counts(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setattr("lab.results.run_data.RunData.cpu_pressure", 0.9)
     assert read_measurement(stored(tmp_path / "run", 0.03), lambda *period: None).overloaded
+
+
+@pytest.mark.parametrize(("fault", "outage_s"), [("hang-ce00", 2.3), ("power-loss", 0)])
+def test_a_broken_program_is_timed_by_the_probe_that_waited_for_it(tmp_path: Path, fault: str, outage_s: float) -> None:
+    run = stored(tmp_path / "run", 0.03)
+    (run.path / "run.json").write_text("{}")
+    (run.path / "timeline.json").write_text(json.dumps([{"time": 50.0, "kind": "fault", "name": fault}]))
+    record = {"desk": "a probe", "operation": "probe", "server": "a", "attempt": 1, "request": {}}
+    record |= {"response": None, "error": None}
+    with (run.path / "history.jsonl").open("a") as ledger:
+        for key, begin, end in (("hung", 50.1, 52.4), ("much later", 80.0, 89.0)):
+            for time, phase in ((begin, "invoke"), (end, "info")):
+                ledger.write(json.dumps({"time": time, "phase": phase, "key": key, **record}) + "\n")
+    assert read(run).outage_s == outage_s
