@@ -12,19 +12,21 @@ from lab.core.errors import ServiceFailedPermanently
 from lab.replica.provision import Lab
 
 Rows = Mapping[str, Sequence[Mapping[str, Any]]]
+# Keep-alives, in minutes: without them, a long call waits for ever if the service address moves meanwhile.
+DIALLING: dict[str, Any] = {"tcp_connect_timeout": 3, "expire_time": 1}
 LOGON_DENIED = ("ORA-01017", "ORA-01045", "ORA-28000", "ORA-28001")  # waiting does not help
 
 
 def connect_as_schema_owner(lab: Lab, dsn: str = "") -> oracledb.Connection:
     """Connect to the main database, or to `dsn`, as the schema's owner. Raises oracledb.Error."""
     owner, password = lab.hospital.account
-    return oracledb.connect(user=owner, password=password, dsn=dsn or lab.hospital.dsn, tcp_connect_timeout=3)
+    return oracledb.connect(user=owner, password=password, dsn=dsn or lab.hospital.dsn, **DIALLING)
 
 
 def connect_as_system(lab: Lab, dsn: str = "") -> oracledb.Connection:
     """Connect to the main database, or to `dsn`, as SYSTEM."""
     password = lab.secrets["oracle_password"]
-    return oracledb.connect(user="system", password=password, dsn=dsn or lab.hospital.dsn, tcp_connect_timeout=3)
+    return oracledb.connect(user="system", password=password, dsn=dsn or lab.hospital.dsn, **DIALLING)
 
 
 @contextmanager

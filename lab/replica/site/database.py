@@ -101,7 +101,9 @@ class SiteDatabase:
         """Yield a session as the schema owner, or as the administrator `user`. Database errors raise StepFailed."""
         name, password = (user, self.administrator) if user else self.account
         try:
-            with oracledb.connect(user=name, password=password, dsn=self.dsn, tcp_connect_timeout=3) as connection:
+            with oracledb.connect(
+                user=name, password=password, dsn=self.dsn, tcp_connect_timeout=3, expire_time=1
+            ) as connection:
                 yield connection
         except oracledb.Error as error:
             raise StepFailed(

@@ -145,8 +145,18 @@ async def _drop(session: PgSession, name: str, cascade: bool) -> None:
     if objects.ntuples and not cascade:
         raise OraError(1922, f"CASCADE must be specified to drop '{name}'")
     await session.database.backends.forget(fold(name))
-    await session.database.admin.text(
-        "SELECT set_config('lock_timeout', '10s', true)",  # every logon waits for this connection
+    # A large schema takes many seconds, and every logon and the cluster's probe would wait for the shared connection.
+    superuser = await session.database.open_superuser_connection()
+    try:
+        await superuser.text(*_drop_statements(name))
+    finally:
+        await superuser.connection.close()
+
+
+def _drop_statements(name: str) -> tuple[str, ...]:
+    role = quote(fold(name))
+    return (
+        "SELECT set_config('lock_timeout', '10s', true)",
         f"SELECT sys.release_schema({literal(fold(name))})",
         f"DROP SCHEMA {role} CASCADE",
         f"DROP OWNED BY {role} CASCADE",

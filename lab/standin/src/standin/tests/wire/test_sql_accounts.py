@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import suppress
 
 import oracledb
@@ -169,6 +170,17 @@ NO_SENSE = {
 
 def test_what_makes_no_sense_has_oracles_error(system: oracledb.Connection, bert: oracledb.Connection) -> None:
     assert codes(system, NO_SENSE) == NO_SENSE
+
+
+def test_others_log_on_while_a_user_is_being_dropped(standin: ServerThread, system: oracledb.Connection) -> None:
+    run(system, "create table anna.bed (id number)", "grant insert on anna.bed to bert")
+    with ThreadPoolExecutor() as pool, session(standin, "bert") as bert:
+        run(bert, "insert into anna.bed values (1)")  # its lock makes the drop as slow as a large schema would
+        dropping = pool.submit(run, system, "drop user anna cascade")
+        wait([dropping], timeout=1)
+        session(standin, "bert").close()
+        assert not dropping.done()
+    dropping.result()
 
 
 def test_a_user_with_objects_is_dropped_only_with_cascade(standin: ServerThread, system: oracledb.Connection) -> None:
