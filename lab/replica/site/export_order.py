@@ -15,6 +15,8 @@ MIGRATION = re.compile(r"(?:V|[BU](?=.*__))(?P<version>\d+(?:[._]\d+)*)(?:__.*)?
 FLYWAY_PHASES = (r"beforeMigrate(__.*)?", MIGRATION.pattern, r"R__.*", r"afterMigrate(__.*)?")
 # The folders of an export with one for each kind, in the order of an import. Other names come before them.
 FOLDER_KINDS = ("seq", "type", "table", "data", "ind", "constr", "ref", "view", "func", "proc", "pack", "trig")
+CALLED_SCRIPT = re.compile(r"(?i)^(?>(.*?\.sql\b\S*|(?:START\s+)?\S+))\s.*")  # its arguments may be passwords
+CONNECTED_ACCOUNT = re.compile(r'(?i)CONN(?:ECT)?\s+"?(?!SYS\b|SYSTEM\b)([\w$#]+)')
 NOT_TO_INSTALL = re.compile(r"(drops?|undo|rollbacks?|uninstall|old|backups?|archived?)", re.IGNORECASE)
 
 
@@ -63,6 +65,17 @@ def _find_repeated_versions(paths: Iterable[Path]) -> Iterator[tuple[Path, str]]
             yield path, _("{} has the same version. Keep only one of them").format(first.name)
 
 
+def _find_changes_of_account(statements: Iterable[ExportedStatement]) -> Iterator[tuple[Path, str]]:
+    """Report scripts for two accounts, whose objects of the same name would replace each other."""
+    accounts = set()
+    for statement in statements:
+        if connect := CONNECTED_ACCOUNT.match(statement.sql):
+            accounts.add(connect[1].upper())
+        if len(accounts) > 1:
+            yield statement.path, _("CONNECT changes to a second account. Keep only the scripts of `owner`")
+            return
+
+
 def order_statements(
     folder: Path, scripts: Mapping[Path, Sequence[ExportedStatement]]
 ) -> tuple[list[ExportedStatement], list[str]]:
@@ -89,7 +102,7 @@ def order_statements(
                 yield from expand(called, path, *callers)
             else:
                 message = _("`{}` must name one other script in schema/. Add the file, or remove the line")
-                problems.append((path, message.format(statement.sql)))
+                problems.append((path, message.format(CALLED_SCRIPT.sub(r"\1 ...", statement.sql))))
 
     called_scripts = set(calls.values())
     first_scripts = []
@@ -100,6 +113,7 @@ def order_statements(
             first_scripts.append(path)
     problems += _find_repeated_versions(first_scripts)
     statements = [statement for path in first_scripts for statement in expand(path)]
+    problems += _find_changes_of_account(statements)
     for path, script in scripts.items():
         if script and path not in reached:
             problems.append(

@@ -19,7 +19,7 @@ FLAGS = re.IGNORECASE | re.DOTALL
 SCRIPT_SUFFIX = re.compile(
     r"\.(sql|ddl|tab|seq|syn|vw|mvw|trg|prc|fnc|pls|plb|pck|pkg|pks|pkb|spc|bdy|typ|tps|tpb|pdc)", FLAGS
 )
-BACKUP_SUFFIX = re.compile(r"\.(bak|old|orig|off|disabled|tmp)|.*~.*", FLAGS)
+BACKUP_SUFFIX = re.compile(r"\.(bak|old|orig|off|disabled|tmp|undo|rollback|\d+)|.*~.*", FLAGS)
 MAX_UNKNOWN_FILE_BYTES = 50_000_000  # a larger one is data, and is not read to find that out
 MAX_DAMAGED_SHARE = 0.05
 NAME = r'(?:"[^"]+"|[\w$#]+)'
@@ -203,15 +203,16 @@ def is_script(path: Path) -> bool:
     """Tell whether a file is an SQL script: by its suffix, or else by its first statement. Raises BadInput."""
     if SCRIPT_SUFFIX.fullmatch(path.suffix):
         return True
-    if BACKUP_SUFFIX.fullmatch(path.suffix) or path.stat().st_size > MAX_UNKNOWN_FILE_BYTES:
+    is_renamed = any(map(SCRIPT_SUFFIX.fullmatch, path.suffixes))  # as in tables.sql.20240101
+    if is_renamed or BACKUP_SUFFIX.fullmatch(path.suffix) or path.stat().st_size > MAX_UNKNOWN_FILE_BYTES:
         return False
     return bool(HEAD.match(next(split_statements(read_text_file(path, errors="replace")), "")))
 
 
 def _guess_encoding(path: Path) -> str:
     """Return the encoding in which nearly all characters are valid. Tools cut long texts in the middle of one."""
-    for encoding in ("UTF-8", "GBK"):
-        characters = re.findall(r"[^\x00-\x7f]", read_text_file(path, encoding, "replace"))
+    for encoding, usual_part in (("UTF-8", "UTF-8"), ("GBK", "GB2312")):  # Western text is often valid in all of GBK
+        characters = re.findall(r"[^\x00-\x7f]", read_text_file(path, usual_part, "replace"))
         if characters.count("\N{REPLACEMENT CHARACTER}") <= MAX_DAMAGED_SHARE * len(characters):
             return encoding
     return "Windows-1252"

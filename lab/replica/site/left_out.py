@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from lab.core.text import COMMA, _, escaped
 from lab.replica.site.export_reader import FLAGS, ExportedStatement
@@ -21,7 +21,9 @@ from lab.replica.site.references import (
 NEEDS = _("it needs {}")
 # Statements without which a table behaves differently for its writers.
 AFFECTS_WRITES = re.compile(r"(CREATE|ALTER|DROP) (TABLE|TRIGGER|CONSTRAINT)|INSERT|UPDATE|DELETE|TRUNCATE")
-ROW_KINDS = ("INSERT", "UPDATE", "DELETE", "TRUNCATE")
+ROW_KINDS = ("INSERT", "UPDATE", "DELETE", "TRUNCATE", "MERGE", "BEGIN", "DECLARE")
+ANY_TABLE = _("a table")  # in `LeftOut.tables`, if they are unknown
+DEFINE = re.compile(r"(?:DEF|DEFINE|ACC|ACCEPT)\s+(\w+)", FLAGS)
 UNIQUE_INDEX = re.compile(r"CREATE\s+UNIQUE\b", FLAGS)
 
 
@@ -68,6 +70,8 @@ def list_left_out(statements: Sequence[ExportedStatement], errors: Mapping[Expor
     items: dict[ExportedStatement, LeftOut] = {}
     for statement in filter(errors.__contains__, remaining):
         items[statement] = _make_item(statement, error=errors[statement], exists=statement.subject in created)
+        if _has_unknown_effect(statement, statements):
+            items[statement] = replace(items[statement], tables=[ANY_TABLE])
     candidates = [statement for statement in remaining if statement.verb == "CREATE" or statement in errors]
     causes = list({item.title: item for item in items.values() if item.kind in RELATION_KINDS | CODE_KINDS}.values())
     for cause in causes:  # the list grows
@@ -85,6 +89,13 @@ def list_left_out(statements: Sequence[ExportedStatement], errors: Mapping[Expor
     for item in sorted(items.values(), key=lambda item: bool(item.needs)):
         first_by_title.setdefault(item.title, item)
     return list(first_by_title.values())
+
+
+def _has_unknown_effect(statement: ExportedStatement, statements: Iterable[ExportedStatement]) -> bool:
+    """Tell whether the statement starts a program, defines a variable that is used, or hides its table in one."""
+    if variable := DEFINE.match(statement.sql):
+        return any(f"&{variable[1]}".upper() in other.sql.upper() for other in statements)
+    return bool(re.match(r"HOST\b|(ALTER\s+TABLE|INSERT\s+INTO)\s+(&|\$\{)", statement.sql, FLAGS))
 
 
 def _depends_on(statement: ExportedStatement, cause: LeftOut) -> bool:
@@ -115,6 +126,8 @@ def _make_item(statement: ExportedStatement, *, error: str = "", needs: str = ""
     tables = set[str]()
     if not kind or AFFECTS_WRITES.match(action) or UNIQUE_INDEX.match(statement.sql):
         tables = list_altered_tables(statement.sql)
+        if statement.verb in ROW_KINDS:
+            tables |= find_references(statement.sql).written
         if kind == "TABLE" and not is_missing:
             tables.add(name)
     if not is_missing:
@@ -145,11 +158,11 @@ def find_unmet_needs(
             message = _("{}: it needs {}, which is left out. Correct that statement, or do not use the object")
             yield message.format(file, needed[-1].describe())
             continue
-        read = set[str]().union(*(find_references(text).relations for text in reached.texts))
+        read = set[str]().union(*map(list_words, reached.texts))
         gaps = []
         for item in left_out:
             tables = set(item.tables) - missing_tables
-            if sql is not None and reached.is_complete:
+            if sql is not None and reached.is_complete and ANY_TABLE not in tables:
                 # A check on a table that lacks rows could pass only because of that.
                 tables &= (reached.written | read) if item.kind in ROW_KINDS else reached.written
             if tables and item.name.upper() not in accepted:

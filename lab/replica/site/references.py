@@ -124,7 +124,7 @@ class SchemaReferences:
                     self._run_on_write[table].append(sql)
             if kind in ("VIEW", "SYNONYM"):
                 self._run_on_write[name] += [f'UPDATE "{table}"' for table in find_references(sql).relations]
-            if kind == "VIEW" or kind in CODE_KINDS:
+            if kind.endswith("VIEW") or kind in CODE_KINDS:
                 self._run_on_use[name].append(sql)
 
     def follow(self, sql: str) -> ReachedCode:

@@ -268,7 +268,7 @@ def test_every_error_that_leaves_something_missing_is_named_without_values(make_
 
 
 @pytest.mark.thorough
-@pytest.mark.parametrize(("text", "encoding"), [("门诊", "GBK"), ("José, año", "Windows-1252")])
+@pytest.mark.parametrize(("text", "encoding"), [("门诊", "GBK"), ("Müller, año", "Windows-1252")])
 def test_an_unknown_encoding_is_guessed_aloud(make_site: MakeSite, text: str, encoding: str) -> None:
     script = f"CREATE TABLE t (s VARCHAR2(30)); INSERT INTO t VALUES ('{text}');"
     database = make_site({"export.txt": script}, "", encoding)

@@ -35,6 +35,9 @@ def make_site(folder: Path, files: dict[str, str]) -> Path:
         ("schema/030_TRIGGERS.SQL", "@missing", "one other script"),
         ("schema/040_billing.pkb", "START missing", "one other script"),
         ("schema/010_tables.sql.bak", "CREATE TABLE t (n NUMBER);", "cannot load"),
+        ("schema/010_tables.sql.2024-01", "DROP TABLE t;", "cannot load"),
+        ("schema/a.sql", "START user.sql his tiger", "`START user.sql ...` must"),
+        ("schema/a.sql", "conn system/a\nconn his/a\nconn lis/a", "a second account"),
         ("schema/HIS.DMP", "", "patient data"),
         ("schema/rows.csv", "", "cannot load"),
         ("schema/old/t.sql", "COMMIT;", "would not be run"),
@@ -50,6 +53,21 @@ def make_site(folder: Path, files: dict[str, str]) -> Path:
 def test_a_file_that_cannot_work_is_named(tmp_path: Path, name: str, text: str, words: str) -> None:
     problem = check_site(make_site(tmp_path, {name: text})).problems[0]
     assert problem.startswith(name) and words in problem
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "INSERT ALL INTO employees VALUES (1 2) SELECT 1 FROM dual;",
+        "MERGE INTO employees USING;",
+        "BEGIN INSERT INTO employees VALUES (1 2); END;",
+        "HOST sqlldr control=rows.ctl",
+        "DEFINE ward=ICU\nINSERT INTO wards VALUES ('&ward');",
+        "ALTER TABLE &owner..employees ADD UNIQUE (id);",
+    ],
+)
+def test_whatever_may_leave_a_used_table_incomplete_must_be_accepted(tmp_path: Path, script: str) -> None:
+    assert "accept_missing: [z.sql:1]" in check_site(make_site(tmp_path, {"schema/z.sql": script})).problems[0]
 
 
 def test_called_scripts_run_once_and_in_the_callers_order(tmp_path: Path) -> None:
