@@ -8,7 +8,7 @@ READY := $(VENV)/.ready
 DEVELOPS := $(VENV)/.develops
 SPHINX_READY := $(VENV)/.sphinx
 PYTHON ?= python3
-# Options for `make start` and `make rehearse`, e.g. ARGS="--shard 1/4".
+# Options for `make start` and `make rehearse`, e.g. ARGS="--lang zh".
 ARGS ?=
 # Every program that is started would compile all of its Python anew.
 unexport PYTHONDONTWRITEBYTECODE

@@ -21,15 +21,16 @@ class MaskingFormatter(logging.Formatter):
 
     def format(self, record: logging.LogRecord) -> str:
         """Return the record as one masked line."""
-        secrets = [value for name, value in os.environ.items() if _is_secret_variable(name)]
+        secrets = [value for name, value in os.environ.items() if _is_secret_variable(name, value)]
         for path in state_root_folder().glob("*/secrets.yml"):  # `lab up` makes it while we log
             with suppress(OSError, yaml.YAMLError):
                 secrets += _read_secret_values(path, path.stat().st_mtime_ns)
         return " ".join(mask_data_in_error(mask_secrets(super().format(record), secrets)).split())
 
 
-def _is_secret_variable(name: str) -> bool:
-    return name not in ("PWD", "OLDPWD") and bool(re.search(SECRET_NAME, name.lower()))
+def _is_secret_variable(name: str, value: str) -> bool:
+    is_switch = value.lower() in ("0", "1", "true", "false", "yes", "no")
+    return not is_switch and name not in ("PWD", "OLDPWD") and bool(re.search(SECRET_NAME, name.lower()))
 
 
 @cache

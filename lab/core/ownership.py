@@ -11,8 +11,8 @@ from pathlib import Path
 _owner_by_folder: dict[Path, tuple[int, int]] = {}
 
 
-def give_to_sudo_user(folder: Path) -> None:
-    """Make the user who called sudo the owner of a folder now, and of its contents when this process ends.
+def give_to_sudo_user(path: Path) -> None:
+    """Give a file or folder to the user who called sudo now, and root's files in it when this process ends.
 
     Do nothing without sudo. Read access would not be enough: a confined browser opens only its user's own files.
     """
@@ -21,8 +21,9 @@ def give_to_sudo_user(folder: Path) -> None:
     if not (user.isdecimal() and group.isdecimal() and int(user) and os.geteuid() == 0):
         return
     with suppress(OSError):  # a shared folder of a virtual machine has no owners
-        os.chown(folder, int(user), int(group))
-        _owner_by_folder[folder.resolve()] = (int(user), int(group))
+        os.chown(path, int(user), int(group))
+        if not path.is_symlink():  # its target may hold more than results
+            _owner_by_folder[path.resolve()] = (int(user), int(group))
 
 
 @atexit.register
@@ -38,5 +39,5 @@ def _give_entry(parent: int, name: str, owner: tuple[int, int]) -> None:
     """Change the owner of one entry, but never that of a file elsewhere to which it is a link."""
     with suppress(OSError):
         status = os.lstat(name, dir_fd=parent)
-        if status.st_uid != owner[0] and (stat.S_ISDIR(status.st_mode) or status.st_nlink == 1):
+        if status.st_uid == 0 and (stat.S_ISDIR(status.st_mode) or status.st_nlink == 1):
             os.chown(name, *owner, dir_fd=parent, follow_symlinks=False)

@@ -276,7 +276,9 @@ def read_stored_run(path: Path) -> StoredRun | None:
 
 def create_dated_folder(parent: Path, started: datetime) -> Path:
     """Create a private folder named after this UTC time."""
-    parent.mkdir(parents=True, exist_ok=True)
+    with contextlib.suppress(FileExistsError):
+        parent.mkdir(parents=True)
+        give_to_sudo_user(parent)
     stem = started.strftime("%Y%m%dT%H%M%SZ")
     for number in range(1, 1000):
         path = parent / (stem if number == 1 else f"{stem}-{number}")

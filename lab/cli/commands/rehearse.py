@@ -28,6 +28,7 @@ from lab.replica.docker.lock import lab_lock
 from lab.replica.faults.catalogue import fault_title
 from lab.replica.provision import Lab
 from lab.replica.workload.config import RateAndTimeouts
+from lab.results.store import ensure_private_runs_folder
 from lab.results.verdict import EXIT_STATUS
 
 
@@ -137,6 +138,7 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
 
     A summary is printed at the end, even if the user interrupts the run.
     """
+    ensure_private_runs_folder()  # or pytest would create it, if the replica does not start
     with lab_lock(suite.lab.settings), ExitStack() as progress_line:
         suite.say = progress_line.enter_context(progress(quiet=as_json))
         reporter, junit = ResultTableReporter(suite, quiet=as_json), f"--junitxml={runs_root_folder() / 'junit.xml'}"

@@ -11,6 +11,7 @@ from typing import Any
 from urllib.parse import quote
 
 from lab.core.errors import BadInput, LabError
+from lab.core.ownership import give_to_sudo_user
 from lab.core.settings import runs_root_folder
 from lab.core.text import _
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
@@ -142,6 +143,7 @@ def write_overview(
     )
     try:
         write_atomically(path := ensure_private_runs_folder() / "index.html", page)
+        give_to_sudo_user(path)
     except OSError as error:
         todo = _("Make the folder writable, then run `lab report --index`")
         raise BadInput(_("The overview cannot be written"), where=str(error), todo=todo) from None

@@ -10,6 +10,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.core.errors import RunDataIncomplete
+from lab.core.ownership import give_to_sudo_user
 from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local, reader_language
 from lab.core.timing import get_timing_of_run
@@ -67,6 +68,7 @@ def write_report(directory: Path, run_data: RunData | None = None) -> Path:
     path = directory / "report.html"
     run_data = run_data or load_run_data(directory)
     write_atomically(path, render_report_html(run_data, verdict, trend=_build_run_trend(directory)))
+    give_to_sudo_user(path)
     return path
 
 

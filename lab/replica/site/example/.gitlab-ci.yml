@@ -69,6 +69,7 @@ report:
     - if: $CI_PIPELINE_SOURCE == "schedule" || $CI_PIPELINE_SOURCE == "web"
       when: always
   dependencies: [rehearse]
+  before_script: [] # its failure would publish the cached index of an earlier pipeline
   cache: {key: runs-$CI_COMMIT_REF_SLUG, paths: [runs], when: always} # the trend
   script:
     - .ci/job report --merge part-*
