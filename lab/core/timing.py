@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from enum import StrEnum
-from typing import Any
 
 
 class TimingProfile(StrEnum):
@@ -17,8 +15,3 @@ class TimingProfile(StrEnum):
     def misscount_s(self) -> int:
         """The seconds for which this profile makes the cluster wait for a silent node; 0 if it changes nothing."""
         return 30 if self is TimingProfile.RAC else 0
-
-
-def get_timing_of_run(run: Mapping[str, Any]) -> TimingProfile:
-    """Return the timing profile that a run's `run.json` names. Runs of earlier versions have the default one."""
-    return TimingProfile.RAC if run.get("timing") == TimingProfile.RAC else TimingProfile.DEFAULT

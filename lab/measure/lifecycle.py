@@ -28,17 +28,8 @@ from lab.measure.recorder import Recorder
 from lab.measure.statements import ProbeTable
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.checkers.measurement import INSTANCES_UNKNOWN
-from lab.results.measurement import (
-    ALIVE,
-    END,
-    MEASURE,
-    PRIMARY,
-    STABLE_S,
-    STALL_S,
-    Measurement,
-    is_measurement,
-    is_url,
-)
+from lab.results.measurement import ALIVE, END, PRIMARY, STABLE_S, STALL_S, Measurement, is_url
+from lab.results.metadata import MEASURE, MeasurementMetadata, parse_metadata
 from lab.results.report.page import write_report
 from lab.results.run_data import RunData, load_run_data
 from lab.results.seal.outline import parse_json_object
@@ -163,9 +154,8 @@ class Watch:
     def create_run(self, rto_s: float | None, rpo_s: float | None, duration_s: float | None) -> RunFolderWriter:
         """Create the run's folder, apart from those of the replica."""
         limits = {"rto_s": rto_s, "rpo_s": rpo_s}
-        return create_run_folder(
-            MEASURE,
-            ensure_private_runs_folder() / REAL,
+        run = MeasurementMetadata(
+            procedure=MEASURE,
             trigger="with writes" if self._table else "read-only",
             target=" ".join(self.names.values()),
             engine="external",
@@ -175,7 +165,7 @@ class Watch:
             names=self.names,
             connect_strings={key: target for key, target in self._targets.items() if not is_url(target)},
             user=self._account.user,
-            table=self._table and f"{self._table.owner}.{self._table.name}",
+            table=f"{self._table.owner}.{self._table.name}" if self._table else None,
             key=secrets.token_hex(16),
             timeout_s=self._timeout_s,
             planned_s=duration_s,
@@ -184,6 +174,7 @@ class Watch:
             unusable_urls=self._unusable_urls,
             warnings=self._list_taf_warnings(),
         )
+        return create_run_folder(run, ensure_private_runs_folder() / REAL)
 
     @contextmanager
     def running(self, folder: RunFolderWriter) -> Iterator[Recorder]:
@@ -193,7 +184,7 @@ class Watch:
             clients += [probe.session, probe.logon]
         recorder = Recorder(folder, sorted(clients, key=lambda client: client.target))
         reader = Handover()
-        self._end_wanted = folder.run["planned_s"] or inf
+        self._end_wanted = folder.run.as_measurement().planned_s or inf
         threads = [self._start(partial(self._keep_time, recorder))]
         for probe in self._probes:
             threads.append(self._start(partial(probe.keep_logging_on, recorder, self._probes, reader, self._start)))
@@ -212,7 +203,7 @@ class Watch:
                 probe.record_unanswered_calls(recorder)
             recorder.close()
             if self._problem:
-                folder.update_run_json(problem=self._problem)
+                folder.update_run_json(lambda run: replace(run, problem=self._problem))
 
     def end_when_stable(self, now: float) -> None:
         """End the measurement. If the service has only just failed or come back, first see whether that lasts."""
@@ -269,10 +260,10 @@ class Watch:
 
 
 @contextmanager
-def lock_unfinished_run(path: Path) -> Iterator[dict[str, Any]]:
+def lock_unfinished_run(path: Path) -> Iterator[MeasurementMetadata]:
     """Lock a measurement, and yield its run.json. Raises LabError if it still runs, is sealed, or was changed."""
-    run = parse_json_object((path / "run.json").read_bytes())
-    if not is_measurement(run) or run.get("state") != RUNNING:
+    run = parse_metadata(parse_json_object((path / "run.json").read_bytes()), str(path / "run.json"))
+    if not isinstance(run, MeasurementMetadata) or run.state != RUNNING:
         raise BadInput(
             _("Not an unfinished measurement"), where=str(path), todo=_("`lab report --list` lists the runs")
         )
@@ -293,13 +284,13 @@ def finish(path: Path, account: Account, say: Say) -> bool:
     It stays unfinished if its rows cannot be read now.
     """
     run_data = load_run_data(path)
-    folder = RunFolderWriter(path, dict(run_data.run))
+    folder = RunFolderWriter(path, run_data.run)
     with suppress(KeyboardInterrupt):  # the string's own retries can take minutes
         if run_data.final is None and (primary := _read_final_primary(run_data, account, say)):
             folder.write_final_rows({PRIMARY: [primary]})
             run_data = replace(run_data, final={PRIMARY: (primary,)})
     verdict = compute_run_verdict(run_data)
-    if complete := bool(run_data.final or not run_data.run["table"]):
+    if complete := bool(run_data.final or not run_data.run.as_measurement().table):
         folder.save_verdict_and_sign(verdict)
     else:
         replace_verdict(path, verdict)
@@ -308,22 +299,20 @@ def finish(path: Path, account: Account, say: Say) -> bool:
 
 
 def _read_final_primary(run_data: RunData, account: Account, say: Say) -> dict[str, Any] | None:
-    run = run_data.run
-    table = run["table"] and ProbeTable.parse(run["table"], account.user)
+    run = run_data.run.as_measurement()
+    table = run.table and ProbeTable.parse(run.table, account.user)
     for key in Measurement(run_data).list_likely_primaries():
-        say(_("reading the final state from {}").format(run["names"][key]))
+        say(_("reading the final state from {}").format(run.names[key]))
         connection = None
         try:
-            connector = Connector(
-                account, run["connect_strings"][key], run["timeout_s"], threading.Event(), lambda: True
-            )
+            connector = Connector(account, run.connect_strings[key], run.timeout_s, threading.Event(), lambda: True)
             try:
                 connection, identity = connector.connect()
             except TimeoutError:
                 connection, identity = connector.connect()  # this one waits for a slow server
             if statements.is_primary(identity):
                 connection.call_timeout, clients = QUERY_TIMEOUT_MS, None
-                rows = statements.query(connection, statements.ROWS.format(table), run["key"]) if table else []
+                rows = statements.query(connection, statements.ROWS.format(table), run.key) if table else []
                 with suppress(Exception):  # the loss can be judged without them
                     clients = statements.read_clients(connection)
                 return {"target": key, **identity, "rows": [int(row) for (row,) in rows], "clients": clients}

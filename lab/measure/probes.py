@@ -213,7 +213,8 @@ class DatabaseProbe:
                     self._table.require_shape(connection)
                 row = str(next(recorder.row_numbers))
                 with connection.cursor() as cursor:
-                    cursor.execute(statements.INSERT.format(self._table), [recorder.folder.run["key"], int(row)])
+                    run_key = recorder.folder.run.as_measurement().key
+                    cursor.execute(statements.INSERT.format(self._table), [run_key, int(row)])
                 session.committing = sent, row
                 connection.commit()
             else:

@@ -5,15 +5,15 @@ from __future__ import annotations
 import itertools
 import threading
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from math import inf
 from typing import Any
 
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
 from lab.results.measurement import LOGON, MARK, PAUSE
-from lab.results.run_data import TimelineEntry
 from lab.results.store import RunFolderWriter
+from lab.results.timeline import TimelineEntry
 
 PAUSE_S = 0.5  # the clock is read ten times a second, so a longer step is a pause of this machine
 
@@ -81,7 +81,8 @@ class Recorder:
         self._ledger, self._lock = LedgerFileWriter(folder.ledger_path), threading.RLock()
         self._epoch = _read_clock()
         self._last, self._closed = 0.0, False
-        folder.update_run_json(clock=datetime.now().astimezone().isoformat())
+        clock = datetime.now().astimezone().isoformat()
+        folder.update_run_json(lambda run: replace(run.as_measurement(), clock=clock))
 
     def now(self) -> float:
         """Return the seconds since the run began, and record a pause if there was one."""

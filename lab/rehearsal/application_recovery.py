@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from math import inf
 from pathlib import Path
 
@@ -20,7 +21,10 @@ from lab.core.errors import LabError
 from lab.core.text import _
 from lab.core.topology import LAN
 from lab.rehearsal.context import RunContext
+from lab.results.details import ConnectionsDetail
 from lab.results.diagnosis.settings import SEARCHED_SUFFIXES, find_pool_names, find_pool_settings
+from lab.results.metadata import ConnectionPools
+from lab.results.timeline import NO_DETAIL, Kind
 
 LOGON_TIMEOUT_S = 3.0
 COUNT_AFTER_S = (1.5, 3, 5, 8, 12, 17, 24, 35, 50, 80, 120, 240)  # since the database came back
@@ -64,7 +68,7 @@ class ApplicationRecoveryRecorder:
         if not (self._context.service_timed_out and self._has_database_returned and self._down_since is None):
             return
         self._record.say(_("restarting the application, which did not come back by itself"))
-        self._record.add_timeline_entry("application_restart", self._record.now())
+        self._record.add_timeline_entry(Kind.APPLICATION_RESTART, self._record.now(), NO_DETAIL)
         self._context.cleanups.callback(self._context.workload.close)  # its users have lost their logins
         with ThreadPoolExecutor() as threads:  # the health checks report a restart that fails
             for host in self._lab.topology.group("appservers"):
@@ -94,7 +98,7 @@ class ApplicationRecoveryRecorder:
             return
         if self._down_since is not None:
             back_at = self._record.now()
-            self._record.add_timeline_entry("database_outage", self._down_since, until=back_at)
+            self._record.add_timeline_entry(Kind.DATABASE_OUTAGE, self._down_since, NO_DETAIL, until=back_at)
             self._down_since, self._has_database_returned = None, True
             self._count_times = [back_at + seconds for seconds in COUNT_AFTER_S]
 
@@ -112,7 +116,7 @@ class ApplicationRecoveryRecorder:
             with suppress(LabError, OSError):  # a server that does not answer gives no evidence
                 output = self._lab.exec(host.name, ["ss", "-HtniO"], timeout=5).stdout
                 servers[host.name] = count_connections(output, addresses, self._record.now() - self._failed_over_at)
-        self._record.add_timeline_entry("connections", began, servers=servers)
+        self._record.add_timeline_entry(Kind.CONNECTIONS, began, ConnectionsDetail(servers=servers))
 
     def _store_pool_settings(self) -> None:
         """Search the installed release, the start command and the environment, and add the result to run.json."""
@@ -127,7 +131,8 @@ class ApplicationRecoveryRecorder:
             log.name: log.read_text("utf-8", "replace") for log in self._record.folder.path.glob("application/*.log")
         }
         names, settings = find_pool_names(logs) or find_pool_names(texts), dict.fromkeys(find_pool_settings(texts))
-        self._record.folder.update_run_json(pool={"names": names, "settings": list(map(list, settings))})
+        pool = ConnectionPools(names=names, settings=list(settings))
+        self._record.folder.update_run_json(lambda run: replace(run, pool=pool))
 
 
 def count_connections(ss_output: str, database_addresses: Collection[str], since_failover_s: float) -> dict[str, int]:

@@ -5,11 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
-from typing import Any
 
 from lab.core.errors import LabError
 from lab.rehearsal.record import RunTimelineWriter
 from lab.replica.provision import Lab
+from lab.results.details import HostDetail, NodeFailoverDetail, ResourceDetail
+from lab.results.records import Record
+from lab.results.timeline import NO_DETAIL, EntryKind, Kind
 
 LINE = re.compile(r"^(?P<time>\d+\.\d+) \S+ (?P<program>[\w.-]+)(?:\[\d+\])?: (?P<text>.*)$")
 DETECTED = re.compile(
@@ -75,9 +77,14 @@ def record_cluster_events(
         if time < fault_time or key in recorded or (event.kind == "started" and event.host == old_active_node):
             continue
         recorded.add(key)
-        details: dict[str, dict[str, Any]] = {
-            "takeover": {"from": old_active_node, "to": event.host},
-            "fenced": {"host": event.host},
-            "started": {"resource": event.resource, "host": event.host},
-        }
-        record.add_timeline_entry(kind, time, name=event.text[:160], **details.get(kind, {}))
+        name = event.text[:160]
+        if kind == Kind.TAKEOVER:
+            nodes = NodeFailoverDetail(from_=old_active_node, to=event.host)
+            record.add_timeline_entry(Kind.TAKEOVER, time, nodes, name=name)
+        elif kind == Kind.FENCED:
+            record.add_timeline_entry(Kind.FENCED, time, HostDetail(host=event.host), name=name)
+        elif kind == Kind.STARTED:
+            resource = ResourceDetail(resource=event.resource, host=event.host)
+            record.add_timeline_entry(Kind.STARTED, time, resource, name=name)
+        else:
+            record.add_timeline_entry(EntryKind(kind, Record), time, NO_DETAIL, name=name)

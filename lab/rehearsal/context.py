@@ -10,7 +10,7 @@ import uuid
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack, closing, suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -59,7 +59,11 @@ from lab.replica.site.site import DATABASE
 from lab.replica.workload.config import RedirectClientsMessage, WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.checker import WITH_PEOPLE
+from lab.results.details import FaultDetail, HealthDetail, RedirectDetail
 from lab.results.history import LOCUST, LedgerFileWriter
+from lab.results.metadata import WorkloadParameters
+from lab.results.records import require
+from lab.results.timeline import EntryKind, Kind
 
 MIN_OUTAGE_S = 5.0  # without any answer, before staff make a decision
 MIN_ACKNOWLEDGED = 2  # times for each operation at each server
@@ -141,7 +145,7 @@ class RunContext:
 
     def new_idempotency_key_prefix(self) -> str:
         """Return a new, unique prefix for idempotency keys of this run."""
-        return f"{self.record.folder.run['parameters']['run']}-{uuid.uuid4().hex[:4]}"
+        return f"{require(self.record.folder.run.key_prefix, 'run.json: parameters')}-{uuid.uuid4().hex[:4]}"
 
     def app_server_url(self, server: str) -> str:
         """Return an application server's URL on the LAN. Clients that use SQL take a database's address from it."""
@@ -206,9 +210,8 @@ class RunContext:
 
     def _record_replica_health(self, phase: str, problems: list[str]) -> None:
         active = self.lab.find_active_node()
-        self.record.add_timeline_entry(
-            "steady", self.record.now(), name=phase, when=phase, healthy=not problems, active=active, reasons=problems
-        )
+        detail = HealthDetail(when=phase, healthy=not problems, active=active, reasons=problems)
+        self.record.add_timeline_entry(Kind.STEADY, self.record.now(), detail, name=phase)
 
     # ---- clients
 
@@ -228,10 +231,10 @@ class RunContext:
             probed=self.scenario.purpose not in WITH_PEOPLE,
             **options,
         )
-        folder.update_run_json(parameters={"run": run, "pace": vars(self.scenario.pace), "groups": dict(config.areas)})
-        folder.update_run_json(reads=config.probed and not config.own)
+        parameters = WorkloadParameters(run=run, pace=vars(self.scenario.pace), groups=dict(config.areas))
+        folder.update_run_json(lambda run: replace(run, parameters=parameters, reads=config.probed and not config.own))
         if left_out := self.lab.hospital.read_left_out():
-            folder.update_run_json(left_out=[item.title for item in left_out])
+            folder.update_run_json(lambda run: replace(run, left_out=[item.title for item in left_out]))
         clients = WorkloadProcess(config, folder.log_folder / "desks.log", module=self.workload.module or module)
         self.clients = self.workload.start_or_reuse_clients(clients)
         return self.clients is not clients
@@ -335,9 +338,8 @@ class RunContext:
         self.begin_disturbance()
         begin = self.record.now()
         self.clients.redirect(RedirectClientsMessage(home_server, server, self.app_server_url(server)))
-        self.record.add_timeline_entry(
-            "address_change", begin, name=f"{home_server} to {server}", desks_of=home_server, to=server
-        )
+        detail = RedirectDetail(desks_of=home_server, to=server)
+        self.record.add_timeline_entry(Kind.ADDRESS_CHANGE, begin, detail, name=f"{home_server} to {server}")
         return _("the clients of {} now use {}").format(home_server, server)
 
     # ---- inject and heal
@@ -354,18 +356,20 @@ class RunContext:
         self.begin_disturbance()
         targets = hosts or self.resolve_target_hosts(target)
         definition = registry.get_fault_by_name(fault, self.lab.settings.site)
-        detail = {"fault": fault, "title": definition.description, "host": ", ".join(targets), "role": str(target)}
-        work: dict[str, Any] = {"idle": self.scenario.idle or target in IDLE_TARGETS}
-        if kind == "fault" and not work["idle"] and self.scenario.purpose not in WITH_PEOPLE:
-            work["used_by"] = BrokenPart(self.lab, self.clients, self.sampler, definition, targets).put_to_work()
-        self.record.say(_("{} on {}").format(Text(fault, definition.description), detail["host"]))
+        idle = self.scenario.idle or target in IDLE_TARGETS
+        detail = FaultDetail(fault=fault, title=definition.description, host=", ".join(targets), role=str(target))
+        if kind == Kind.FAULT and not idle and self.scenario.purpose not in WITH_PEOPLE:
+            part = BrokenPart(self.lab, self.clients, self.sampler, definition, targets)
+            detail = replace(detail, used_by=part.put_to_work())
+        self.record.say(_("{} on {}").format(Text(fault, definition.description), detail.host))
         self.injected_at, proof = self.record.now(), {}
         registry.prepare_fault_on_hosts(self.lab, fault, targets)
         for host in targets:
             self.active_faults.append((definition.name, host))
             proof[host] = registry.inject(self.lab, fault, host, clients_running=True)
+        detail = replace(detail, proof=proof, idle=idle)
         self.record.add_timeline_entry(
-            kind, self.injected_at, name=fault, until=self.record.now(), proof=proof, **detail, **work
+            EntryKind(kind, FaultDetail), self.injected_at, detail, name=fault, until=self.record.now()
         )
         return self.injected_at
 
@@ -406,9 +410,8 @@ class RunContext:
             for server in hosts:
                 registry.heal(self.lab, fault, server)
                 self.active_faults.remove((fault, server))
-            self.record.add_timeline_entry(
-                "heal", begin, name=fault, until=self.record.now(), fault=fault, host=", ".join(hosts)
-            )
+            detail = FaultDetail(fault=fault, host=", ".join(hosts))
+            self.record.add_timeline_entry(Kind.HEAL, begin, detail, name=fault, until=self.record.now())
         return "repaired"
 
     def heal_faults_and_power_on(self) -> None:

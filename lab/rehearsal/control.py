@@ -53,7 +53,7 @@ def ensure_control_experiment(lab: Lab, say: Say) -> None:
     """
     if read_control_result(lab) == ControlResult():
         result = ControlExperiment(lab, say).run()
-        values = result.as_dict()
+        values = result.to_json()
         write_atomically(lab.settings.control_file, json.dumps({**values, "zh": translations(values)}, indent=1))
         for line in result.describe():
             say(line)

@@ -6,7 +6,7 @@ Both are sealed with the run, so a later change of the plan or of a playbook doe
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import asdict
+from dataclasses import replace
 from typing import Any
 
 from lab.core.text import Text, _
@@ -19,7 +19,8 @@ from lab.plan.limits import Limits
 from lab.plan.procedure import Procedure
 from lab.rehearsal.scenario import Scenario
 from lab.results.checkers.checker import WITH_PEOPLE, get_run_purpose
-from lab.results.departures import NOT_COMPARED, Departure, LimitSource
+from lab.results.departures import LimitSource
+from lab.results.metadata import NOT_COMPARED, Departure, RunMetadata
 from lab.results.run_data import RunData
 
 REWORDED = _("Your plan has its own wording, so a difference or a wait in it is not known.")
@@ -28,23 +29,24 @@ BY_PEOPLE = _("People chose the steps and the waits. The lab has not compared th
 ONLY_CONFIRMED = _("The simulated staff confirmed their part of this step without performing it.")
 
 
-def build_plan_record(
+def add_plan_record(
     plan: EmergencyPlan, run_data: RunData, scenario: Scenario, site_limits: Mapping[str, Any]
-) -> dict[str, Any]:
-    """Return the values `departures`, `reworded`, `excluded` and `limit_sources` for run.json.
+) -> RunMetadata:
+    """Return the run's metadata with `departures`, `reworded`, `excluded` and `limit_sources`.
 
     `run_data` needs only run.json and the timeline. `site_limits` are the limits in site.yml.
     """
-    return {
-        "departures": [asdict(departure) for departure in dict.fromkeys(_find_departures(plan, run_data))],
-        "reworded": [name for name in plan.clauses if _is_reworded(plan, name)],
-        "excluded": [clause.id for clause in plan.clauses.values() if clause.struck],
-        "limit_sources": _find_limit_sources(plan, scenario, run_data.limits, site_limits),
-    }
+    return replace(
+        run_data.run,
+        departures=list(dict.fromkeys(_find_departures(plan, run_data))),
+        reworded=[name for name in plan.clauses if _is_reworded(plan, name)],
+        excluded=[clause.id for clause in plan.clauses.values() if clause.struck],
+        limit_sources=_find_limit_sources(plan, scenario, run_data.limits, site_limits),
+    )
 
 
 def _find_departures(plan: EmergencyPlan, run_data: RunData) -> Iterator[Departure]:
-    rehearsed = run_data.run["procedure"]
+    rehearsed = run_data.run.procedure
     if get_run_purpose(run_data) in WITH_PEOPLE:
         yield _make_departure(rehearsed, NOT_COMPARED, BY_PEOPLE)
         return
@@ -58,9 +60,9 @@ def _find_departures(plan: EmergencyPlan, run_data: RunData) -> Iterator[Departu
         if _has_own_playbook(procedure) and procedure.id not in plan.own_departures:
             yield _make_departure(procedure.id, NOT_COMPARED, OWN_PLAYBOOK)
         yield from _list_known_departures(plan, run_data, procedure, procedure.id)
-        if step.detail.get("status") == "ok":
+        if step.detail.status == "ok":
             yield from _list_known_departures(plan, run_data, procedure, step.clause)
-        if step.detail.get("said") in NOT_PERFORMED_REPLIES:
+        if step.detail.said in NOT_PERFORMED_REPLIES:
             yield _make_departure(step.clause, DepartureKind.OMITTED, ONLY_CONFIRMED)
 
 
@@ -83,10 +85,10 @@ def _list_known_departures(
 
 
 def _select_entries(plan: EmergencyPlan, run_data: RunData, subject: str) -> Iterator[DepartureEntry]:
-    replies = " ".join(str(step.detail.get("said", "")) for step in run_data.performed_steps if step.clause == subject)
+    replies = " ".join(step.detail.said or "" for step in run_data.performed_steps if step.clause == subject)
     for entry in plan.own_departures.get(subject, plan.departures.get(subject, ())):
         is_recorded = not entry.if_recorded or run_data.timeline_entries(entry.if_recorded)
-        if is_recorded and entry.if_reply in replies and not (entry.sample_only and run_data.run.get("site")):
+        if is_recorded and entry.if_reply in replies and not (entry.sample_only and run_data.run.site):
             yield entry
 
 

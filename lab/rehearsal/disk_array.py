@@ -30,6 +30,8 @@ from lab.replica.docker.array import (
 )
 from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults import registry
+from lab.results.details import ArrayDetail, ScrubDetail
+from lab.results.timeline import NO_DETAIL, Kind, select_entries
 
 NOTICE_SECONDS = 30.0
 REBUILD_SECONDS = 600.0
@@ -84,7 +86,8 @@ class DiskArray:
 
     def _finish_repair(self) -> None:
         """Repair the disk array if the test has not done so, and have its disks compared with the final reads."""
-        completed = {mark.clause for mark in self.context.record.folder.timeline if mark.detail.get("status") == "ok"}
+        steps = select_entries(self.context.record.folder.timeline, Kind.STEP)
+        completed = {step.clause for step in steps if step.detail.status == "ok"}
         if "3.1.1-K" not in completed:
             self.context.heal_faults_and_power_on()
             self.wait_until_healthy()
@@ -102,7 +105,9 @@ class DiskArray:
         at = record.folder.timeline[-1].time
         self.context.copy_audit.run_and_record_comparison("mirror", "LUN", lambda: compare_disks(lab), at)
         if scrub:
-            record.add_timeline_entry("scrub", at, name="scrub", **scrub_and_repair_disks(lab.topology))
+            record.add_timeline_entry(
+                Kind.SCRUB, at, ScrubDetail.from_json(scrub_and_repair_disks(lab.topology)), name="scrub"
+            )
         return {}
 
     def record_status(self, when: str, concerns: list[str] | None = None) -> None:
@@ -114,8 +119,9 @@ class DiskArray:
         """
         status = array_status(self.context.lab.topology)
         self._before = self._before or status
-        detail = {**status.as_dict(), "concerns": status.concerns if concerns is None else concerns}
-        self.context.record.add_timeline_entry("array", self.context.record.now(), name=when, **detail)
+        concerns = status.concerns if concerns is None else concerns
+        detail = ArrayDetail.from_json({**status.as_dict(), "concerns": concerns})
+        self.context.record.add_timeline_entry(Kind.ARRAY, self.context.record.now(), detail, name=when)
 
     def staff_actions_by_clause(self) -> Steps:
         """Map the id of each manual step of the disk array's repair to a function that simulates the step."""
@@ -149,7 +155,7 @@ class DiskArray:
 
         timeout_s = REBUILD_SECONDS + self.context.lab.settings.data_allowance_s
         wait_until(healthy, timeout_s, _("the array to be healthy"), interval=0.5)
-        record.add_timeline_entry("rebuild", begin, name="rebuild", until=record.now())
+        record.add_timeline_entry(Kind.REBUILD, begin, NO_DETAIL, name="rebuild", until=record.now())
         return _("the array was healthy after {:.0f} s").format(record.now() - begin)
 
     def _replace_failed_hardware(self) -> str:

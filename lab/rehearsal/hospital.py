@@ -36,6 +36,8 @@ from lab.replica.docker.status import can_appserver_commit_transaction, http_get
 from lab.replica.faults.registry import get_fault_by_name, start_stopped_servers
 from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.provision import Lab
+from lab.results.details import FaultDetail
+from lab.results.timeline import Kind
 from lab.services.standby.state import DR
 
 START_SECONDS = 90.0
@@ -283,9 +285,8 @@ class Hospital:
         self.context.begin_disturbance()
         begin = self.context.record.now()
         yield
-        self.context.record.add_timeline_entry(
-            "fault", begin, name=name, until=self.context.record.now(), fault=name, host="", role=""
-        )
+        detail = FaultDetail(fault=name, host="", role="")
+        self.context.record.add_timeline_entry(Kind.FAULT, begin, detail, name=name, until=self.context.record.now())
 
     # ---- the record
 

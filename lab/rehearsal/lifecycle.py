@@ -9,6 +9,7 @@ import sys
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext, suppress
+from dataclasses import replace
 
 import pytest
 
@@ -27,7 +28,9 @@ from lab.replica.health.versions import read_versions_and_timeouts_by_group
 from lab.replica.site.application_servers import keep_application_logs
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.outage import MIN_P99_ANSWERS
+from lab.results.details import SweepDetail, WorkloadDetail
 from lab.results.history import LOCUST_USER, PROBE, READ, IncrementalLedgerReader
+from lab.results.timeline import Kind
 
 PROMPT_S, BACKLOG_S = 0.5, 30.0  # the time of a prompt answer, and how long to wait for such answers
 
@@ -52,7 +55,7 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
                 _wait_for_end_of_backlog(context)
             _wait_for_latency_baseline(context)
         begin, pressure = record.now(), CpuWaitTimeMeter()
-        record.add_timeline_entry("workload", begin, name="desks")
+        record.add_timeline_entry(Kind.WORKLOAD, begin, WorkloadDetail(), name="desks")
         problem = _run_test_and_return_error(context, test_body)
         if problem is not None:
             stack.callback(_raise_unless_interrupted, problem)  # also where the final reads fail because of it
@@ -65,9 +68,8 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
         _record_remaining_faults(context)
         context.begin_disturbance()
         context.clients.raise_if_exited()  # their silence would be judged as an outage
-        record.add_timeline_entry(
-            "workload", begin, name="desks", until=record.now(), cpu_pressure=pressure.cpu_wait_fraction
-        )
+        detail = WorkloadDetail(cpu_pressure=pressure.cpu_wait_fraction)
+        record.add_timeline_entry(Kind.WORKLOAD, begin, detail, name="desks", until=record.now())
         context.workload.pause_or_stop_clients(context.clients)
         _end_timing_profile(context)
         record.say(_("final reads"))
@@ -85,7 +87,9 @@ def _prepare_replica(context: RunContext) -> None:
 
 def _record_remaining_faults(context: RunContext) -> None:
     record = context.record
-    record.add_timeline_entry("sweep", record.now(), name="sweep", left=registry.describe_detected_faults(context.lab))
+    record.add_timeline_entry(
+        Kind.SWEEP, record.now(), SweepDetail(left=registry.describe_detected_faults(context.lab)), name="sweep"
+    )
 
 
 def _wait_for_end_of_backlog(context: RunContext) -> None:
@@ -132,7 +136,7 @@ def _keep_application_logs(context: RunContext) -> AbstractContextManager[None]:
 
 def _sample_open_modes_and_lag(context: RunContext) -> AbstractContextManager[None]:
     """Return a context manager that samples each database's open mode and the standby's lag, if any."""
-    if not context.record.folder.run.get("standby"):
+    if not context.record.folder.run.standby:
         return nullcontext()
     sampler = OpenModeAndLagSampler(context.lab, context.record.now)
     context.reads.insert(0, sampler.stop_and_list_samples)
@@ -145,7 +149,7 @@ def _record_server_versions(context: RunContext) -> Iterator[None]:
     with ThreadPoolExecutor(1) as pool:
         versions = pool.submit(read_versions_and_timeouts_by_group, context.lab)
         yield
-    context.record.folder.update_run_json(facts=versions.result())
+    context.record.folder.update_run_json(lambda run: replace(run, facts=versions.result()))
 
 
 def _run_test_and_return_error(context: RunContext, test_body: Callable[[], object]) -> BaseException | None:

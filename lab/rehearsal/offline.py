@@ -9,6 +9,8 @@ from lab.core.text import SEMICOLON, _
 from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.steady_state import STEADY_SECONDS, wait_for_steady_state
 from lab.results.checkers.procedure import OFFLINE_DECISION
+from lab.results.details import DecisionDetail
+from lab.results.timeline import Kind
 
 PROCEDURE = "3.3.1-desktop"
 ANNOUNCER = "Zhao of the information centre"
@@ -40,9 +42,8 @@ class OfflineWorkSimulation:
 
     def _record_decision_to_work_offline(self) -> str:
         record, silence = self.context.record, self.context.seconds_since_last_success()
-        record.add_timeline_entry(
-            "decision", record.now(), name=OFFLINE_DECISION, who=ANNOUNCER, silent_s=round(silence, 1)
-        )
+        detail = DecisionDetail(who=ANNOUNCER, silent_s=round(silence, 1))
+        record.add_timeline_entry(Kind.DECISION, record.now(), detail, name=OFFLINE_DECISION)
         return _("no client has had an answer for {:.1f} s, and the repair will take long").format(silence)
 
     def repair_main_system(self) -> str:

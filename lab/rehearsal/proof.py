@@ -8,13 +8,13 @@ from dataclasses import replace
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.text import Text, _
-from lab.core.timing import get_timing_of_run
 from lab.plan.catalogue import EmergencyPlan
 from lab.plan.clause import Clause, ClauseKind
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.site.site import Site
-from lab.results.control import get_restart_allowance_of_run
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.details import FaultDetail
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 
 LOOSER_LIMITS = _("the limits were looser than the plan's")
 NOT_TRIGGERED = _("no matching fault was injected")
@@ -25,18 +25,18 @@ def find_unproved_clauses_with_reasons(plan: EmergencyPlan, site: Site, run_data
 
     Return the reason for each clause id: the limits were too loose, or no matching fault was injected.
     """
-    claimed = {*run_data.run.get("clauses", ()), *run_data.required_steps.procedure, *run_data.required_steps.inside}
+    claimed = {*run_data.run.clauses, *run_data.required_steps.procedure, *run_data.required_steps.inside}
     clauses = [clause for clause in plan.clauses.values() if clause.id in claimed]
-    injected = [mark for mark in run_data.timeline if mark.kind in ("fault", "loss") and mark.detail.get("proof")]
-    engine, timing = CAPABILITIES[run_data.run["engine"]], get_timing_of_run(run_data.run)
-    reasons, restart_s = {}, get_restart_allowance_of_run(run_data.run)
+    injected = [mark for mark in run_data.timeline_entries(Kind.FAULT, Kind.LOSS) if mark.detail.proof]
+    engine, timing = CAPABILITIES[run_data.run.engine], run_data.run.timing_profile
+    reasons, restart_s = {}, run_data.run.restart_allowance_s
     for clause in clauses:
         limits = plan.limits(clause.procedure, [other.id for other in clauses])
         if clause.kind is ClauseKind.AUTOMATIC:  # it does not get the time that the plan allows for people's steps
             clause_limits = plan.limits(clause.procedure, [clause.id])
             limits = replace(limits, rto_s=clause_limits.rto_s, failed_attempts=clause_limits.failed_attempts)
         limits = site.limits_with_site_overrides(limits).for_timing(timing)
-        allowed = limits.with_engine_allowance(engine, plan.traits(run_data.run["procedure"]), restart_s)
+        allowed = limits.with_engine_allowance(engine, plan.traits(run_data.run.procedure), restart_s)
         if clause.kind is ClauseKind.AUTOMATIC:  # nor the time for another procedure's restarts
             own = limits.with_engine_allowance(engine, plan.traits(clause.procedure), restart_s)
             allowed = replace(allowed, rto_s=own.rto_s)
@@ -47,7 +47,9 @@ def find_unproved_clauses_with_reasons(plan: EmergencyPlan, site: Site, run_data
     return reasons
 
 
-def _was_required_fault_injected(plan: EmergencyPlan, clause: Clause, injected: Sequence[TimelineEntry]) -> bool:
+def _was_required_fault_injected(
+    plan: EmergencyPlan, clause: Clause, injected: Sequence[TimelineEntry[FaultDetail]]
+) -> bool:
     """Return whether the run injected the fault that is needed to test this clause of the plan.
 
     A trigger clause describes a failure, so it needs a matching fault. An automatic reaction needs a
@@ -61,7 +63,9 @@ def _was_required_fault_injected(plan: EmergencyPlan, clause: Clause, injected: 
     return clause.kind is ClauseKind.STEP or bool(injected)
 
 
-def _is_trigger_fault_injected(plan: EmergencyPlan, trigger: Clause, injected: Sequence[TimelineEntry]) -> bool:
+def _is_trigger_fault_injected(
+    plan: EmergencyPlan, trigger: Clause, injected: Sequence[TimelineEntry[FaultDetail]]
+) -> bool:
     proof = plan.procedures[trigger.procedure].proofs.get(trigger.id)
     faults = {fault.name for fault in load_fault_definitions().values() if trigger.id in fault.clauses}
     faults |= set(proof.faults if proof else ())
@@ -69,7 +73,7 @@ def _is_trigger_fault_injected(plan: EmergencyPlan, trigger: Clause, injected: S
         host
         for mark in injected
         if mark.name in faults
-        for host, confirmed in mark.detail["proof"].items()
+        for host, confirmed in (mark.detail.proof or {}).items()
         if confirmed
     ]
     patterns = proof.hosts if proof else ()

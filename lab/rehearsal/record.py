@@ -5,12 +5,12 @@ from __future__ import annotations
 import threading
 import time
 from collections.abc import Iterable
-from dataclasses import dataclass, field
-from typing import Any
+from dataclasses import dataclass, field, replace
 
 from lab.core.text import Say
-from lab.results.run_data import NodeStateSample, TimelineEntry
+from lab.results.run_data import NodeStateSample
 from lab.results.store import RunFolderWriter
+from lab.results.timeline import Detail, EntryKind, TimelineEntry
 
 
 @dataclass
@@ -34,7 +34,14 @@ class RunTimelineWriter:
         return seconds - time.time() + self.now()
 
     def add_timeline_entry(
-        self, kind: str, time: float, *, name: str = "", clause: str = "", until: float | None = None, **detail: Any
+        self,
+        kind: EntryKind[Detail],
+        time: float,
+        detail: Detail,
+        *,
+        name: str = "",
+        clause: str = "",
+        until: float | None = None,
     ) -> None:
         """Add one event to the run's timeline, in a thread-safe way.
 
@@ -55,6 +62,8 @@ class RunTimelineWriter:
 
     def store_failed_queries(self, checker: str, errors: Iterable[str]) -> None:
         """Store in run.json the errors of the lab's own queries, whose answers this checker therefore lacks."""
-        stored = self.folder.run.get("failed_queries", {})
+        stored = self.folder.run.failed_queries
         if messages := sorted({*stored.get(checker, ()), *errors}):
-            self.folder.update_run_json(failed_queries={**stored, checker: messages})
+            self.folder.update_run_json(
+                lambda run: replace(run, failed_queries={**run.failed_queries, checker: messages})
+            )

@@ -4,11 +4,9 @@ from __future__ import annotations
 
 import re
 import traceback
-from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 import pytest
 
@@ -21,7 +19,7 @@ from lab.plan.clause import ClauseKind
 from lab.plan.limits import limits_from_dict
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.control import ensure_control_experiment, read_control_result
-from lab.rehearsal.departures import build_plan_record
+from lab.rehearsal.departures import add_plan_record
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.lifecycle import run_all_rehearsal_phases
 from lab.rehearsal.proof import find_unproved_clauses_with_reasons
@@ -36,9 +34,11 @@ from lab.replica.images.engines.registry import get_engine
 from lab.replica.provision import Lab
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.checkers.judge import compute_run_verdict
+from lab.results.metadata import GitState, Locustfile, RequiredSteps, RunMetadata
 from lab.results.report.page import write_report
-from lab.results.run_data import RequiredSteps, RunData, load_run_data
+from lab.results.run_data import RunData, load_run_data
 from lab.results.store import RunFolderWriter, create_run_folder
+from lab.results.timeline import Kind, select_entries
 from lab.results.verdict import Verdict
 
 
@@ -50,7 +50,7 @@ class RunResult:
     verdict: Verdict
     report: Path
     error: BaseException | None = None
-    run: Mapping[str, Any] = field(default_factory=dict)
+    run: RunMetadata = field(default_factory=RunMetadata)
 
 
 def run_and_store_rehearsal(
@@ -86,21 +86,25 @@ def run_and_evaluate_rehearsal(
         except (Exception, pytest.fail.Exception) as error:
             problem = error
             _save_test_error_in_run_folder(folder, error, say)
-    if not scenario.purpose:  # steps that a test follows without claiming them are judged all the same
-        performed = [
-            mark.clause for mark in folder.timeline if mark.kind == "step" and mark.detail["status"] != "skipped"
-        ]
-        folder.update_run_json(owed=required_runbook_steps(scenario, *performed)._asdict())
-    run_data = RunData(folder.run, limits_from_dict(folder.run["limits"]), timeline=tuple(folder.timeline))
-    folder.update_run_json(**build_plan_record(read_emergency_plan(), run_data, scenario, lab.hospital.site.limits))
-    # also adds the Chinese of the whole timeline
-    folder.update_run_json(unproved=_explain_unproved_clauses(lab, run_data))
+    _store_comparison_with_plan(lab, scenario, folder)
     folder.ledger_path.touch()
     verdict = compute_run_verdict(load_run_data(folder.path))
     folder.save_verdict_and_sign(verdict)
-    if reason := folder.run.get("unsealed"):
+    if reason := folder.run.unsealed:
         say(_("the run is not sealed: ") + reason)
     return RunResult(folder.path, verdict, write_report(folder.path), problem, folder.run)
+
+
+def _store_comparison_with_plan(lab: Lab, scenario: Scenario, folder: RunFolderWriter) -> None:
+    """Store in run.json the required steps, the departures from the plan, and the clauses that were not proved."""
+    if not scenario.purpose:  # steps that a test follows without claiming them are judged all the same
+        steps = select_entries(folder.timeline, Kind.STEP)
+        performed = [step.clause for step in steps if step.detail.status != "skipped"]
+        folder.update_run_json(lambda run: replace(run, owed=required_runbook_steps(scenario, *performed)))
+    run_data = RunData(folder.run, limits_from_dict(folder.run.limits or {}), timeline=tuple(folder.timeline))
+    compared = add_plan_record(read_emergency_plan(), run_data, scenario, lab.hospital.site.limits)
+    unproved = _explain_unproved_clauses(lab, run_data)
+    folder.update_run_json(lambda _run: replace(compared, unproved=unproved))  # also adds the timeline's Chinese
 
 
 def _add_or_remove_second_site(
@@ -150,7 +154,7 @@ def _explain_unproved_clauses(lab: Lab, run_data: RunData) -> list[tuple[str, li
     performs without claiming them, such as the switchover that ends a failover, are left out.
     """
     reasons = find_unproved_clauses_with_reasons(read_emergency_plan(), lab.hospital.site, run_data)
-    reasons = {clause: reason for clause, reason in reasons.items() if clause in run_data.run["clauses"]}
+    reasons = {clause: reason for clause, reason in reasons.items() if clause in run_data.run.clauses}
     return [(why, [name for name in reasons if reasons[name] == why]) for why in dict.fromkeys(reasons.values())]
 
 
@@ -163,19 +167,9 @@ def list_waiting_servers_by_fallback(plan: EmergencyPlan, topology: Topology) ->
 
 def _create_run_folder(lab: Lab, scenario: Scenario) -> RunFolderWriter:
     database, limits = get_engine(lab.settings.engine), scenario.limits.for_timing(scenario.timing)
-    optional: dict[str, Any] = {"site": lab.settings.site, "purpose": scenario.purpose, "wanted": scenario.wanted}
-    optional["hospital"] = lab.settings.site and lab.hospital.site.title
-    if lab.settings.site and (workload := lab.hospital.site.workload):
-        optional["locustfile"] = {"users": workload.users, "has_keys": bool(workload.kept)}
-    if lab.settings.site and scenario.plan_limits:
-        optional["site_limits"] = lab.hospital.site.limits_with_site_overrides(scenario.plan_limits).as_dict()
-    optional["standby"] = lab.settings.standby
-    optional["must_wait"] = list_waiting_servers_by_fallback(read_emergency_plan(), lab.topology)
-    optional["control"] = scenario.control and scenario.control.as_dict()
     restart_s = scenario.control.restart_allowance_s if scenario.control else 0
-    return create_run_folder(
-        scenario.procedure,
-        scenario.runs,
+    run = RunMetadata(
+        procedure=scenario.procedure,
         trigger=scenario.trigger_with_timing,
         timing=str(scenario.timing),
         target=scenario.target,
@@ -183,23 +177,35 @@ def _create_run_folder(lab: Lab, scenario: Scenario) -> RunFolderWriter:
         lab=lab.settings.name,
         limits=limits.with_engine_allowance(database.capabilities, scenario.traits, restart_s).as_dict(),
         plan_limits=scenario.plan_limits.as_dict() if scenario.plan_limits else {},
-        clauses=scenario.clauses,
-        owed=required_runbook_steps(scenario)._asdict(),
+        clauses=list(scenario.clauses),
+        owed=required_runbook_steps(scenario),
         versions=package_versions(),
         image=read_image_digest(database, lab.client),
-        git=read_git_commit_and_dirty_flag(),
+        git=GitState.from_json(read_git_commit_and_dirty_flag()),
         machine=describe_cpu_count_and_memory(),
         plan_hash=read_emergency_plan().hash,
         configuration=hash_configuration_parts(lab.settings),
         seed=scenario.seed,
-        **{name: value for name, value in optional.items() if value},
+        purpose=scenario.purpose,
+        wanted=scenario.wanted,
+        standby=lab.settings.standby,
+        must_wait=list_waiting_servers_by_fallback(read_emergency_plan(), lab.topology),
+        control=scenario.control,
     )
+    if lab.settings.site:
+        site = lab.hospital.site
+        run = replace(run, site=lab.settings.site, hospital=site.title)
+        if site.workload:
+            run = replace(run, locustfile=Locustfile(users=site.workload.users, has_keys=bool(site.workload.kept)))
+        if scenario.plan_limits:
+            run = replace(run, site_limits=site.limits_with_site_overrides(scenario.plan_limits).as_dict())
+    return create_run_folder(run, scenario.runs)
 
 
 def _save_test_error_in_run_folder(folder: RunFolderWriter, error: BaseException, say: Say) -> None:
     """Store the error that aborted the test body in run.json."""
     if isinstance(error, LabError):
-        folder.update_run_json(problem=error.format_one_line())
+        folder.update_run_json(lambda run: replace(run, problem=error.format_one_line()))
         say(error.format_one_line())
         return
     (folder.log_folder / "traceback.txt").write_text(traceback.format_exc(), encoding="utf-8")
@@ -209,9 +215,8 @@ def _save_test_error_in_run_folder(folder: RunFolderWriter, error: BaseException
             (frame for frame in reversed(frames) if Path(frame.filename).name.startswith("test_")), frames[-1]
         )
         explanation = re.sub(r"\s*\n[ +]*", "; ", str(error))  # pytest's explanation, in one line
-        folder.update_run_json(
-            assertion=f"{Path(location.filename).name}:{location.lineno}: {location.line}\n{explanation}"
-        )
+        assertion = f"{Path(location.filename).name}:{location.lineno}: {location.line}\n{explanation}"
+        folder.update_run_json(lambda run: replace(run, assertion=assertion))
     else:
-        folder.update_run_json(crash=f"{type(error).__name__}: {error}")
+        folder.update_run_json(lambda run: replace(run, crash=f"{type(error).__name__}: {error}"))
         say(_("the rehearsal crashed: {}; see {}").format(type(error).__name__, folder.log_folder / "traceback.txt"))

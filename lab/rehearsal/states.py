@@ -5,9 +5,8 @@ from __future__ import annotations
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import Any
 
 import oracledb
 
@@ -27,6 +26,8 @@ from lab.replica.snapshot import Snapshot
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.control import mark_noise_harmless
 from lab.results.history import LOCUST, ClientRequestState, filter_write_request_records, read_ledger
+from lab.results.records import require
+from lab.results.run_state import RunState, ServerStates
 from lab.results.state_diff import UP, Facts, diff_replica_snapshots, list_unread_views
 from lab.services.standby.state import DR
 
@@ -79,24 +80,23 @@ class BeforeAfterSnapshotRecorder:
         """
         before, folder = self.before, self.record.folder
         assert before is not None, "begin() comes first"
-        compared = {} if folder.run.get("purpose") in (CHANGE, *WITH_PEOPLE) else before.servers
+        compared = {} if folder.run.purpose in (CHANGE, *WITH_PEOPLE) else before.servers
         self.after = after = self._take_snapshot(compared)
         hospital = find_primary_database(self.lab)
         now, wall = self.record.now(), time.time()
         history = filter_write_request_records(ledger := read_ledger(folder.ledger_path))
-        servers = mark_noise_harmless(folder.run.get("control", {}).get("noise", ()), before.servers, after.servers)
-        state = {
-            "run": folder.run["parameters"]["run"],
-            "time": round(now, 3),
-            "unix": round(wall, 3),
-            "zone": before.zone,
-            "tables": hospital.compare_snapshots(before.data, after.data, [record.request for record in ledger]),
-            "servers": {
-                "parts": list_compared_parts(self.lab),
-                **_diff_server_settings_snapshots(*without_changes_by_application(self.lab, *servers)),
-            },
-        }
-        folder.write_json("state.json", state, indent=None)
+        noise = folder.run.control.noise if folder.run.control else ()
+        servers = mark_noise_harmless(noise, before.servers, after.servers)
+        server_states = _diff_server_settings_snapshots(*without_changes_by_application(self.lab, *servers))
+        state = RunState(
+            run=require(folder.run.key_prefix, "run.json: parameters"),
+            time=round(now, 3),
+            unix=round(wall, 3),
+            zone=before.zone,
+            tables=hospital.compare_snapshots(before.data, after.data, [record.request for record in ledger]),
+            servers=replace(server_states, parts=list_compared_parts(self.lab)),
+        )
+        folder.write_json("state.json", state.to_json(), indent=None)
         # A late answer to the rehearsal before may be of a row that was there already, and would pass for lost.
         late = {record.key for record in history} - {
             record.key for record in history if record.phase is ClientRequestState.INVOKE
@@ -105,7 +105,7 @@ class BeforeAfterSnapshotRecorder:
 
     def _without_keys_of_others(self, rows: Rows) -> Rows:
         """Remove the values of the site's SELECT `kept` that are not in this run's ledger. They may be real data."""
-        if not self.record.folder.run.get("locustfile"):
+        if not self.record.folder.run.locustfile:
             return rows
         sent = {record.key for record in read_ledger(self.record.folder.ledger_path)}
         return {**rows, "operations": [r for r in rows["operations"] if r["kind"] != LOCUST or r["op_key"] in sent]}
@@ -193,7 +193,7 @@ def without_changes_by_application(lab: Lab, before: Facts, after: Facts) -> tup
     return application.without_writable_files(before, servers), application.without_writable_files(after, servers)
 
 
-def _diff_server_settings_snapshots(before: Facts, after: Facts) -> dict[str, Any]:
+def _diff_server_settings_snapshots(before: Facts, after: Facts) -> ServerStates:
     """Compare two snapshots of the servers' files and settings, and keep only the entries that differ.
 
     The application's release version is always kept. The result also has the number of compared entries,
@@ -211,9 +211,9 @@ def _diff_server_settings_snapshots(before: Facts, after: Facts) -> dict[str, An
         }
 
     files = {part: [name for name in facts if name.startswith("/")] for part, facts in before.items()}
-    return {
-        "before": differing(before, after),
-        "after": differing(after, before),
-        "compared": sum(len(facts) for part, facts in before.items() if part in after),
-        "modified": {server: paths for server, paths in files.items() if paths},
-    }
+    return ServerStates(
+        before=differing(before, after),
+        after=differing(after, before),
+        compared=sum(len(facts) for part, facts in before.items() if part in after),
+        modified={server: paths for server, paths in files.items() if paths},
+    )

@@ -7,11 +7,14 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Any
 
+from lab.core.errors import RunDataIncomplete
 from lab.core.text import Text, _
 from lab.plan.clause import CLAUSE_ID
 from lab.plan.procedure import Procedure
 from lab.rehearsal.people import ManualStepResponder
 from lab.rehearsal.record import RunTimelineWriter
+from lab.results.details import BackupFigures, PlannedStopDetail, StepDetail
+from lab.results.timeline import NO_DETAIL, Kind
 
 BACKUP = "logical_backup_figures"
 STOPPED = "lab_planned_stop"
@@ -46,7 +49,7 @@ class PlaybookStepRecorder:
     _begin: float = 0.0
     _status: str = "ok"
     _done_something: bool = False
-    _detail: dict[str, Any] = field(default_factory=dict)
+    _backup: BackupFigures | None = None
     _stop_begin: float = 0.0
     _stopped: set[str] = field(default_factory=set)
     _started: set[str] = field(default_factory=set)
@@ -75,7 +78,7 @@ class PlaybookStepRecorder:
             )
         elif kind == "playbook_on_stats":
             self._record_finished_step(time)
-            self.record.add_timeline_entry("runbook_end", time, name=self.procedure.id)
+            self.record.add_timeline_entry(Kind.RUNBOOK_END, time, NO_DETAIL, name=self.procedure.id)
 
     def close(self) -> None:
         """Record the end time of the unfinished playbook step, and of any planned downtime, on the timeline.
@@ -91,7 +94,8 @@ class PlaybookStepRecorder:
         if match is None:
             return
         self._clause, self._name, self._begin, self._status = match.group(), play[match.end() :].strip(), time, "ok"
-        self._detail, self._done_something = {}, False
+        self._backup = None
+        self._done_something = False
         chinese = (f"{clause.id} {clause.text.zh}" for clause in self.procedure.clauses if clause.id == self._clause)
         self._announcement = _("step {}").format(Text(play, next(chinese, play)))
 
@@ -101,11 +105,17 @@ class PlaybookStepRecorder:
         clause = next((c for c in self.procedure.clauses if c.id == self._clause), None)
         answer = self.people.answers.get(self._clause)
         status = "skipped" if self._status == "ok" and not self._done_something else self._status
-        detail = {"status": status, "who": clause.who if clause else "", "human": answer is not None}
-        if answer:
-            detail |= {"answered_by": answer["answered_by"], "said": answer["said"]}
-        detail |= self._detail | ({"repetition": self.repetition} if self.repetition else {})
-        self.record.add_timeline_entry("step", self._begin, name=self._name, clause=self._clause, until=time, **detail)
+        reply = answer["said"] if answer else None  # a site's own function may return anything
+        detail = StepDetail(
+            status=status,
+            who=clause.who if clause else "",
+            human=answer is not None,
+            answered_by=answer["answered_by"] if answer else None,
+            said=None if reply is None else str(reply),
+            backup=self._backup,
+            repetition=self.repetition,
+        )
+        self.record.add_timeline_entry(Kind.STEP, self._begin, detail, name=self._name, clause=self._clause, until=time)
         if status == "skipped":
             self.record.say(_("skipped {}: none of its tasks ran").format(self._clause))
         self._clause = ""
@@ -113,7 +123,11 @@ class PlaybookStepRecorder:
 
     def _record_backup_and_downtime_facts(self, facts: dict[str, Any], host: str, time: float) -> None:
         if BACKUP in facts:
-            self._detail["backup"] = facts[BACKUP]
+            try:
+                self._backup = BackupFigures.from_json(facts[BACKUP], BACKUP)
+            except RunDataIncomplete as error:  # without figures, the checker `proved-backup` says "unknown"
+                self._backup = None
+                self.record.say(error.format_one_line())
             if self.on_backup:
                 self.on_backup(host)
         stop = facts.get(STOPPED)
@@ -133,7 +147,8 @@ class PlaybookStepRecorder:
         The period begins when the first server stops. `until` is the time when all servers were running again,
         or None if the downtime has not ended yet.
         """
-        self.record.add_timeline_entry("planned_stop", self._stop_begin, until=until, servers=sorted(self._stopped))
+        detail = PlannedStopDetail(servers=sorted(self._stopped))
+        self.record.add_timeline_entry(Kind.PLANNED_STOP, self._stop_begin, detail, until=until)
 
     def _event_time_in_run_seconds(self, event: dict[str, Any]) -> float:
         created = event.get("created")

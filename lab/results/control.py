@@ -8,10 +8,11 @@ from __future__ import annotations
 import math
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from typing import Any
 
 from lab.core.text import COMMA, Text, _, labelled
+from lab.results.records import ALWAYS_WRITTEN, Record
 from lab.results.state_diff import NOTE, WAS_SET, Facts
 
 TITLE = _("control experiment")
@@ -24,7 +25,7 @@ ENGINE_FILE = re.compile(r"(/opt)?/oracle/(?!.*(\.ora$|/orapw))")  # but not its
 
 
 @dataclass(frozen=True)
-class ControlResult:
+class ControlResult(Record):
     """What the control experiment has found.
 
     Attributes:
@@ -34,10 +35,10 @@ class ControlResult:
         image: The image with the replica's initial database.
     """
 
-    noise: Sequence[str] = ()
-    seconds: Mapping[str, float] = field(default_factory=dict)
-    problems: Sequence[str] = ()
-    image: str = ""
+    noise: Sequence[str] = field(default=(), metadata=ALWAYS_WRITTEN)
+    seconds: Mapping[str, float] = field(default_factory=dict, metadata=ALWAYS_WRITTEN)
+    problems: Sequence[str] = field(default=(), metadata=ALWAYS_WRITTEN)
+    image: str = field(default="", metadata=ALWAYS_WRITTEN)
 
     @property
     def restart_allowance_s(self) -> int:
@@ -53,10 +54,10 @@ class ControlResult:
         times = (self.seconds[step] * MARGIN if step in self.seconds else reported_s for step in steps)
         return min(math.ceil(max(times)), cap_s)
 
-    def as_dict(self) -> dict[str, Any]:
+    def to_json(self) -> dict[str, Any]:
         """Return plain values for control.json and run.json."""
         allowances = {"restart": self.restart_allowance_s, "data_pump": self.data_pump_allowance_s}
-        return {**asdict(self), "allowances": allowances}
+        return {**super().to_json(), "allowances": allowances}
 
     def summarise(self) -> Text:
         """Return one line with the allowances, and the numbers of noise names and problems."""
@@ -77,11 +78,6 @@ class ControlResult:
 def control_result_from_dict(values: Mapping[str, Any]) -> ControlResult:
     """Create the result from stored values. The allowances are computed again, so the caps always apply."""
     return ControlResult(**{name: values[name] for name in ("noise", "seconds", "problems", "image") if name in values})
-
-
-def get_restart_allowance_of_run(run: Mapping[str, Any]) -> int:
-    """Return the seconds for each restart from the values of a run.json; 0 if its engine has no control experiment."""
-    return control_result_from_dict(run["control"]).restart_allowance_s if "control" in run else 0
 
 
 def can_be_noise(name: str, is_oracles_by_user: Mapping[str, bool], *snapshots: Facts) -> bool:

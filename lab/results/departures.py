@@ -20,8 +20,10 @@ from lab.results.checkers.availability import (
 )
 from lab.results.checkers.checker import DRILL, WITH_PEOPLE, get_run_purpose
 from lab.results.checkers.procedure import ESCALATION_PHASES
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.metadata import KIND_NAMES, NOT_COMPARED, Departure
+from lab.results.run_data import RunData
 from lab.results.summary import SPACE
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Verdict
 
 
@@ -33,14 +35,6 @@ class LimitSource(StrEnum):
     LAB = "lab"
 
 
-NOT_COMPARED = "not compared"
-KIND_NAMES: dict[str, Text] = {
-    DepartureKind.WAIT: _("wait shortened"),
-    DepartureKind.ADDED: _("added by the lab"),
-    DepartureKind.CHANGED: _("done differently"),
-    DepartureKind.OMITTED: _("not performed"),
-    NOT_COMPARED: _("not compared"),
-}
 SOURCE_NAMES: dict[str, Text] = {
     LimitSource.PLAN: _("Limits from the plan's text"),
     LimitSource.SITE: _("Limits set by your site"),
@@ -82,33 +76,6 @@ FINDINGS_NOTE = _(
     "These gaps are in the plan that comes with the lab, and a pass does not close them. "
     "The page docs/findings.md explains each, with a wording for the plan."
 )
-
-
-@dataclass(frozen=True)
-class Departure:
-    """One difference between a run and the plan's text, as stored in run.json.
-
-    Attributes:
-        subject: The id of a clause or of a procedure.
-        kind: A key of KIND_NAMES.
-        wait_s: The seconds that the step takes as written; 0 if the plan gives none.
-    """
-
-    subject: str
-    kind: str
-    english: str
-    chinese: str
-    wait_s: float = 0
-
-    @property
-    def text(self) -> Text:
-        """What the run did, in both languages."""
-        return Text(self.english, self.chinese)
-
-    @property
-    def kind_name(self) -> str:
-        """The kind in the reader's words."""
-        return KIND_NAMES.get(self.kind, self.kind)
 
 
 @dataclass(frozen=True)
@@ -184,10 +151,9 @@ def merge_findings(comparisons: Iterable[PlanComparison]) -> list[PlanFinding]:
 
 
 def _list_departures(run_data: RunData, verdict: Verdict) -> Iterator[Departure]:
-    if "departures" not in run_data.run:
+    if run_data.run.departures is None:
         yield Departure(verdict.procedure, NOT_COMPARED, NOT_RECORDED.en, NOT_RECORDED.zh)
-    for values in run_data.run.get("departures", ()):
-        departure = Departure(**values)
+    for departure in run_data.run.departures or ():
         if not departure.wait_s:
             yield departure
         elif _list_shortened_waits(run_data, [departure]):
@@ -235,9 +201,9 @@ def _describe_limits(run_data: RunData, verdict: Verdict) -> list[str]:
         applied.update(LIMITS_BY_CHECKER.get(finding.checker, ()))
     if verdict.figures.get("fallback_used"):
         applied.add("wait_s")
-    if run_data.timeline_entries("planned_stop"):
+    if run_data.timeline_entries(Kind.PLANNED_STOP):
         applied.update(("planned_stop_s", "undisturbed_s"))
-    sources = run_data.run.get("limit_sources")
+    sources = run_data.run.limit_sources
     by_source = defaultdict[Text, list[Text]](list)
     for name in filter(applied.__contains__, LIMIT_NAMES):
         source = _("Limits whose source was not recorded")
@@ -249,14 +215,14 @@ def _describe_limits(run_data: RunData, verdict: Verdict) -> list[str]:
 
 def _select_findings(run_data: RunData) -> Iterator[PlanFinding]:
     """Yield the findings about the whole plan, and those about a clause or procedure that the run rehearsed."""
-    excluded = run_data.run.get("excluded", ())
+    excluded = run_data.run.excluded
     rehearsed = _list_rehearsed_ids(run_data)
     for finding in read_plan_findings():
         subjects = tuple(name for name in finding.subjects if name not in excluded)
         if finding.subjects and rehearsed.isdisjoint(subjects):
             continue
         title = finding.title
-        if reworded := [name for name in subjects if name in run_data.run.get("reworded", ())]:
+        if reworded := [name for name in subjects if name in run_data.run.reworded]:
             title = _("{} (check whether your wording of {} closes this gap)").format(title, COMMA.join(reworded))
         yield replace(finding, title=title, subjects=subjects)
 
@@ -264,8 +230,8 @@ def _select_findings(run_data: RunData) -> Iterator[PlanFinding]:
 def _list_rehearsed_ids(run_data: RunData) -> set[str]:
     """Return the ids of the run's clauses and procedures. People may use any clause of their procedure."""
     plan = read_base_plan()
-    procedure = str(run_data.run.get("procedure"))
-    ids = {*run_data.run.get("clauses", ()), *(step.clause for step in run_data.performed_steps)}
+    procedure = run_data.run.procedure
+    ids = {*run_data.run.clauses, *(step.clause for step in run_data.performed_steps)}
     if get_run_purpose(run_data) in WITH_PEOPLE:
         ids.update(clause.id for clause in plan.clauses.values() if clause.procedure == procedure)
     return {procedure, *ids, *(clause.procedure for clause in plan.clauses.values() if clause.id in ids)}

@@ -14,11 +14,11 @@ from math import inf
 from lab.core.plugins import load_plugin
 from lab.results.checkers.checker import has_procedure_or_step_with_prefix
 from lab.results.checkers.plugin import CheckersPlugin
+from lab.results.details import OldPrimaryDetail
 from lab.results.history import ClientRequestState, LedgerRecord, first_success_per_keyed_operation
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 
-FAILOVER, OLD_PRIMARY = "site_failover", "old_primary"  # kinds of timeline entry
-NEW_PRIMARY, RAISED_SEQUENCES = "new_primary", "raised_sequences"  # likewise
 SECOND_SITE_COPY = "second-site"  # a kind of copy in a comparison
 FAILOVER_STEPS = "dr-failover-"  # how the ids of the procedure's clauses begin
 SITE_SAMPLES, LAG_SAMPLES = "site_samples", "lag_samples"  # in final.json
@@ -39,7 +39,7 @@ class SiteFailover:
     time: float
     lost: tuple[LedgerRecord, ...]
     kept_until: float
-    old_primary: TimelineEntry | None
+    old_primary: TimelineEntry[OldPrimaryDetail] | None
 
     @property
     def lost_seconds(self) -> float:
@@ -49,19 +49,21 @@ class SiteFailover:
 
 def is_site_failover_run(run_data: RunData) -> bool:
     """Return whether the run included a failover to the standby database, or was required to include one."""
-    return has_procedure_or_step_with_prefix(run_data, FAILOVER_STEPS) or bool(run_data.timeline_entries(FAILOVER))
+    return has_procedure_or_step_with_prefix(run_data, FAILOVER_STEPS) or bool(
+        run_data.timeline_entries(Kind.SITE_FAILOVER)
+    )
 
 
 def list_site_failovers(run_data: RunData) -> list[SiteFailover]:
     """List the run's failovers to the other site, in order of time."""
-    entries, failovers = run_data.timeline_entries(FAILOVER), []
+    entries, failovers = run_data.timeline_entries(Kind.SITE_FAILOVER), []
     for entry in entries:
-        ledger, keys = [record for record in run_data.history if record.time <= entry.time], set(entry.detail["lost"])
+        ledger, keys = [record for record in run_data.history if record.time <= entry.time], set(entry.detail.lost)
         sent = {record.key: record.time for record in reversed(ledger) if record.phase is ClientRequestState.INVOKE}
         answers = sorted(first_success_per_keyed_operation(ledger), key=lambda answer: answer.time)
         kept_until = max((sent.get(answer.key, 0.0) for answer in answers if answer.key not in keys), default=0.0)
         end = min((later.time for later in entries if later.time > entry.time), default=inf)
-        comparisons = (mark for mark in run_data.timeline_entries(OLD_PRIMARY) if entry.time < mark.time < end)
+        comparisons = (mark for mark in run_data.timeline_entries(Kind.OLD_PRIMARY) if entry.time < mark.time < end)
         lost = tuple(answer for answer in answers if answer.key in keys)
         failovers.append(SiteFailover(entry.time, lost, kept_until, next(comparisons, None)))
     return failovers
@@ -82,7 +84,7 @@ def without_discarded_history(run_data: RunData) -> RunData:
     """
     for failover in list_site_failovers(run_data):
         lost = {answer.key for answer in failover.lost}
-        discarded = lost.union(failover.old_primary.detail["extra"] if failover.old_primary else ())
+        discarded = lost.union(failover.old_primary.detail.extra if failover.old_primary else ())
         since = min([failover.kept_until, *(record.time for record in run_data.history if record.key in discarded)])
         run_data = replace(
             run_data,
@@ -104,4 +106,4 @@ def money_amount_of_operation(run_data: RunData, acknowledgement: LedgerRecord) 
 
     Return None if the run used a hospital's own schema, from which the lab cannot read amounts.
     """
-    return None if run_data.run.get("site") else load_plugin(CheckersPlugin).money(acknowledgement.response or {})
+    return None if run_data.run.site else load_plugin(CheckersPlugin).money(acknowledgement.response or {})

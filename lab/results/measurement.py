@@ -8,19 +8,18 @@ A target has an open session on each instance. `request` then has the number `se
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from functools import cached_property
 from itertools import chain, combinations, product
 from math import inf
-from typing import Any
 
 from lab.core.text import _
 from lab.results.history import LedgerRecord
+from lab.results.metadata import MEASURE, RunMetadata
 from lab.results.run_data import Row, RunData
 
-MEASURE = "measure"  # the run's procedure and purpose
 SESSION, LOGON, GET = "session", "logon", "get"
 KINDS = {SESSION: _("open session"), LOGON: _("new logon"), GET: "GET"}
 PERIODS_S = {SESSION: 0.1, LOGON: 1.0, GET: 0.2}
@@ -38,14 +37,14 @@ SCOPE = _(
 )
 
 
-def is_measurement(run_json: Mapping[str, Any]) -> bool:
+def is_measurement(run: RunMetadata) -> bool:
     """Return whether `lab measure` made this run."""
-    return run_json.get("purpose") == MEASURE
+    return run.purpose == MEASURE
 
 
-def describe_scope(run_json: Mapping[str, Any]) -> str:
+def describe_scope(run: RunMetadata) -> str:
     """Return the note on what a measurement's figures hold for."""
-    return SCOPE.format("thick" if run_json.get("oracle_client") else "thin")
+    return SCOPE.format("thick" if run.as_measurement().oracle_client else "thin")
 
 
 def is_url(target: str) -> bool:
@@ -87,24 +86,26 @@ class Measurement:
     """The figures of one run of `lab measure`. All times are seconds since the run began."""
 
     def __init__(self, run_data: RunData) -> None:
-        self.run_data, self.run, self.pauses = run_data, run_data.run, run_data.timeline_entries(PAUSE)
+        self.run_data = run_data
+        self.run = run_data.run.as_measurement()
+        self.pauses = run_data.timeline_entries(PAUSE)
         self.records = defaultdict[tuple[str, str], list[LedgerRecord]](list)
         for record in run_data.history:
             self.records[record.server, record.operation].append(record)
         self.attempts = [record for record in run_data.history if record.server]
         self.end = next((record.time for record in self.records["", END]), run_data.end)
         self.dropped = {record.request["target"]: record for record in self.records["", DROPPED]}
-        self.databases: list[str] = list(self.run["connect_strings"])
+        self.databases: list[str] = list(self.run.connect_strings)
         self.primary: Row | None = run_data.final[PRIMARY][0] if run_data.final else None
         self.kept = {str(row) for row in self.primary["rows"]} if self.primary else set()
 
     def name(self, target: str) -> str:
         """Return a target's number and name."""
-        return f"{target} {self.run['names'][target]}"
+        return f"{target} {self.run.names[target]}"
 
     def clock(self, time: float) -> str:
         """Format a time as the measuring machine's time of day, to 0.1 s."""
-        return f"{datetime.fromisoformat(self.run['clock']) + timedelta(seconds=time):%H:%M:%S.%f}"[:-5]
+        return f"{datetime.fromisoformat(self.run.clock) + timedelta(seconds=time):%H:%M:%S.%f}"[:-5]
 
     def measured_s(self, start: float, end: float) -> float:
         """Return the length of a period without the measuring machine's pauses."""
@@ -118,7 +119,7 @@ class Measurement:
     def gaps(self) -> dict[tuple[str, str], list[Outage]]:
         """The times without service by target and kind of client, whatever the other targets did."""
         gaps: dict[tuple[str, str], list[Outage]] = {}
-        for target in self.run["names"]:
+        for target in self.run.names:
             if target in self.databases:
                 gaps[target, SESSION] = _join_outages(self._find_gaps(target, SESSION), 0)
                 gaps[target, LOGON] = list(self._find_logon_gaps(target, gaps[target, SESSION]))
@@ -164,7 +165,7 @@ class Measurement:
 
     def _find_logon_gaps(self, target: str, session_gaps: list[Outage]) -> Iterator[Outage]:
         """Yield the gaps of new logons. They are a second apart, so one may begin with the open sessions' gap."""
-        limit_s = min(overdue_after_s(LOGON, self.run["timeout_s"]), self.run["limits"].get("rto_s", inf))
+        limit_s = min(overdue_after_s(LOGON, self.run.timeout_s), self.run.rto_s or inf)
         sent_at = {record.time: record.request["sent"] for record in self.records[target, LOGON] if not record.error}
         recent = list(sent_at)[-RECENT_LOGONS:]
         usual_s = max((self.measured_s(sent_at[answered], answered) for answered in recent), default=0.0)
@@ -211,7 +212,7 @@ class Measurement:
         outages = []
         for (target, kind), gaps in self.gaps.items():
             other_sites = list(self._list_starts_of_other_sites(target, kind))
-            is_due = target not in self.run.get("unusable_urls", ()) if kind == GET else target in self.clients_strings
+            is_due = target not in self.run.unusable_urls if kind == GET else target in self.clients_strings
             for gap in gaps:
                 if gap.follows_service or is_due:
                     successors = sorted([*other_sites, *(() if is_due else self._list_switches_back(gap))])
@@ -255,7 +256,7 @@ class Measurement:
     def unwatched_instances(self) -> list[str]:
         """The instances that were open at the start, or took a logon, and on which no session was open in time."""
         first_outage = min((outage.start for outage in self.outages if not outage.is_slow_logon), default=inf)
-        known = set(self.run.get("instances") or ())
+        known = set(self.run.instances or ())
         watched: set[str] = set()
         for record in self.attempts:
             if record.response and not record.error and record.time <= first_outage:

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Mapping
+from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any, overload
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import _, restored
 from lab.plan.limits import Limits, limits_from_dict
+from lab.results.details import FaultDetail, StepDetail
 from lab.results.history import (
     PROBE,
     READ,
@@ -21,6 +22,10 @@ from lab.results.history import (
     read_declared_record_count,
     read_ledger,
 )
+from lab.results.metadata import RequiredSteps, RunMetadata, list_invalid_keys, parse_metadata, parse_valid_metadata
+from lab.results.records import Record
+from lab.results.run_state import RunState
+from lab.results.timeline import Detail, EntryKind, Kind, TimelineEntry, parse_entry, select_entries
 
 OVERLOAD_CPU_PRESSURE = 0.8
 Row = Mapping[str, Any]
@@ -28,27 +33,6 @@ SCHEMA_WITH_STATES = 3  # run.json's `schema` since which a run has state.json a
 SCHEMA_WITH_COMPARISONS = 4  # and since which it compares every copy of the data with its source
 SCHEMA_WITH_NEW_PRIMARY = 5  # and since which it reads the services and sequences of a new primary
 FILES = ("history.jsonl", "timeline.json", "samples.jsonl", "final.json", "state.json")
-
-
-@dataclass(frozen=True)
-class TimelineEntry:
-    """One recorded event of a run, such as an injected fault or a runbook step.
-
-    `time` is the start and `until` is the end, in seconds since the run began. docs/reference/contracts.md lists
-    the possible values of `kind`.
-    """
-
-    time: float
-    kind: str
-    name: str = ""
-    clause: str = ""
-    until: float | None = None
-    detail: Mapping[str, Any] = field(default_factory=dict)
-
-    @property
-    def end(self) -> float:
-        """The end time of the event, or its start time if no end was recorded."""
-        return self.time if self.until is None else self.until
 
 
 @dataclass(frozen=True)
@@ -65,48 +49,35 @@ class NodeStateSample:
     lock_refused: bool | None = None
 
 
-class RequiredSteps(NamedTuple):
-    """The runbook steps that a run must perform, as clause ids in the order of the emergency plan.
-
-    Attributes:
-        procedure: The steps of the procedure that is rehearsed.
-        inside: The steps of further procedures that are needed when the first procedure fails.
-        backup: The step that must show that a backup can be restored. Empty if there is no such step.
-    """
-
-    procedure: Sequence[str] = ()
-    inside: Sequence[str] = ()
-    backup: str = ""
-
-
 @dataclass(frozen=True)
 class RunData:
     """All stored data of one run.
 
     Attributes:
+        run: The content of run.json.
         history: The clients' write requests and their results, from the request log (ledger).
         probes: The ledger records of the availability probe.
         reads: The ledger records of read requests.
         final: The rows of each table at the end of the run, or None if the tables were not read.
         written: How many records the ledger should contain, or None if that was not recorded.
         state: The state of the data and the servers before and after the run.
-        altered: The names of the files and run.json values that no longer match their stored hashes.
+        altered: The names of the files and run.json values that no longer match their stored hashes or types.
     """
 
-    run: Mapping[str, Any]
+    run: RunMetadata
     limits: Limits
     history: tuple[LedgerRecord, ...] = ()
     timeline: tuple[TimelineEntry, ...] = ()
     samples: tuple[NodeStateSample, ...] = ()
     final: Mapping[str, tuple[Row, ...]] | None = None
     written: int | None = None
-    state: Mapping[str, Any] | None = None
+    state: RunState | None = None
     altered: tuple[str, ...] = ()
     probes: tuple[LedgerRecord, ...] = ()
     reads: tuple[LedgerRecord, ...] = ()
 
     @property
-    def states_before_and_after(self) -> Mapping[str, Any]:
+    def states_before_and_after(self) -> RunState:
         """The replica's state before and after the run. Raises RunDataIncomplete if it is missing."""
         if self.state is None:
             raise RunDataIncomplete(_("The run has no record of the state before and after"))
@@ -115,24 +86,34 @@ class RunData:
     @property
     def required_steps(self) -> RequiredSteps:
         """The steps that the run had to perform."""
-        return RequiredSteps(**self.run.get("owed", {}))
+        return self.run.required_steps
 
-    def timeline_entries(self, *kinds: str) -> list[TimelineEntry]:
-        """Return the timeline's entries of these kinds, in order of time."""
-        return sorted((mark for mark in self.timeline if mark.kind in kinds), key=lambda mark: mark.time)
+    @overload
+    def timeline_entries(self, *kinds: EntryKind[Detail]) -> list[TimelineEntry[Detail]]: ...
+
+    @overload
+    def timeline_entries(self, *kinds: str) -> list[TimelineEntry]: ...
+
+    def timeline_entries(self, *kinds: str) -> list[TimelineEntry[Any]]:
+        """Return the timeline's entries of these kinds, in order of time.
+
+        Name the kinds as members of `Kind` to read their details. An invalid detail then raises RunDataIncomplete.
+        """
+        typed_kinds = [kind if isinstance(kind, EntryKind) else EntryKind(kind, Record) for kind in kinds]
+        return sorted(select_entries(self.timeline, *typed_kinds), key=lambda mark: mark.time)
 
     @property
-    def performed_steps(self) -> list[TimelineEntry]:
+    def performed_steps(self) -> list[TimelineEntry[StepDetail]]:
         """The runbook steps that were not skipped, in order of time. Failed steps are included."""
-        return [step for step in self.timeline_entries("step") if step.detail.get("status") != "skipped"]
+        return [step for step in self.timeline_entries(Kind.STEP) if step.detail.status != "skipped"]
 
     @cached_property
-    def faults(self) -> list[TimelineEntry]:
+    def faults(self) -> list[TimelineEntry[FaultDetail]]:
         """The timeline events of all injected faults, in order of time.
 
         Raises RunDataIncomplete if no fault was injected.
         """
-        faults = self.timeline_entries("fault")
+        faults = self.timeline_entries(Kind.FAULT)
         if not faults:
             raise RunDataIncomplete(_("The timeline has no fault"))
         return faults
@@ -140,7 +121,7 @@ class RunData:
     @property
     def cpu_pressure(self) -> float | None:
         """The share of the workload's time (0 to 1) in which some process waited for a CPU; None if not measured."""
-        return next((mark.detail.get("cpu_pressure") for mark in self.timeline_entries("workload")), None)
+        return next((mark.detail.cpu_pressure for mark in self.timeline_entries(Kind.WORKLOAD)), None)
 
     @property
     def was_overloaded(self) -> bool:
@@ -171,14 +152,21 @@ def load_run_data(directory: Path) -> RunData:
     Raises RunDataIncomplete if a file is damaged, or if run.json or the request log is missing. The other files
     are optional.
     """
-    run = _read_json_file(directory / "run.json")
-    if not isinstance(run, dict):
+    run_json = _read_json_file(directory / "run.json")
+    if not isinstance(run_json, dict):
         raise RunDataIncomplete(_("Not a stored run"), where=str(directory), todo=_("Name a folder below runs/"))
-    final, chinese = _read_json_file(directory / "final.json"), run.get("zh") or {}
+    where = str(directory / "run.json")
+    chinese = parse_valid_metadata(run_json).zh
+    values = restored(run_json, chinese)
+    # A run is valid when it is signed. So an invalid value in a signed run counts as altered, and fails the run.
+    run = parse_valid_metadata(values) if "signer" in run_json else parse_metadata(values, where)
+    altered = {*_find_hash_mismatches(directory, run, run_json), *list_invalid_keys(run_json)}
+    final = _read_json_file(directory / "final.json")
+    state = _read_json_file(directory / "state.json")
     ledger = read_ledger(directory / "history.jsonl")
     return RunData(
-        run=restored(run, chinese),
-        limits=limits_from_dict(run.get("limits") or {}, str(directory / "run.json")),
+        run=run,
+        limits=limits_from_dict(run.limits or {}, where),
         history=tuple(filter_write_request_records(ledger)),
         probes=tuple(record for record in ledger if record.operation == PROBE),
         reads=tuple(record for record in ledger if record.operation == READ),
@@ -186,8 +174,8 @@ def load_run_data(directory: Path) -> RunData:
         samples=_read_node_samples(directory / "samples.jsonl"),
         final=None if final is None else {table: tuple(rows) for table, rows in final.items()},
         written=read_declared_record_count(directory / "history.jsonl"),
-        state=_read_json_file(directory / "state.json"),
-        altered=_find_hash_mismatches(directory, run),
+        state=None if state is None else RunState.from_json(state, str(directory / "state.json")),
+        altered=tuple(sorted(altered)),
     )
 
 
@@ -201,10 +189,11 @@ def hash_run_data(directory: Path, run_json: Mapping[str, Any]) -> dict[str, str
     return {name: hashlib.sha256(content).hexdigest()[:16] for name, content in parts.items()}
 
 
-def _find_hash_mismatches(directory: Path, run_json: Mapping[str, Any]) -> tuple[str, ...]:
-    if "digests" not in run_json:
-        return ("run.json",) if "finished" in run_json and run_json.get("schema", 0) >= SCHEMA_WITH_STATES else ()
-    return tuple(sorted({name for name, _ in run_json["digests"].items() ^ hash_run_data(directory, run_json).items()}))
+def _find_hash_mismatches(directory: Path, run: RunMetadata, run_json: Mapping[str, Any]) -> tuple[str, ...]:
+    """Name what differs from its digest. The digests are those of the values as they were stored, `run_json`."""
+    if run.digests is None:
+        return ("run.json",) if "finished" in run_json and run.schema >= SCHEMA_WITH_STATES else ()
+    return tuple(sorted({name for name, _ in run.digests.items() ^ hash_run_data(directory, run_json).items()}))
 
 
 def _read_json_file(path: Path) -> Any:
@@ -220,7 +209,7 @@ def _read_json_file(path: Path) -> Any:
 
 def _read_timeline(path: Path, translations: Mapping[str, str]) -> tuple[TimelineEntry, ...]:
     try:
-        return tuple(TimelineEntry(**entry) for entry in restored(_read_json_file(path), translations) or [])
+        return tuple(parse_entry(entry) for entry in restored(_read_json_file(path), translations) or [])
     except TypeError as error:
         raise RunDataIncomplete(
             _("The timeline is damaged"), where=f"{path}: {error}", todo=_("Rehearse again")

@@ -5,8 +5,9 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-from collections.abc import Mapping, Sequence
-from dataclasses import asdict, dataclass, field
+import threading
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -16,9 +17,11 @@ from lab.core.ownership import give_to_sudo_user
 from lab.core.settings import runs_root_folder
 from lab.core.text import _, translations
 from lab.core.wait import deliberate_sleep
-from lab.results.run_data import NodeStateSample, TimelineEntry, hash_run_data
+from lab.results.metadata import RunMetadata, parse_metadata, parse_valid_metadata
+from lab.results.run_data import NodeStateSample, hash_run_data
 from lab.results.seal.runs import RunSignatureCheckResult, sign_run_files, verify_run_signature
 from lab.results.seal.signature import fingerprint, signing_key
+from lab.results.timeline import TimelineEntry
 from lab.results.verdict import Verdict, verdict_from_dict
 
 # 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies; 5: new primaries; 6: used_by
@@ -34,8 +37,9 @@ class RunFolderWriter:
     """The folder of a run in progress. Files are replaced atomically or grow by whole lines, so they stay readable."""
 
     path: Path
-    run: dict[str, Any]
+    run: RunMetadata
     timeline: list[TimelineEntry] = field(default_factory=list)
+    _run_lock: threading.Lock = field(default_factory=threading.Lock, repr=False, compare=False)
 
     @property
     def ledger_path(self) -> Path:
@@ -47,23 +51,24 @@ class RunFolderWriter:
         """The folder for log files of the run."""
         return self.path / "logs"
 
-    def update_run_json(self, **values: Any) -> None:
-        """Add or replace values in the run's metadata file, run.json.
+    def update_run_json(self, change: Callable[[RunMetadata], RunMetadata]) -> None:
+        """Change run.json from any thread: `folder.update_run_json(lambda run: replace(run, problem=text))`.
 
         Chinese translations of the texts are stored too. If the run is finished, its hashes are recomputed.
         """
-        self.run.update(values)
-        self._add_chinese_translations()
-        if self.run["state"] == FINISHED:
-            self.run["digests"] = hash_run_data(self.path, self.run)
-        self.write_json("run.json", self.run)
+        with self._run_lock:
+            self.run = change(self.run)
+            self._add_chinese_translations()
+            if self.run.state == FINISHED:
+                self._add_digests()
+            self.write_json("run.json", self.run.to_json())
 
     def add_to_timeline(self, *entries: TimelineEntry) -> None:
         """Add entries to the timeline, replacing any with the same kind, name, clause and time."""
         identities = {(m.kind, m.name, m.clause, m.time) for m in entries}
         self.timeline = [*(m for m in self.timeline if (m.kind, m.name, m.clause, m.time) not in identities), *entries]
         self.timeline.sort(key=lambda entry: entry.time)
-        self.write_json("timeline.json", [asdict(entry) for entry in self.timeline])
+        self.write_json("timeline.json", [entry.to_json() for entry in self.timeline])
 
     def append_node_sample(self, sample: NodeStateSample) -> None:
         """Append to samples.jsonl one observation of which nodes have the database open."""
@@ -82,19 +87,22 @@ class RunFolderWriter:
         If signing fails, the run is still marked as finished, and `unsealed` in run.json gives the reason.
         """
         self.write_json("verdict.json", verdict.as_dict())
-        self.run.update(state=FINISHED, finished=_now().isoformat(timespec="seconds"))
+        self.run = replace(self.run, state=FINISHED, finished=_now().isoformat(timespec="seconds"))
         try:
             self._sign_and_write_run_json()
         except (BadInput, OSError) as error:
-            self.run.pop("signer", None)
-            self.update_run_json(unsealed=str(error))
+            reason = str(error)
+            self.update_run_json(lambda run: replace(run, signer="", unsealed=reason))
         for link in (self.path.parent / "latest", self.path.parent.parent / "latest"):
             with contextlib.suppress(OSError):  # on Windows, only administrators may make links
                 _replace_symlink(link, self.path)
 
     def _add_chinese_translations(self) -> None:
-        if chinese := translations([self.run, *map(vars, self.timeline)]):
-            self.run["zh"] = chinese
+        if chinese := translations([self.run.to_json(), *(entry.to_json() for entry in self.timeline)]):
+            self.run = replace(self.run, zh=chinese)
+
+    def _add_digests(self) -> None:
+        self.run = replace(self.run, digests=hash_run_data(self.path, self.run.to_json()))
 
     def _sign_and_write_run_json(self) -> None:
         """Sign the run's files, and then write run.json.
@@ -103,9 +111,9 @@ class RunFolderWriter:
         """
         key = signing_key()
         self._add_chinese_translations()
-        self.run["signer"] = fingerprint(key.public_key())
-        self.run["digests"] = hash_run_data(self.path, self.run)
-        text = json.dumps(self.run, ensure_ascii=False, indent=1, default=str) + "\n"
+        self.run = replace(self.run, signer=fingerprint(key.public_key()))
+        self._add_digests()
+        text = json.dumps(self.run.to_json(), ensure_ascii=False, indent=1, default=str) + "\n"
         sign_run_files(self.path, key, text)
         write_atomically(self.path / "run.json", text)
 
@@ -122,44 +130,28 @@ class StoredRun:
     """
 
     path: Path
-    run: Mapping[str, Any]
+    run: RunMetadata
     verdict: Verdict | None
     seal: RunSignatureCheckResult = RunSignatureCheckResult()
 
     @property
     def finished_or_unfinished(self) -> str:
         """The run's state: "finished", or "unfinished" if it was killed or is still running."""
-        return FINISHED if self.run.get("state") == FINISHED and self.verdict else "unfinished"
+        return FINISHED if self.run.state == FINISHED and self.verdict else "unfinished"
 
 
-def create_run_folder(
-    procedure: str,
-    runs_folder: Path | None = None,
-    *,
-    trigger: str,
-    target: str,
-    engine: str,
-    limits: Mapping[str, Any],
-    **values: Any,
-) -> RunFolderWriter:
-    """Create a run's folder below `runs_folder` (by default `runs/`), and its `run.json` with these values."""
+def create_run_folder(run: RunMetadata, runs_folder: Path | None = None) -> RunFolderWriter:
+    """Create a run's folder below `runs_folder` (by default `runs/`), and its run.json.
+
+    This sets the run's `schema`, `state` and `started`.
+    """
     started = _now()
-    run = {
-        "schema": SCHEMA,
-        "state": RUNNING,
-        "procedure": procedure,
-        "trigger": trigger,
-        "target": target,
-        "engine": engine,
-        "started": started.isoformat(timespec="seconds"),
-        "limits": dict(limits),
-        **values,
-    }
     folder = RunFolderWriter(
-        create_dated_folder((runs_folder or ensure_private_runs_folder()) / procedure, started), run
+        create_dated_folder((runs_folder or ensure_private_runs_folder()) / run.procedure, started), run
     )
     folder.log_folder.mkdir()
-    folder.update_run_json()
+    start_time = started.isoformat(timespec="seconds")
+    folder.update_run_json(lambda run: replace(run, schema=SCHEMA, state=RUNNING, started=start_time))
     return folder
 
 
@@ -191,7 +183,7 @@ def stored_measurements(procedure: str | None = None) -> list[StoredRun]:
 def list_runs_in_folder(root: Path, procedure: str = "*") -> list[StoredRun]:
     """Return the runs stored below `root`, oldest first."""
     runs = [run for path in root.glob(f"{procedure}/*") if (run := read_stored_run(path))]
-    return sorted(runs, key=lambda run: (str(run.run.get("started")), run.path.name))
+    return sorted(runs, key=lambda run: (run.run.started, run.path.name))
 
 
 def find_run(name: str | None) -> Path:
@@ -263,15 +255,16 @@ def read_stored_run(path: Path) -> StoredRun | None:
         return None
     sealed = verify_run_signature(path, quick=True)
     try:
-        run, verdict = (
-            dict(json.loads((path / "run.json").read_text(encoding="utf-8"))),
-            read_verdict_ignoring_signature(path),
-        )
+        values = dict(json.loads((path / "run.json").read_text(encoding="utf-8")))
+        verdict = read_verdict_ignoring_signature(path)
         if sealed.changes:  # anything may stand there, and the lists must still be able to name the run
-            run |= {"git": {}, "wanted": [], "started": str(run.get("started"))}
+            run = parse_valid_metadata(values)
+            run = replace(run, git=None, wanted=())
+        else:
+            run = parse_metadata(values)
         return StoredRun(path, run, verdict and sealed.downgrade_if_untrusted(verdict), sealed)
     except (ValueError, TypeError, RunDataIncomplete):
-        return StoredRun(path, {"procedure": path.parent.name}, None, sealed)
+        return StoredRun(path, RunMetadata(procedure=path.parent.name), None, sealed)
 
 
 def create_dated_folder(parent: Path, started: datetime) -> Path:

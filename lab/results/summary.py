@@ -14,9 +14,11 @@ from lab.results.checkers.availability import (
     has_waited_for_repair,
     successful_planned_stops,
 )
+from lab.results.details import FaultDetail
 from lab.results.failovers import idempotency_key_for_reentry, list_operations_lost_in_failovers
 from lab.results.history import first_success_per_operation
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome
 
 HEADINGS = {"broke": _("What broke"), "noticed": _("What users noticed"), "lost": _("What was lost")}
@@ -79,13 +81,13 @@ def summarise_run(run_data: RunData, findings: Sequence[Finding]) -> dict[str, s
     }
 
 
-def describe_fault(entry: TimelineEntry) -> Text:
+def describe_fault(entry: TimelineEntry[FaultDetail]) -> Text:
     """Describe an injected fault with its servers, or name what a test did in `Hospital.disturbance`."""
-    if not (hosts := [host for host in str(entry.detail.get("host", "")).split(", ") if host]):
+    if not (hosts := [host for host in (entry.detail.host or "").split(", ") if host]):
         return translate_status_word(entry.name)
     listed = COMMA.join(hosts[:MAX_LISTED])
     listed = _("{} and {} more").format(listed, len(hosts) - MAX_LISTED) if hosts[MAX_LISTED:] else listed
-    return _("{} ({})").format(entry.detail.get("title", entry.name), PLACES.get(entry.detail.get("role", ""), listed))
+    return _("{} ({})").format(entry.detail.title or entry.name, PLACES.get(entry.detail.role or "", listed))
 
 
 def describe_wait_for_repair(groups: Sequence[GroupOutage]) -> Iterator[Text]:
@@ -97,8 +99,8 @@ def describe_wait_for_repair(groups: Sequence[GroupOutage]) -> Iterator[Text]:
 
 
 def _describe_what_broke(run_data: RunData) -> Iterator[Text]:
-    entries = run_data.timeline_entries("fault", "loss", "change")
-    injected = [entry for entry in entries if entry.detail.get("host")]
+    entries = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE)
+    injected = [entry for entry in entries if entry.detail.host]
     if not injected:
         yield _("No fault was injected.")
     for number, entry in enumerate(entries[:MAX_LISTED]):
@@ -122,7 +124,7 @@ def _describe_what_users_noticed(run_data: RunData, findings: Mapping[str, Findi
         else:
             yield from map(_describe_group_outage, groups)
             yield from describe_wait_for_repair(groups)
-        if len(run_data.timeline_entries("planned_stop")) > len(successful_planned_stops(run_data)):
+        if len(run_data.timeline_entries(Kind.PLANNED_STOP)) > len(successful_planned_stops(run_data)):
             yield _("Something failed during a planned stop, so all of that stop counts as an outage.")
         if stops := [_("{0:.2f} s for the {1} clients").format(g.planned_s, g.name) for g in groups if g.planned_s]:
             sentence = _("The longest planned stop was {} (limit {:g} s).")
@@ -163,11 +165,13 @@ def _describe_what_was_lost(run_data: RunData, findings: Mapping[str, Finding]) 
 
 
 def _describe_restore(run_data: RunData) -> Iterator[Text]:
-    if not run_data.timeline_entries("restore"):
+    if not run_data.timeline_entries(Kind.RESTORE):
         return
     yield _("The main database was restored from its backup.")
-    backups = [step.time for step in run_data.timeline_entries("step") if step.clause == run_data.required_steps.backup]
-    losses, answers = run_data.timeline_entries("loss"), first_success_per_operation(run_data.history)
+    backups = [
+        step.time for step in run_data.timeline_entries(Kind.STEP) if step.clause == run_data.required_steps.backup
+    ]
+    losses, answers = run_data.timeline_entries(Kind.LOSS), first_success_per_operation(run_data.history)
     if backups and losses and not any(backups[0] < answer.time < losses[0].time for answer in answers):
         yield _("No client worked between that backup and the failure; such work would have been lost.")
 
@@ -188,6 +192,6 @@ def _describe_loss_in_failover(run_data: RunData, finding: Finding) -> Iterator[
 
 
 def _was_transport_stopped(run_data: RunData, time: float) -> bool:
-    entries = run_data.timeline_entries("fault", "loss", "change", "heal")
+    entries = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE, Kind.HEAL)
     last_kind = {entry.name: entry.kind for entry in entries if entry.time < time}
     return any(last_kind.get(fault, "heal") != "heal" for fault in TRANSPORT_FAULTS)

@@ -18,6 +18,7 @@ from lab.replica.site.left_out import LeftOut
 from lab.replica.site.site import Site
 from lab.replica.snapshot import Snapshot, read_snapshot
 from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome, post_and_classify
+from lab.results.run_state import TableRows
 from lab.sample.his.audit import Row, diff_snapshots_with_related_rows, rows_for_final_state_file
 from lab.sample.operations import PATHS, REFERENCES
 from lab.sample.writes import OPENING_TABLES, RECOMPUTED, SampleRowChangeRules
@@ -121,9 +122,10 @@ class SampleDatabase:
 
     def compare_snapshots(
         self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]
-    ) -> Mapping[str, Any]:
+    ) -> Mapping[str, TableRows]:
         """Return the rows from before and after a run that the checkers need to verify the data."""
-        return diff_snapshots_with_related_rows(before, after, requests)
+        tables = diff_snapshots_with_related_rows(before, after, requests)
+        return {name: TableRows.from_json(table) for name, table in tables.items()}
 
     def final_rows(self, before: Snapshot, after: Snapshot) -> Mapping[str, Sequence[Row]]:
         """Return the rows written between two snapshots, and all invoices and refunds."""

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from lab.core.text import _
 from lab.rehearsal.context import RunContext
+from lab.results.details import SpoiledInvoicesDetail
 from lab.results.history import first_success_per_operation, load_write_request_records
+from lab.results.timeline import Kind, select_entries
 from lab.sample.outpatients import next_invoice_numbers
 
 
@@ -23,8 +25,8 @@ def set_invoice_numbers_from_paper(context: RunContext) -> str:
         spoiled += [{"cashier": cashier, "invoice_no": invoice_no} for invoice_no in skipped]
     if numbers:
         context.lab.exec(context.lab.topology.group("standby")[0].name, command)
-    context.record.add_timeline_entry("spoiled_invoices", context.record.now(), forms=spoiled)
-    entries = (entry for entry in context.record.folder.timeline if entry.kind == "spoiled_invoices")
-    of_all_failovers = [form for entry in entries for form in entry.detail["forms"]]
+    context.record.add_timeline_entry(Kind.SPOILED_INVOICES, context.record.now(), SpoiledInvoicesDetail(forms=spoiled))
+    entries = select_entries(context.record.folder.timeline, Kind.SPOILED_INVOICES)
+    of_all_failovers = [form for entry in entries for form in entry.detail.forms]
     context.reads.append(lambda: {"spoiled_invoices": of_all_failovers})
     return _("{} cashiers set their numbers; {} forms spoiled").format(len(numbers), len(spoiled))

@@ -28,6 +28,8 @@ from lab.rehearsal.targets import FaultAndTarget, Target
 from lab.replica.docker.array import HEALTHY, array_status, read_controller_status
 from lab.replica.faults import disks_lost
 from lab.replica.playbook import run_playbook
+from lab.results.details import HostDetail, PhaseDetail
+from lab.results.timeline import NO_DETAIL, Kind
 from lab.sample.desktop_day import CashierPcSimulation
 from lab.sample.emergency_day import PATIENT_COUNT, OutpatientSimulation
 
@@ -77,7 +79,7 @@ class FullEscalation:
         """Stop the clients before the backup, which would miss any later operation."""
         self._backup_on = self.context.sampler.active_node or ""
         self.context.clients.close()
-        self.context.record.add_timeline_entry("clients_stopped", self.context.record.now())
+        self.context.record.add_timeline_entry(Kind.CLIENTS_STOPPED, self.context.record.now(), NO_DETAIL)
         return "tonight; every client is stopped before the backup begins"
 
     def find_the_disks_blank(self) -> str:
@@ -203,7 +205,8 @@ class FullEscalation:
         )
         begin, log = record.now(), f"{record.folder.path.name}-restore"
         run_playbook(lab, RESTORE, {"restore_on": self._backup_on}, log_name=log)
-        record.add_timeline_entry("restore", begin, name="restore", until=record.now(), host=self._backup_on)
+        detail = HostDetail(host=self._backup_on)
+        record.add_timeline_entry(Kind.RESTORE, begin, detail, name="restore", until=record.now())
         disks_lost.delete_backups_of_wiped_disks(lab)
         return f"{repair()}; it was restored from the backup of {self._backup_on}"
 
@@ -235,9 +238,8 @@ class FullEscalation:
         self, change: str, name: str, begin: float, *, until: float | None = None, who: str = "", evidence: str = ""
     ) -> None:
         end = self.context.record.now() if until is None else until
-        self.context.record.add_timeline_entry(
-            "phase", begin, name=name, until=end, change=change, who=who, evidence=evidence
-        )
+        detail = PhaseDetail(change=change, who=who, evidence=evidence)
+        self.context.record.add_timeline_entry(Kind.PHASE, begin, detail, name=name, until=end)
 
     def _run_time(self, iso: str) -> float:
         return self.context.record.unix_time_to_run_seconds(datetime.fromisoformat(iso).timestamp())

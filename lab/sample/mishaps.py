@@ -36,6 +36,8 @@ from lab.replica.faults.processes import (
 )
 from lab.replica.playbook import run_playbook
 from lab.results.checkers.procedure import AGAIN, BROKEN_OFF, LISTED, REFUSED
+from lab.results.details import AttemptDetail
+from lab.results.timeline import Kind
 from lab.sample.emergency_day import OutpatientSimulation
 from lab.services.emergency.business import CALL_TIMEOUT_S
 
@@ -294,7 +296,6 @@ class Mishaps:
     def _record_attempt(self, name: str, wanted: str, result: CompletedCommand) -> None:
         lines = (result.stderr.strip() or result.stdout.strip()).splitlines()
         last = (lines or [""])[-1][:400]
-        self.context.record.add_timeline_entry(
-            "attempt", self.context.record.now(), name=name, wanted=wanted, status=result.status, said=last
-        )
+        detail = AttemptDetail(wanted=wanted, status=result.status, said=last)
+        self.context.record.add_timeline_entry(Kind.ATTEMPT, self.context.record.now(), detail, name=name)
         self.context.record.say(f"{name}: {last[:150]}")

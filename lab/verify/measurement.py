@@ -23,6 +23,7 @@ from lab.results.history import ClientRequestState
 from lab.results.report.phases import seconds_from_fault_to_each_event
 from lab.results.report.table import failure_reasons
 from lab.results.run_data import OVERLOAD_CPU_PRESSURE, RunData, load_run_data
+from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome, Verdict
 
 ABORT, HEALTH, OUTAGE, WAIT = "completed", "steady-state", "outage", "wait"  # keys of `Measurement.failures`
@@ -127,7 +128,7 @@ def read_measurement(run: RunResult, pressure_between: Callable[[float, float], 
         fault, phases = data.faults[0], seconds_from_fault_to_each_event(data)
         period = (fault.time, max(fault.end, fault.time + max(outage_s or 0, MIN_PERIOD_S)))
         begin, end = (wait_begin, wait_begin + wait_s) if is_late else period
-        epoch = data.states_before_and_after["unix"] - data.states_before_and_after["time"]
+        epoch = data.states_before_and_after.unix - data.states_before_and_after.time
         if (measured := pressure_between(epoch + begin, epoch + end)) is not None:
             pressure = measured
     is_about_time = is_late or not {ABORT, HEALTH} & failures.keys()  # Ansible's load switches no fencing off
@@ -139,7 +140,7 @@ def read_measurement(run: RunResult, pressure_between: Callable[[float, float], 
         outage_limit_s=verdict.figures.get("outage_limit_s"),
         cpu_pressure=data.cpu_pressure if verdict.starved else pressure,
         overloaded=verdict.starved or (is_about_time and (pressure or 0) > OVERLOAD_CPU_PRESSURE),
-        has_begun=bool(data.timeline_entries("fault")),
+        has_begun=bool(data.timeline_entries(Kind.FAULT)),
         diagnosis=next(iter(verdict.diagnosis), "") if failures else "",
         oracle_errors=dict(Counter(mask_data_in_error(error[0].strip()) for error in errors if error).most_common()),
         phases_s=phases,
@@ -154,7 +155,7 @@ def _list_waits_for_broken_program(data: RunData) -> list[float]:
     The wait of a probe shows steadily how long the load balancer needs to give the broken one up.
     """
     waits = []
-    for fault in data.timeline_entries("fault"):
+    for fault in data.timeline_entries(Kind.FAULT):
         if not isinstance(load_fault_definitions().get(fault.name), ApplicationInstanceFault):
             continue
         for probe in attempts_from_ledger(data.probes):
@@ -172,7 +173,7 @@ def _add_response_times(result: Measurement, data: RunData) -> Measurement:
             answers = times.setdefault(attempt.operation, [])
             if attempt.phase is ClientRequestState.OK:
                 answers.append(round(1000 * attempt.seconds, 1))
-    cores, limit_s = data.run.get("replica_cores"), data.limits.added_latency_s
+    cores, limit_s = data.run.replica_cores, data.limits.added_latency_s
     return replace(result, times_ms=times, errors=errors, replica_cores=cores, added_latency_limit_s=limit_s)
 
 
@@ -193,11 +194,11 @@ def _list_failures(verdict: Verdict, data: RunData) -> Iterator[tuple[str, tuple
 
 def _classify(finding: Finding, data: RunData) -> FailureKind:
     name, checker = finding.checker, CHECKERS.get(finding.checker)
-    if data.run.get("crash") or (finding.verdict is Outcome.UNKNOWN and name != ABORT):
+    if data.run.crash or (finding.verdict is Outcome.UNKNOWN and name != ABORT):
         return FailureKind.UNKNOWN
     if name in SPLIT_BRAIN or (checker and checker.heading is CheckerCategory.DATA):
         return FailureKind.DATA
-    follows_abort = name in (ABORT, "steps-in-order") and data.run.get("problem")
+    follows_abort = name in (ABORT, "steps-in-order") and data.run.problem
     is_timed = checker and (checker.timed or checker.heading is CheckerCategory.OUTAGE)
     return FailureKind.TIME if follows_abort or is_timed else FailureKind.STATE
 

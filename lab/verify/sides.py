@@ -33,6 +33,7 @@ from lab.replica.site.site import Site
 from lab.replica.workload.config import RateAndTimeouts
 from lab.results.checkers.checker import CHANGE
 from lab.results.run_data import load_run_data
+from lab.results.timeline import Kind
 from lab.verify.comparison import MIN_ANSWERS
 from lab.verify.measurement import WITHOUT_FAULT
 
@@ -93,8 +94,8 @@ class LocallyBuiltReplica:
         """Serve the scenario's clients long enough to measure response times. Raise LabBusy if it is in use."""
         scenario = replace(scenario, quick_final_check=True)
         run = self.run_rehearsal_function(wait_for_enough_answers, scenario)
-        start = load_run_data(run.path).timeline_entries("steady")
-        if self.is_unchanged and not self.may_start_unhealthy and start and not start[0].detail["healthy"]:
+        start = load_run_data(run.path).timeline_entries(Kind.STEADY)
+        if self.is_unchanged and not self.may_start_unhealthy and start and not start[0].detail.healthy:
             self.may_start_unhealthy = True  # the change may be the repair
             return self.serve_without_fault(scenario)
         return run
@@ -189,7 +190,8 @@ def wait_for_enough_answers(hospital: Hospital) -> None:
     context.record.say(WITHOUT_FAULT)
     with hospital.disturbance(WITHOUT_FAULT):
         begin = context.record.now() + 1  # an earlier answer may belong to a request from before this period
-        context.record.folder.update_run_json(replica_cores=_measure_cores_in_use(hospital.lab, MIN_MEASURING_S))
+        cores = _measure_cores_in_use(hospital.lab, MIN_MEASURING_S)
+        context.record.folder.update_run_json(lambda run: replace(run, replica_cores=cores))
         with suppress(TimedOut):  # the comparison names the operations that lack answers
             wait_until(has_enough, MAX_MEASURING_S - MIN_MEASURING_S, _("every kind of operation"), interval=0.5)
     context.disturbed = False

@@ -232,9 +232,7 @@ def changes(options: Options, run: str | None, count: int, seed: int, record: bo
     summary = "\n".join((*missed, f"{count - len(missed)} of {count} random changes were noticed"))
     click.echo(json.dumps([asdict(trial) for trial in tried], indent=1) if options.json else summary)
     if record:
-        record_output(
-            [f"changed run: {run_data.run['procedure']}, {run_data.run['trigger']}", summary], run_data.run["engine"]
-        )
+        record_output([f"changed run: {run_data.run.procedure}, {run_data.run.trigger}", summary], run_data.run.engine)
     return 0 if count - len(missed) >= NOTICED_SHARE * count else 1
 
 

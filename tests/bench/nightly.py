@@ -29,6 +29,7 @@ from lab.replica.faults.processes import (
 )
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.provision import Lab
+from lab.results.timeline import Detail, EntryKind
 from tests.bench.figures import two_digits
 from tests.bench.filling import fill
 
@@ -60,7 +61,7 @@ class Quiet:
         return time.monotonic()
 
     def add_timeline_entry(
-        self, kind: str, time: float, *, name: str = "", until: float | None = None, **detail: Any
+        self, kind: EntryKind[Detail], time: float, detail: Detail, *, name: str = "", until: float | None = None
     ) -> None:
         """Discard the event."""
 

@@ -22,18 +22,18 @@ def format_newest_runs(runs: Iterable[StoredRun]) -> str:
     newest = {
         (verdict.procedure, verdict.trigger, verdict.target): (stored.run, verdict)
         for stored in runs
-        if (verdict := stored.verdict) and stored.run.get("wanted") and not stored.run.get("site")
+        if (verdict := stored.verdict) and stored.run.wanted and not stored.run.site
     }
     if not newest:
         raise BadInput("No finished rehearsal of the sample hospital is stored", todo="Run `lab rehearse`")
     metadata = [run for run, _ in newest.values()]
-    if len({run["engine"] for run in metadata}) > 1:
+    if len({run.engine for run in metadata}) > 1:
         raise BadInput("The runs used several database engines", todo="Keep only one engine's runs in runs/")
     conditions = format_conditions(
-        dates=[run["started"][:10] for run in metadata],
-        versions=[format_version(run.get("versions", {}), run.get("git", {})) for run in metadata],
-        engines=[run["engine"] for run in metadata],
-        machines=[run.get("machine", "not recorded") for run in metadata],
+        dates=[run.started[:10] for run in metadata],
+        versions=[format_version(run.versions, run.git.to_json() if run.git else {}) for run in metadata],
+        engines=[run.engine for run in metadata],
+        machines=[run.machine or "not recorded" for run in metadata],
     )
     return "\n".join([conditions, "", HEADING, "|---" * 8 + "|", *(_format_row(newest[k][1]) for k in sorted(newest))])
 

@@ -16,6 +16,8 @@ from lab.rehearsal.targets import FaultAndTarget, Target
 from lab.replica.docker.array import scrub_and_repair_disks
 from lab.replica.provision import Lab
 from lab.results.checkers.checker import SOAK
+from lab.results.details import ScrubDetail
+from lab.results.timeline import EntryKind, Kind
 
 PROCEDURE = "3.1.1-array"
 FAULTS = (
@@ -64,7 +66,11 @@ def one_after_the_other(context: RunContext, injections: list[FaultAndTarget]) -
         context.heal_faults()
         context.power_on_and_wait_steady("between")
         if injection.fault == "corrupt-disk":
-            record.add_timeline_entry("found", record.now(), name="rot", **scrub_and_repair_disks(topology))
+            begin = record.now()
+            scrub = ScrubDetail.from_json(scrub_and_repair_disks(topology))
+            record.add_timeline_entry(EntryKind("found", ScrubDetail), begin, scrub, name="rot")
         context.wait_for_service(settle=0.0)
     context.copy_audit.run_and_record_comparison("mirror", "LUN", lambda: compare_disks(context.lab))
-    record.add_timeline_entry("scrub", record.now(), name="scrub", **scrub_and_repair_disks(topology))
+    record.add_timeline_entry(
+        Kind.SCRUB, record.now(), ScrubDetail.from_json(scrub_and_repair_disks(topology)), name="scrub"
+    )

@@ -10,6 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from lab.core.errors import BadInput
+from lab.results.metadata import parse_metadata
 from lab.results.store import StoredRun
 from lab.results.verdict import verdict_from_dict
 from tests.bench import commands, recording, takeover
@@ -30,7 +31,7 @@ def page(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def make_run(date: str, outcome: str, trigger: str = "freeze", **metadata: Any) -> StoredRun:
     names = {"procedure": "3.1-one-node", "trigger": trigger, "target": "active", "engine": "standin"}
     verdict = verdict_from_dict({**names, "schema": 1, "verdict": outcome, "findings": [], "figures": {}, "limits": {}})
-    return StoredRun(Path(), {**names, "started": date, "wanted": [trigger], **metadata}, verdict)
+    return StoredRun(Path(), parse_metadata({**names, "started": date, "wanted": [trigger], **metadata}), verdict)
 
 
 def test_every_benchmark_can_record() -> None:

@@ -18,6 +18,7 @@ from lab.replica.health.runner import list_checks_for_server, run_checks
 from lab.replica.health.targets import make_replica_health_check_targets
 from lab.replica.health.versions import read_versions_and_timeouts_by_group
 from lab.replica.provision import Lab
+from lab.results.metadata import RunMetadata
 
 pytestmark = pytest.mark.lab
 FILE, SHIM = "/tmp/planted", "/usr/local/sbin/date"  # containers share the machine's clock
@@ -104,7 +105,8 @@ def test_a_steady_replica_is_ready(lab: Lab, facts: dict) -> None:
 @pytest.mark.thorough
 @pytest.mark.parametrize("symptom", PLANTED)
 def test_a_planted_fault_is_reported(lab: Lab, facts: dict, symptom: str) -> None:
-    planted, rehearsed = PLANTED[symptom], {"facts": facts, "plan_hash": "of another plan"}
+    planted = PLANTED[symptom]
+    rehearsed = RunMetadata(facts=facts, plan_hash="of another plan")
     host = planted.on or str(lab.find_active_node())
     (server,) = (
         server

@@ -9,6 +9,7 @@ from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.replica.provision import Lab
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from tests.mutants.live_mutant import Harm
 from tests.mutants.mutations import changed_mark, last
 
@@ -59,5 +60,5 @@ def in_every_copy(statement: str) -> Harm:
 
 def with_difference(run: RunData, kind: str, **difference: Any) -> RunData:
     """Plant a difference into a stored run's last comparison of this kind of copy."""
-    mark = last(mark for mark in run.timeline_entries("comparison") if mark.detail["copy"] == kind)
+    mark = last(mark for mark in run.timeline_entries(Kind.COMPARISON) if mark.detail.copy == kind)
     return changed_mark(run, mark, differences=[difference])

@@ -14,7 +14,10 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.results.checkers.judge import compute_run_verdict
+from lab.results.records import Record
 from lab.results.run_data import RunData
+from lab.results.run_state import TableRows
+from lab.results.timeline import NO_DETAIL
 from lab.results.verdict import Outcome
 
 NOTICED_SHARE = 0.95
@@ -43,8 +46,9 @@ def random_changes(run: RunData, count: int, seed: int) -> Iterator[Change]:
 
 def _lists(run: RunData) -> Iterator[Place]:
     yield from (("history",), ("timeline",), ("samples",), *(("final", table) for table in run.final or ()))
-    for table, sides in (run.state or {}).get("tables", {}).items():
-        yield from (("state", "tables", table, side) for side in ("before", "after") if side in sides)
+    for table, sides in run.state.tables.items() if run.state else ():
+        if isinstance(sides, TableRows):
+            yield from (("state", "tables", table, side) for side in ("before", "after"))
 
 
 def _mutate_record(records: list[Any], index: int, rng: Random) -> tuple[str, list[Any]]:
@@ -75,6 +79,9 @@ def _different_value(value: Any, rng: Random) -> Any:
 
 
 def _parts(value: Any) -> Mapping[Any, Any]:
+    if isinstance(value, Record):  # only what is stored can be changed
+        stored = value.to_json()
+        return {name: part for name, part in vars(value).items() if part or name in stored}
     if is_dataclass(value):
         return vars(value)
     return value if isinstance(value, Mapping) else dict(enumerate(value)) if isinstance(value, list | tuple) else {}
@@ -82,7 +89,8 @@ def _parts(value: Any) -> Mapping[Any, Any]:
 
 def _fields(value: Any) -> Iterator[Place]:
     for name, part in _parts(value).items():
-        yield from ((name, *below) for below in list(_fields(part)) or [()])
+        if part != NO_DETAIL:
+            yield from ((name, *below) for below in list(_fields(part)) or [()])
 
 
 def _value_at(value: Any, place: Place) -> Any:

@@ -6,9 +6,13 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from typing import Any, TypeVar
 
+from lab.results.details import StepDetail
 from lab.results.history import ClientRequestState, LedgerRecord, first_success_per_operation
-from lab.results.run_data import NodeStateSample, Row, RunData, TimelineEntry
+from lab.results.run_data import NodeStateSample, Row, RunData
+from lab.results.run_state import RunState, TableRows
+from lab.results.timeline import Kind, TimelineEntry
 from tests.mutants.mutant import NothingToBreak
+from tests.stored_values import with_detail
 
 Thing = TypeVar("Thing")
 
@@ -37,7 +41,7 @@ def without_row(run: RunData, table: str, row: Row) -> RunData:
 
 def data(run: RunData, table: str, side: str = "after") -> list[Row]:
     """Return the rows of a sample table in state.json, with all columns."""
-    return list(run.states_before_and_after["tables"][table][side])
+    return list(getattr(run.states_before_and_after.tables_as(TableRows)[table], side))
 
 
 def acknowledged_state_row(run: RunData, table: str, which: Callable[[Row], Any] = bool) -> Row:
@@ -68,7 +72,8 @@ def with_state(run: RunData, place: Sequence[str], value: Any) -> RunData:
         values = {**within, name: changed(within[name], *below) if below else value}
         return {key: item for key, item in values.items() if item is not None}
 
-    if (state := changed(run.states_before_and_after, *place)) == run.states_before_and_after:
+    state = RunState.from_json(changed(run.states_before_and_after.to_json(), *place))
+    if state == run.states_before_and_after:
         raise NothingToBreak
     return replace(run, state=state)
 
@@ -113,9 +118,7 @@ def with_marks(run: RunData, kind: str, change: Callable[[TimelineEntry], Timeli
 
 def changed_mark(run: RunData, mark: TimelineEntry, **detail: Any) -> RunData:
     """Update the detail of a timeline mark."""
-    return with_marks(
-        run, mark.kind, lambda other: replace(other, detail={**other.detail, **detail}) if other is mark else other
-    )
+    return with_marks(run, mark.kind, lambda other: with_detail(other, **detail) if other is mark else other)
 
 
 def without_mark(run: RunData, mark: TimelineEntry) -> RunData:
@@ -128,10 +131,10 @@ def with_samples(run: RunData, change: Callable[[NodeStateSample], NodeStateSamp
     return replace(run, samples=tuple(map(change, run.samples)))
 
 
-def step(run: RunData, which: Callable[[TimelineEntry], Any] = bool) -> TimelineEntry:
+def step(run: RunData, which: Callable[[TimelineEntry[StepDetail]], Any] = bool) -> TimelineEntry:
     """Return the middle one of the matching lettered steps of the run's procedure."""
     steps = [
-        mark for mark in run.timeline_entries("step") if mark.clause in run.required_steps.procedure and which(mark)
+        mark for mark in run.timeline_entries(Kind.STEP) if mark.clause in run.required_steps.procedure and which(mark)
     ]
     return middle(steps)
 

@@ -84,7 +84,7 @@ def only_killers(results: Iterable[Result]) -> set[str]:
 def _judge_mutant(mutant: Mutant, runs: Iterable[_Run]) -> Result:
     for run in runs:
         metadata = run.run_data.run
-        fits = (metadata.get("procedure"), "site" in metadata) == (mutant.procedure, mutant.site)
+        fits = (metadata.procedure, bool(metadata.site)) == (mutant.procedure, mutant.site)
         if not fits or mutant.checker not in run.passes:
             continue
         try:

@@ -54,7 +54,7 @@ def test_every_step_is_performed_and_nothing_is_lost(bad_day: list[RunResult]) -
 
 def test_no_time_limit_is_over_three_times_the_plans(bad_day: list[RunResult]) -> None:
     for run in bad_day:
-        plan = load_run_data(run.path).run["plan_limits"]
+        plan = load_run_data(run.path).run.plan_limits
         assert [name for name in plan if name.endswith("_s") and run.verdict.limits[name] > 3 * plan[name]] == []
 
 

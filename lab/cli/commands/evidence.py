@@ -90,9 +90,7 @@ def write_audit_evidence_folder(
         dossier = (
             write_measurement_dossier(chosen, out, forms, say)
             if is_measurement(chosen[0].run)
-            else writer.write_signed_audit_documents(
-                chosen, out, forms, _criteria(options, chosen[-1].run["engine"]), say
-            )
+            else writer.write_signed_audit_documents(chosen, out, forms, _criteria(options, chosen[-1].run.engine), say)
         )
     answer = {"folder": str(out), "pdf": str(out / writer.PDF), "fingerprint": dossier.signer, "digest": dossier.digest}
     witness = _("key fingerprint: {}\ndigest of the records: {}").format(dossier.signer, dossier.digest)

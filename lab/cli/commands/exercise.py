@@ -24,6 +24,7 @@ from lab.replica.site.loader import read_site
 from lab.replica.site.sensitive import readable_sensitive_file_warnings
 from lab.replica.site.site import Site
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.metadata import ExerciseSetting
 from lab.results.report.table import print_verdicts
 from lab.results.run_data import load_run_data
 from lab.results.store import read_verdict_checking_signature
@@ -237,7 +238,8 @@ def _show_exercise_result(options: Options, run_folder: Path) -> int:
     run_data, verdict = load_run_data(run_folder), read_verdict_checking_signature(run_folder)
     if verdict is None:
         raise BadInput(_("The run has no verdict"), where=str(run_folder))
-    setting = run_data.run.get("exercise", {})
+    # A run that ended before the exercise began has no setting.
+    setting = run_data.run.exercise or ExerciseSetting(departments=(), inpatient=(), trial=False)
     if not options.json:
         stored = {row["op_key"] for row in (run_data.final or {}).get("operations", ())}
         last = exercise_results.load_timeline(find_previous_exercise(run_data.run))
@@ -250,7 +252,7 @@ def _show_exercise_result(options: Options, run_folder: Path) -> int:
     lines = [
         *further,
         tried
-        if setting.get("trial")
+        if setting.trial
         else _("`lab evidence {}` writes the papers to sign.").format(shlex.quote(str(run_folder))),
     ]
     options.print_json_or_text({"run": str(run_folder), **verdict.as_dict()}, LINES.join(lines))

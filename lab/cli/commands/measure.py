@@ -90,9 +90,9 @@ def command(
         if any((targets, user, table, rto, rpo is not None, texts, duration, timeout, oracle_client)):
             raise BadInput(_("--finish takes only --password-file"), todo=_("The run has its other settings"))
         with lock_unfinished_run(path := find_run(unfinished)) as run:
-            if run.get("oracle_client"):
+            if run.oracle_client:
                 load_oracle_client()
-            return _finish_and_print(path, Account(run["user"], password_file), password_file)
+            return _finish_and_print(path, Account(run.user, password_file), password_file)
     if rpo is not None and table is None:
         raise BadInput(_("--rpo needs --table"), todo=_("Without rows, no loss can be counted"))
     if oracle_client:
@@ -148,7 +148,7 @@ def _display(recorder: Recorder, watch: Watch) -> None:
     _say(labelled("PID", os.getpid()))
     for warning in watch.warnings:
         _say(_("warning: {}").format(warning))
-    if planned_s := recorder.folder.run["planned_s"]:
+    if planned_s := recorder.folder.run.as_measurement().planned_s:
         _say(_("Type a line to mark the timeline. It ends after {:g} s; an earlier end is no pass.").format(planned_s))
     else:
         _say(_("Type a line to mark the timeline. Ctrl-C ends the measurement."))

@@ -16,6 +16,7 @@ from lab.core.installation import require_linux
 from lab.core.settings import runs_root_folder
 from lab.core.terms import translate_status_word
 from lab.core.text import _, escaped, labelled
+from lab.results.metadata import RunMetadata
 from lab.results.report.merge import import_runs_and_pick_per_rehearsal
 from lab.results.report.page import write_report
 from lab.results.report.table import print_runs, print_trends, print_verdicts
@@ -79,7 +80,7 @@ def command(
     echo(json.dumps({"run": str(path), "report": str(page)}) if as_json else str(page))
     return EXIT_STATUS[
         warn_about_untrusted_signatures(
-            [StoredRun(path, {}, read_verdict_checking_signature(path), verify_run_signature(path))]
+            [StoredRun(path, RunMetadata(), read_verdict_checking_signature(path), verify_run_signature(path))]
         )
     ]
 

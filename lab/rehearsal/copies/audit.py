@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
-from dataclasses import asdict, dataclass, field
+from dataclasses import dataclass, field
 from functools import partial
 
 import oracledb
@@ -29,6 +29,8 @@ from lab.replica.comparison import (
 from lab.replica.provision import Lab
 from lab.replica.site.operation import LEDGER
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
+from lab.results.details import ComparisonDetail, CopyDifference
+from lab.results.timeline import Kind
 from lab.services.emergency.tables import list_transaction_tables
 
 TIMEOUT_S = 30.0  # for a database that is still starting
@@ -103,7 +105,7 @@ class DatabaseCopyVerifier:
 
         It is False in runs with real people and in `lab verify`, where any data may change at any time.
         """
-        return self.record.folder.run.get("purpose") not in (CHANGE, *WITH_PEOPLE)
+        return self.record.folder.run.purpose not in (CHANGE, *WITH_PEOPLE)
 
     def run_and_record_comparison(
         self, kind: str, name: str, compare: Callable[[], CopyVersusSourceResult], at: float | None = None
@@ -121,8 +123,14 @@ class DatabaseCopyVerifier:
                 result = compare()
             except UnreadableDatabaseCopy as error:
                 result = CopyVersusSourceResult().add_difference(error.format_one_line(), "unreadable")
-        detail = {"copy": kind, "seconds": round(self._seconds, 2), **asdict(result)}
-        self.record.add_timeline_entry("comparison", begin if at is None else at, name=name, **detail)
+        detail = ComparisonDetail(
+            copy=kind,
+            seconds=round(self._seconds, 2),
+            compared=result.compared,
+            in_flux=result.in_flux,
+            differences=[CopyDifference(**difference) for difference in result.differences],
+        )
+        self.record.add_timeline_entry(Kind.COMPARISON, begin if at is None else at, detail, name=name)
         self._seconds = 0.0
 
     def read_main_database(self, keys_from: Contents | None = None, timeout: float = 3.0) -> Contents:

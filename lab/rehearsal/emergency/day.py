@@ -30,6 +30,8 @@ from lab.replica.workload.config import WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, NOT_MERGED, list_rows_created_on_main_system
 from lab.results.checkers.procedure import EMERGENCY_DECISION
+from lab.results.details import DecisionDetail
+from lab.results.timeline import Kind
 
 PROCEDURE = "3.2.1-emergency-server"
 DECLARER = "Zhao of the information centre"
@@ -162,8 +164,8 @@ class EmergencyServerPeriod:
             self.server.status(),
             round(self.context.seconds_since_last_success(), 1),
         )
-        evidence = {"who": DECLARER, "silent_s": silence, "copy_age_s": status["age_s"], "concerns": status["concerns"]}
-        record.add_timeline_entry("decision", record.now(), name=EMERGENCY_DECISION, **evidence)
+        detail = DecisionDetail(who=DECLARER, silent_s=silence, copy_age_s=status["age_s"], concerns=status["concerns"])
+        record.add_timeline_entry(Kind.DECISION, record.now(), detail, name=EMERGENCY_DECISION)
         return _("no client has had an answer for {} s; the copy is {:.0f} s old").format(silence, status["age_s"])
 
     def _record_database_after_activation(self) -> None:

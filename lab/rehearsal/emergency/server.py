@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Protocol
 
 import httpx
@@ -18,6 +18,8 @@ from lab.rehearsal.copies.audit import DatabaseCopyVerifier
 from lab.replica.docker.servers import COPIES
 from lab.replica.docker.servers import EMERGENCY_SETTINGS as SETTINGS
 from lab.replica.provision import Lab
+from lab.results.details import AlarmDetail, CopyContentsDetail, NightDetail, NightlyCopy
+from lab.results.timeline import Detail, EntryKind, Kind
 
 NIGHTLY_COPY_TIMEOUT_S = 300.0
 UNIT, TIMER, WATCH_TIMER = "emergency-nightly.service", "emergency-nightly.timer", "emergency-watch.timer"
@@ -42,7 +44,7 @@ class TimelineRecorder(Protocol):
         """Return the seconds since the run began."""
 
     def add_timeline_entry(
-        self, kind: str, time: float, *, name: str = "", until: float | None = None, **detail: Any
+        self, kind: EntryKind[Detail], time: float, detail: Detail, *, name: str = "", until: float | None = None
     ) -> None:
         """Add an entry to the timeline."""
 
@@ -101,8 +103,9 @@ class EmergencyServer:
     def add_copy_summary_to_timeline(self) -> None:
         """Add a summary of the current nightly database copy's contents to the run's timeline."""
         facts = self.command("facts")
+        detail = CopyContentsDetail.from_json(facts)
         self.record.add_timeline_entry(
-            "copy", self.record.now(), name=f"{facts['schema']} of {facts['moment']}", **facts
+            Kind.COPY, self.record.now(), detail, name=f"{facts['schema']} of {facts['moment']}"
         )
 
     def audit_stored_copies_for_changes(self) -> None:
@@ -118,8 +121,8 @@ class EmergencyServer:
         The entry includes the problems and the alarm that the emergency server reports.
         """
         status = self.status()
-        detail = {key: status[key] for key in ("concerns", "alarm", "notice")}
-        self.record.add_timeline_entry("missed-night", self.record.now(), name=timeline_name, **detail)
+        detail = AlarmDetail(alarm=status["alarm"], concerns=status["concerns"], notice=status["notice"])
+        self.record.add_timeline_entry(Kind.MISSED_NIGHT, self.record.now(), detail, name=timeline_name)
 
     @contextmanager
     def shorten_timer_delays(self) -> Iterator[None]:
@@ -264,13 +267,16 @@ class EmergencyServer:
         until, after = self.record.now(), self.status()
         progress: Values = json.loads(self._read_file_in_copies_folder("progress.json"))
         self.lab.exec(self.name, ["systemctl", "reset-failed", UNIT], check=False)
-        detail = {name: after[name] for name in ("alarm", "concerns", "notice")}
-        detail |= {
-            "before": _format_current_copy_schema_and_time(status_before),
-            "after": _format_current_copy_schema_and_time(after),
-            "copy": after["current"],
-        }
-        self.record.add_timeline_entry("night", start_time, name=timeline_name, until=until, **progress, **detail)
+        detail = replace(
+            NightDetail.from_json(progress),
+            alarm=after["alarm"],
+            concerns=after["concerns"],
+            notice=after["notice"],
+            before=_format_current_copy_schema_and_time(status_before),
+            after=_format_current_copy_schema_and_time(after),
+            copy=NightlyCopy.from_json(after["current"]) if after["current"] else None,
+        )
+        self.record.add_timeline_entry(Kind.NIGHT, start_time, detail, name=timeline_name, until=until)
         if self.audit and after["current"] and not progress["failed"]:
             self.audit.compare_new_nightly_copy(after["current"]["schema"])
         return progress

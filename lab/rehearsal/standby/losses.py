@@ -16,7 +16,8 @@ from lab.rehearsal.standby.sampler import find_dsn_of_site
 from lab.replica.site.hospital import HospitalDatabase, make_hospital_database
 from lab.replica.workload.outcome import RepeatedOperation
 from lab.results.checkers.checker import WITH_PEOPLE
-from lab.results.failovers import FAILOVER, OLD_PRIMARY, REENTRY_CLIENT, idempotency_key_for_reentry
+from lab.results.details import OldPrimaryDetail, SiteFailoverDetail
+from lab.results.failovers import REENTRY_CLIENT, idempotency_key_for_reentry
 from lab.results.history import (
     LOCUST_USER,
     ClientRequestState,
@@ -24,6 +25,7 @@ from lab.results.history import (
     first_success_per_keyed_operation,
     load_write_request_records,
 )
+from lab.results.timeline import Kind, select_entries
 
 if TYPE_CHECKING:
     from lab.rehearsal.context import RunContext
@@ -55,13 +57,15 @@ class FailoverDataLossRecorder:
         record = self.context.record
         self._sites, self._kept_keys = (old_site, new_site), self._read_idempotency_keys(new_site)
         self._ledger = load_write_request_records(record.folder.ledger_path)
-        earlier = (key for entry in record.folder.timeline if entry.kind == FAILOVER for key in entry.detail["lost"])
+        failovers = select_entries(record.folder.timeline, Kind.SITE_FAILOVER)
+        earlier = (key for entry in failovers for key in entry.detail.lost)
         explained = self._kept_keys.union(earlier)
         self.lost = [
             answer for answer in first_success_per_keyed_operation(self._ledger) if answer.key not in explained
         ]
         keys = [answer.key for answer in self.lost]
-        record.add_timeline_entry(FAILOVER, record.now(), name=f"{old_site} to {new_site}", to=new_site, lost=keys)
+        detail = SiteFailoverDetail(to=new_site, lost=keys)
+        record.add_timeline_entry(Kind.SITE_FAILOVER, record.now(), detail, name=f"{old_site} to {new_site}")
         if keys:
             self.context.clients.abandon_visits(keys)
         record.say(_("the new primary lacks {} acknowledged operations").format(len(keys)))
@@ -104,7 +108,7 @@ class FailoverDataLossRecorder:
         """
         keys, record = self._read_idempotency_keys(self._get_old_and_new_primary()[0]), self.context.record
         extra, missing = sorted(keys - self._kept_keys), sorted(self._kept_keys - keys)
-        record.add_timeline_entry(OLD_PRIMARY, record.now(), extra=extra, missing=missing)
+        record.add_timeline_entry(Kind.OLD_PRIMARY, record.now(), OldPrimaryDetail(extra=extra, missing=missing))
         return _("the old primary has {} operations that the standby lacked").format(len(extra))
 
     def _get_old_and_new_primary(self) -> tuple[str, str]:

@@ -23,7 +23,9 @@ from lab.rehearsal.standby.sampler import find_dsn_of_site
 from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_second_site_with_main
 from lab.replica.docker.dictionary import USERS
 from lab.replica.queries import fetch_dictionary_rows
-from lab.results.failovers import NEW_PRIMARY, RAISED_SEQUENCES, SECOND_SITE_COPY
+from lab.results.details import NewPrimaryDetail, SequencesDetail
+from lab.results.failovers import SECOND_SITE_COPY
+from lab.results.timeline import Kind
 from lab.services.standby.state import DR, MAIN
 
 SERVICES = "db_engine_services"
@@ -51,7 +53,7 @@ class NewPrimaryReader:
     def record_new_primary(self, site: str) -> None:
         """Log on to each service, and read the data. Those of the second site are compared after the return."""
         services, record = self._log_on_to_services(site), self.audit.record
-        record.add_timeline_entry(NEW_PRIMARY, record.now(), name=site, services=services)
+        record.add_timeline_entry(Kind.NEW_PRIMARY, record.now(), NewPrimaryDetail(services=services), name=site)
         if site == DR:
             self._second_site, self._old_primary = self._read_contents(DR), {}
         else:
@@ -67,7 +69,8 @@ class NewPrimaryReader:
         if before is not None and after is not None:
             raised = {name: after.get(name, position) - position for name, position in before.items()}
             by_hand = [name for name in raised if json.dumps(name, ensure_ascii=False) in manual_step]
-            record.add_timeline_entry(RAISED_SEQUENCES, record.now(), raised=raised, by_hand=by_hand)
+            detail = SequencesDetail(raised=raised, by_hand=by_hand)
+            record.add_timeline_entry(Kind.RAISED_SEQUENCES, record.now(), detail)
         self._sequences = after
 
     def _compare_second_site(self) -> None:

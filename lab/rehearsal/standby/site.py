@@ -15,7 +15,9 @@ from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.targets import Target
 from lab.replica.docker.standby import find_primary_site, make_broker_client
 from lab.replica.site.site import DATABASE
+from lab.results.details import DecisionDetail
 from lab.results.history import LedgerRecord
+from lab.results.timeline import Kind
 from lab.services.standby.state import DR, MAIN
 
 FAILOVER_DECISION = "fail over to the standby"
@@ -118,9 +120,8 @@ class StandbySite:
 
     def _record_failover_decision(self) -> str:
         record, silent_s = self.context.record, round(self.context.seconds_since_last_success(), 1)
-        record.add_timeline_entry(
-            "decision", record.now(), name=FAILOVER_DECISION, who="information-centre", silent_s=silent_s
-        )
+        detail = DecisionDetail(who="information-centre", silent_s=silent_s)
+        record.add_timeline_entry(Kind.DECISION, record.now(), detail, name=FAILOVER_DECISION)
         return "done"
 
     def _power_off_main_db_nodes(self) -> str:

@@ -20,6 +20,7 @@ from lab.replica.provision import Lab
 from lab.replica.queries import REJECTED
 from lab.results.checkers.checker import CheckerCategory
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category, list_failed_queries
+from lab.results.control import ControlResult
 from lab.results.verdict import Finding, Outcome
 
 DETAILS_SHOWN = 3  # of each finding; the report has all
@@ -75,10 +76,11 @@ def summarise_by_cause(results: Mapping[str, RunResult], failed_steps: Sequence[
 
 
 def _list_problems(result: RunResult) -> Iterator[tuple[Cause, str]]:
-    control, queries = result.run.get("control", {}), list_failed_queries(result.run)
-    if noise := control.get("noise"):
+    control = result.run.control or ControlResult()
+    queries = list_failed_queries(result.run)
+    if noise := control.noise:
         yield Cause.CONFIGURATION, _("only a note: the engine changes these by itself: {}").format("; ".join(noise))
-    yield from ((Cause.OWN_SQL, text) for text in (*control.get("problems", ()), *queries))
+    yield from ((Cause.OWN_SQL, text) for text in (*control.problems, *queries))
     early_end = result.verdict.finding_of_checker("completed")
     for category, findings in group_findings_by_category(result.verdict).items():
         for finding in findings:

@@ -18,6 +18,7 @@ from lab.replica.site.site import Site
 from lab.results.checkers.judge import CHECKERS
 from lab.results.run_data import RunData, load_run_data
 from lab.results.store import FINISHED, StoredRun
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
 
 NEED_KEYS = {"lost-operations", "nothing-doubled", "refused-stayed-out"}
@@ -98,13 +99,13 @@ def find_plan_clauses_proved_by_run(
 ) -> Iterable[tuple[str, tuple[str, ...]]]:
     """Yield the id and the checkers of each clause that a run proves. Pass `run_data` if it is already loaded."""
     verdict = run.verdict
-    if run.finished_or_unfinished != FINISHED or verdict is None or run.run.get("plan_hash") != plan.hash:
+    if run.finished_or_unfinished != FINISHED or verdict is None or run.run.plan_hash != plan.hash:
         return
-    if not run.run.get("clauses") or verdict.finding_of_checker("assertions") or verdict.finding_of_checker("seal"):
+    if not run.run.clauses or verdict.finding_of_checker("assertions") or verdict.finding_of_checker("seal"):
         return
     run_data = run_data or load_run_data(run.path)
-    performed = [mark.clause for mark in run_data.timeline_entries("step") if mark.detail.get("status") == "ok"]
-    performed += [clause_id for clause_id in run.run["clauses"] if plan.clause(clause_id).kind is not ClauseKind.STEP]
+    performed = [mark.clause for mark in run_data.timeline_entries(Kind.STEP) if mark.detail.status == "ok"]
+    performed += [clause_id for clause_id in run.run.clauses if plan.clause(clause_id).kind is not ClauseKind.STEP]
     site = read_site(selected_site_folder())
     unproved = find_unproved_clauses_with_reasons(plan, site, run_data)
     for clause in (clause for clause in performed if clause not in unproved):

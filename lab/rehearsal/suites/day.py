@@ -210,7 +210,7 @@ class RehearsalSuitePlugin:
 
 def _may_have_damaged_replica(result: RunResult) -> bool:
     """Return whether a run did not pass, for another reason than queries that would be rejected again after a reset."""
-    queries = result.run.get("failed_queries", {})
+    queries = result.run.failed_queries
     rejected = {checker for checker, errors in queries.items() if all(map(REJECTED.search, errors))}
     if result.verdict.verdict is Outcome.UNKNOWN:
         # `as-before` is not "unknown" for a rejected query, but for a server that did not answer.

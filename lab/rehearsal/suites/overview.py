@@ -19,6 +19,8 @@ from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, describe_engine_limitati
 from lab.rehearsal.suites.coverage import find_plan_clauses_proved_by_run
 from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
 from lab.results.departures import PlanComparison, compare_run_with_plan, merge_findings
+from lab.results.details import FaultDetail
+from lab.results.metadata import RunMetadata, parse_valid_metadata
 from lab.results.report.page import make_jinja_environment
 from lab.results.report.span import ChartTimeAxis
 from lab.results.report.table import (
@@ -36,15 +38,15 @@ from lab.results.report.trend import (
     key_for_grouping_runs,
     name_of_rehearsal,
 )
-from lab.results.run_data import TimelineEntry, load_run_data
+from lab.results.run_data import load_run_data
 from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.store import FINISHED, StoredRun, ensure_private_runs_folder, read_stored_run, write_atomically
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Outcome, worst_outcome
 
 TREND_RUNS = 8  # the dots of one row's trend
 # Besides the rehearsal and the engine, these values of run.json are the same in all runs of one trend.
-TREND_CONDITIONS = ("hospital", "machine", "purpose")
 SHOWN_FIRST = ("seal", "assertions", "completed")  # these findings usually explain all the others
 DAMAGED_RUN_ERRORS = (LabError, OSError, ValueError, LookupError, TypeError, AttributeError)
 
@@ -74,7 +76,7 @@ class OverviewRow:
     figures: Mapping[str, Any] = field(default_factory=dict)
     earlier_attempts: Sequence[OverviewRow] = ()
     groups: Sequence[ClientGroupAvailability] = ()
-    faults: Sequence[TimelineEntry] = ()
+    faults: Sequence[TimelineEntry[FaultDetail]] = ()
     duration_s: float = 0.0
     proved_clauses: Sequence[str] = ()
     trend: TrendChart | None = None
@@ -138,7 +140,7 @@ def write_overview(
         format_outage_times=format_outage_times,
         name_group=name_worst_affected_group,
         footnotes=[LEGEND, *footnotes_for_simulated_times(row.figures for row in (*rows, *others))],
-        in_other_shards={name for run in runs for name in run.run.get("wanted", ())} - {row.name for row in rows},
+        in_other_shards={name for run in runs for name in run.run.wanted} - {row.name for row in rows},
         **_describe_conditions([run for run in runs if run.verdict and not run.seal.changes]),
     )
     try:
@@ -159,7 +161,7 @@ def write_overview_of_newest_runs() -> tuple[Path, Outcome]:
     if not newest:
         raise BadInput(_("No stored run"), where=str(runs_root_folder()), todo=_("Rehearse first"))
     rehearsals = [(name_of_rehearsal(run), [run.path]) for run in newest]
-    wanted = _read_and_verify_run(newest[-1].path).run.get("wanted", ())
+    wanted = _read_and_verify_run(newest[-1].path).run.wanted
     rehearsals += [(name, []) for name in wanted if name not in dict(rehearsals)]
     return write_overview(rehearsals, title=_("The newest run of each rehearsal"))
 
@@ -171,18 +173,19 @@ def _group_stored_runs() -> RunsByRehearsal:
         with suppress(OSError):
             if not file.parent.is_symlink():
                 values = parse_json_object(file.read_bytes())
-                runs.append(StoredRun(file.parent, values or _describe_unreadable_run(file.parent), None))
+                metadata = parse_valid_metadata(values) if values else _describe_unreadable_run(file.parent)
+                runs.append(StoredRun(file.parent, metadata, None))
     for run in sorted(runs, key=_start_order):
         groups[key_for_grouping_runs(run)].append(run)
     return groups
 
 
 def _start_order(run: StoredRun) -> tuple[str, str]:
-    return str(run.run.get("started", "")), run.path.name
+    return run.run.started, run.path.name
 
 
-def _describe_unreadable_run(path: Path) -> dict[str, str]:
-    return {"procedure": path.parent.name, "trigger": path.name}
+def _describe_unreadable_run(path: Path) -> RunMetadata:
+    return RunMetadata(procedure=path.parent.name, trigger=path.name)
 
 
 def _read_and_verify_run(path: Path) -> StoredRun:
@@ -223,7 +226,7 @@ def _build_row_with_charts(
         row.trend = build_outage_trend_chart(points) if row.comparison else None
     with suppress(*DAMAGED_RUN_ERRORS):
         run_data = load_run_data(row.run.path)
-        row.faults, row.duration_s = run_data.timeline_entries("fault", "loss", "change"), run_data.end
+        row.faults, row.duration_s = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE), run_data.end
         row.plan_comparison = compare_run_with_plan(run_data, row.run.verdict)
         row.proved_clauses = list(dict(find_plan_clauses_proved_by_run(plan, row.run, run_data)))
         row.groups = compute_availability(run_data) if row.figures.get("outage_s") is not None else ()
@@ -235,18 +238,23 @@ def _read_comparable_earlier_runs(current: StoredRun, stored: RunsByRehearsal) -
         run
         for run in stored.get(key_for_grouping_runs(current), ())
         if _start_order(run) < _start_order(current)
-        and all(run.run.get(name) == current.run.get(name) for name in ("state", *TREND_CONDITIONS))
+        and _get_trend_conditions(run.run) == _get_trend_conditions(current.run)
     ]
     return [_read_and_verify_run(run.path) for run in comparable[1 - TREND_RUNS :]]
+
+
+def _get_trend_conditions(run: RunMetadata) -> tuple[str, ...]:
+    return run.state, run.hospital, run.machine, run.purpose
 
 
 def _describe_conditions(runs: Sequence[StoredRun]) -> dict[str, Any]:
     """Return the template's values that say where and when the runs were made, and what they do not prove."""
     facts = {
-        name: sorted({run.run[name] for run in runs if isinstance(run.run.get(name), str)})
-        for name in ("hospital", "started", "engine")
+        "hospital": sorted({run.run.hospital for run in runs if run.run.hospital}),
+        "started": sorted({run.run.started for run in runs if run.run.started}),
+        "engine": sorted({run.run.engine for run in runs if run.run.engine}),
     }
     limitations: list[str] = [*map(describe_engine_limitations, facts["engine"]), NO_RAC]
-    limitations += [NO_DATA_GUARD] if any(run.run.get("standby") for run in runs) else []
+    limitations += [NO_DATA_GUARD] if any(run.run.standby for run in runs) else []
     seals = dict.fromkeys(run.seal.status_line() for run in runs)
     return {"facts": facts, "limitations": limitations, "seals": [*seals, SEAL_DISCLAIMER] if seals else []}

@@ -168,4 +168,4 @@ class RecoveryReadinessReport:
 
     def _last_passed_run_date_and_engine(self, procedure: str) -> str:
         run = self.rehearsed.get(procedure)
-        return f"{run['started'][:10]} {run['engine']}" if run else ""
+        return f"{run.started[:10]} {run.engine}" if run else ""

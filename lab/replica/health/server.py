@@ -21,6 +21,7 @@ from lab.plan.production import ProductionServerSettings
 from lab.plan.servers import select_servers
 from lab.replica.health.check import STANDBY, HealthCheckAborted, T, require_inventory_value
 from lab.replica.provision import Lab
+from lab.results.metadata import RunMetadata
 
 
 @dataclass(eq=False, repr=False)
@@ -41,7 +42,7 @@ class HealthCheckTarget:
     described: ProductionServerSettings
     host: Host
     site: list[HealthCheckTarget]
-    rehearsed: Mapping[str, Mapping[str, Any]] = field(default_factory=dict)
+    rehearsed: Mapping[str, RunMetadata] = field(default_factory=dict)
     lab: Lab | None = None
     external: tuple[Problem, ...] = ()
     in_primary_site: bool = True

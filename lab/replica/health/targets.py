@@ -27,11 +27,12 @@ from lab.replica.health.server import HealthCheckTarget
 from lab.replica.health.ssh import connect_over_ssh
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.provision import Lab
+from lab.results.metadata import RunMetadata
 from lab.results.store import stored_runs
 from lab.results.verdict import Outcome
 from lab.services.standby.state import DR
 
-Runs = Mapping[str, Mapping[str, Any]]
+Runs = Mapping[str, RunMetadata]
 RECORD = f"{COPIES}/copies.json"
 SAME_FILES = """/etc/array /etc/corosync /etc/default /etc/haproxy/errors /etc/his /etc/lab-engine.env
 /etc/lab-storage.json /etc/pacemaker /etc/systemd/system /usr/lib/ocf/resource.d/lab /usr/local/bin /usr/local/sbin
@@ -42,7 +43,7 @@ FENCE_TEST = ShellScript(__file__, "fence_test.sh")
 def find_last_passed_rehearsals() -> Runs:
     """Return the `run.json` data of each recovery procedure's last successful rehearsal, by procedure id."""
     passed = (stored.run for stored in stored_runs() if stored.verdict and stored.verdict.verdict is Outcome.PASS)
-    return {run["procedure"]: run for run in passed}
+    return {run.procedure: run for run in passed}
 
 
 @contextmanager

@@ -46,6 +46,7 @@ from lab.replica.statements import recompile_and_find_errors
 from lab.replica.workload.locust_users import LocustConfig
 from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome
 from lab.results.history import LOCUST, ClientRequestState
+from lab.results.run_state import TableCounts
 from lab.services.dbclient.owner import ensure_schema_owner
 
 # As lab/services/dbclient/operations.py uses it; the name of the constraint is how a key that is there already is
@@ -393,7 +394,7 @@ class SiteDatabase:
 
     def compare_snapshots(
         self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]
-    ) -> Mapping[str, Any]:
+    ) -> Mapping[str, TableCounts]:
         """Return, for each table, how many rows were removed and added between the two snapshots."""
         with self.connect() as connection:
             return count_table_changes(

@@ -25,6 +25,7 @@ from lab.replica.site.logon import build_logon_config
 from lab.replica.site.site import Site
 from lab.replica.snapshot import Snapshot
 from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome
+from lab.results.run_state import TableCounts, TableRows
 
 
 class HospitalDatabase(Protocol):
@@ -101,7 +102,7 @@ class HospitalDatabase(Protocol):
 
     def compare_snapshots(
         self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]
-    ) -> Mapping[str, Any]:
+    ) -> Mapping[str, TableRows | TableCounts]:
         """Return how each table changed between two snapshots, to be saved under `tables` in state.json.
 
         `requests` are the client requests that were sent between the snapshots.

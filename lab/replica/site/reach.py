@@ -6,7 +6,6 @@ import re
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any
 
 import oracledb
 
@@ -14,6 +13,7 @@ from lab.replica.comparison import DEFINITIONS, SEQUENCES, PossibleRowChanges
 from lab.replica.large_tables import choose_summed_tables, read_group_sums
 from lab.replica.site.operation import LEDGER, ClientOperation
 from lab.replica.snapshot import NO_TABLE, TABLES, Snapshot, TableSnapshot, read_snapshot
+from lab.results.run_state import TableCounts
 from lab.services.emergency.row_hash import read_columns
 
 MAX_ROWS = 50_000  # a larger table is only counted
@@ -197,7 +197,7 @@ def snapshot_never_updated_columns(
 
 def count_table_changes(
     before: Snapshot, after: Snapshot, writable: WritableTablesAndColumns | None
-) -> dict[str, dict[str, Any]]:
+) -> dict[str, TableCounts]:
     """Count the rows that were removed from and added to each table between two snapshots.
 
     Returns:
@@ -216,10 +216,7 @@ def count_table_changes(
         explain = [
             what for what, names in (("gone", writable.deletes), ("new", writable.inserts)) if name.upper() in names
         ]
-        tables[name] = {
-            "rows": rows_before,
-            "gone": rows_before - unchanged,
-            "new": rows_after - unchanged,
-            "explain": explain,
-        }
+        tables[name] = TableCounts(
+            rows=rows_before, gone=rows_before - unchanged, new=rows_after - unchanged, explain=explain
+        )
     return tables

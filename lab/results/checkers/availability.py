@@ -21,7 +21,9 @@ from lab.results.checkers.user_outages import HANGING_S, find_user_outages
 from lab.results.checkers.windows import workload_end_time
 from lab.results.failovers import REENTRY_CLIENT
 from lab.results.history import LOCUST_USER, PROBE, ClientRequestState
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.metadata import WorkloadParameters
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 
 RESOLUTION_S = 0.2  # a shorter stall cannot be told from the usual delays of the probe's answers
 # Where no probe runs, a pause without any failure says little: patients arrive at random. These are the longest such
@@ -89,7 +91,7 @@ class ClientGroupAvailability:
 
 def compute_availability(run_data: RunData) -> list[ClientGroupAvailability]:
     """Divide the run into periods of service, fallback, planned stop and outage for each client group."""
-    names = (run_data.run.get("parameters") or {}).get("groups") or {}
+    names = (run_data.run.parameters or WorkloadParameters()).groups or {}
     homes = list(dict.fromkeys([*names, *run_data.limits.servers]))
     by_home, fallbacks = (
         defaultdict[str, list[ClientRequestAttempt]](list),
@@ -116,21 +118,21 @@ def compute_availability(run_data: RunData) -> list[ClientGroupAvailability]:
 def _must_wait(run_data: RunData, home: str, fallback_server: str) -> bool:
     """Return whether the plan keeps the clients of the application server `home` off this fallback."""
     fallback = "emergency" if fallback_server == EMERGENCY_SERVER else "offline"
-    return home in run_data.run.get("must_wait", {}).get(fallback, ())
+    return home in run_data.run.must_wait.get(fallback, ())
 
 
 def has_waited_for_repair(run_data: RunData, group: ClientGroupAvailability) -> bool:
     """Return whether the main system ended the group's longest outage after the test had removed a fault in it."""
     outage = group.longest_outage
     is_served = any(period.start == outage.end for period in group.periods[AvailabilityState.SERVED])
-    return is_served and any(outage.start < heal.time < outage.end for heal in run_data.timeline_entries("heal"))
+    return is_served and any(outage.start < heal.time < outage.end for heal in run_data.timeline_entries(Kind.HEAL))
 
 
 def successful_planned_stops(run_data: RunData) -> list[TimeInterval]:
     """Return the periods of planned downtime in which no fault was injected and no runbook step failed."""
-    failures = [mark.time for mark in run_data.timeline_entries("fault", "loss")]
-    failures += [mark.end for mark in run_data.timeline_entries("step") if mark.detail.get("status") == "failed"]
-    stops = [TimeInterval(mark.time, mark.end) for mark in run_data.timeline_entries("planned_stop")]
+    failures = [mark.time for mark in run_data.timeline_entries(Kind.FAULT, Kind.LOSS)]
+    failures += [mark.end for mark in run_data.timeline_entries(Kind.STEP) if mark.detail.status == "failed"]
+    stops = [TimeInterval(mark.time, mark.end) for mark in run_data.timeline_entries(Kind.PLANNED_STOP)]
     return [stop for stop in stops if not any(stop.start <= time <= stop.end for time in failures)]
 
 
@@ -147,7 +149,7 @@ def allowed_outage_seconds(
         outage.start < period.start < outage.end for period in fallbacks
     ):
         return run_data.limits.wait_s
-    faults = [mark.time for mark in run_data.timeline_entries("fault", "loss") if mark.time <= outage.end]
+    faults = [mark.time for mark in run_data.timeline_entries(Kind.FAULT, Kind.LOSS) if mark.time <= outage.end]
     after_a_stop = any(
         max(faults, default=0.0) < stop.end <= outage.start for stop in successful_planned_stops(run_data)
     )
@@ -162,10 +164,10 @@ def _compute_group_availability(
 ) -> ClientGroupAvailability:
     sustained_s = run_data.limits.sustained_s
     run = TimeInterval(
-        min((mark.time for mark in run_data.timeline_entries("workload")), default=0.0), workload_end_time(run_data)
+        min((mark.time for mark in run_data.timeline_entries(Kind.WORKLOAD)), default=0.0), workload_end_time(run_data)
     )
     probed = any(attempt.operation == PROBE and attempt.phase is ClientRequestState.OK for attempt in main_attempts)
-    faults = [mark for mark in run_data.timeline_entries("fault", "loss") if probed and mark.detail.get("host") != ""]
+    faults = [mark for mark in run_data.timeline_entries(Kind.FAULT, Kind.LOSS) if probed and mark.detail.host != ""]
     pause_s = HANGING_S if probed else UNPROBED_PAUSE_S
     down = _find_periods_without_service(main_attempts, run, pause_s, sustained_s, faults)
     unanswered = [(sent.invoked, inf) for sent in main_attempts if sent.ended == inf and LOCUST_USER in sent.desk]
@@ -205,7 +207,7 @@ def _were_users_answered_since(attempts: Sequence[ClientRequestAttempt], start: 
 
 def _was_unserved_at_restart(run_data: RunData, outages: Sequence[TimeInterval]) -> bool:
     """Return whether the lab restarted the application during one of these outages."""
-    restarts = run_data.timeline_entries("application_restart")
+    restarts = run_data.timeline_entries(Kind.APPLICATION_RESTART)
     return any(outage.start < restart.time <= outage.end for restart in restarts for outage in outages)
 
 

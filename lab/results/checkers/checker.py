@@ -60,7 +60,7 @@ class Checker:
 
     def applies(self, run_data: RunData) -> bool:
         """Return whether this checker applies to the run."""
-        if self.sample and run_data.run.get("site"):
+        if self.sample and run_data.run.site:
             return False
         return (self.drills or get_run_purpose(run_data) not in WITH_PEOPLE) and self.when(run_data)
 
@@ -89,7 +89,7 @@ def get_run_purpose(run_data: RunData) -> str:
     The types are "drill" and "exercise" (people take part), "soak" (a long test), "mishaps" (simulated
     operator mistakes) and "change" (a test of a change with `lab verify`).
     """
-    return str(run_data.run.get("purpose", ""))
+    return run_data.run.purpose
 
 
 def should_have_before_after_snapshots(run_data: RunData) -> bool:
@@ -97,7 +97,7 @@ def should_have_before_after_snapshots(run_data: RunData) -> bool:
 
     Runs that were stored in an older file format have no such snapshots.
     """
-    return run_data.run.get("schema", 0) >= SCHEMA_WITH_STATES or run_data.state is not None or bool(run_data.altered)
+    return run_data.run.schema >= SCHEMA_WITH_STATES or run_data.state is not None or bool(run_data.altered)
 
 
 def has_procedure_or_step_with_prefix(run_data: RunData, *prefixes: str) -> bool:
@@ -105,7 +105,7 @@ def has_procedure_or_step_with_prefix(run_data: RunData, *prefixes: str) -> bool
 
     The ids begin with a section number of the emergency plan, such as "3.2.1-".
     """
-    ids = (str(run_data.run.get("procedure")), *run_data.required_steps.procedure, *run_data.required_steps.inside)
+    ids = (run_data.run.procedure, *run_data.required_steps.procedure, *run_data.required_steps.inside)
     return any(name.startswith(prefixes) for name in ids)
 
 
@@ -136,9 +136,9 @@ def run_uses_offline_pcs_and_paper(run_data: RunData) -> bool:
 
 def has_second_site(run_data: RunData) -> bool:
     """Return whether the replica had a standby database in this run."""
-    return bool(run_data.run.get("standby"))
+    return run_data.run.standby
 
 
 def has_locustfile_without_keys(run_data: RunData) -> bool:
     """Return whether the run had a locustfile whose requests cannot be looked up in the database."""
-    return "locustfile" in run_data.run and not run_data.run["locustfile"]["has_keys"]
+    return run_data.run.locustfile is not None and not run_data.run.locustfile.has_keys

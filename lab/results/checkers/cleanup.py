@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from statistics import median
 
 from lab.core.errors import RunDataIncomplete
@@ -18,8 +18,10 @@ from lab.results.checkers.checker import (
     should_have_before_after_snapshots,
 )
 from lab.results.history import ClientRequestState
+from lab.results.records import require
 from lab.results.run_data import RunData
 from lab.results.state_diff import COUNTER, DELETED, UP, Facts, SnapshotDifference, diff_replica_snapshots
+from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome
 
 
@@ -29,11 +31,11 @@ def check_forgotten_faults(run_data: RunData) -> Finding:
 
     The result is "unknown" if the run did not search for active faults after the last injection.
     """
-    sweeps = run_data.timeline_entries("sweep")
+    sweeps = run_data.timeline_entries(Kind.SWEEP)
     if not sweeps:
         raise RunDataIncomplete(_("The run did not look for leftover faults"))
     last = sweeps[-1]
-    leftovers = [str(item) for item in last.detail.get("left", [])]
+    leftovers = last.detail.left
     if last.time < run_data.faults[-1].time:
         raise RunDataIncomplete(_("The search for leftover faults came before the last fault"))
     return Finding(
@@ -51,13 +53,13 @@ def check_steady_state(run_data: RunData) -> Finding:
 
     The result is "unknown" if a health check was not recorded and no problem was found.
     """
-    health_checks = {mark.detail.get("when"): mark for mark in run_data.timeline_entries("steady")}
+    health_checks = {mark.detail.when: mark for mark in run_data.timeline_entries(Kind.STEADY)}
     missing = [when for when in ("before", "after") if when not in health_checks]
     problems = [
         _("{}: {}").format(translate_status_word(when), reason)
         for when, mark in health_checks.items()
-        if mark.detail.get("healthy") is not True
-        for reason in mark.detail.get("reasons") or [_("not healthy, no reason given")]
+        if mark.detail.healthy is not True
+        for reason in mark.detail.reasons or [_("not healthy, no reason given")]
     ]
     if missing and not problems:
         raise RunDataIncomplete(
@@ -82,17 +84,18 @@ def check_as_before(run_data: RunData) -> Finding:
     redirected to a server that runs a different release of the application.
     The result is "unknown" if the state of a component was not read, and the other components are unchanged.
     """
-    state = run_data.states_before_and_after["servers"]
-    before, after = state["before"], state["after"]
+    state = require(run_data.states_before_and_after.servers, "state.json: servers")
+    before = state.before
+    after = state.after
     changes = list(diff_replica_snapshots(before, after))
     serious = [change for change in changes if not change.harmless]
     problems = [*_describe_changes_by_kind(serious), *_find_redirects_to_other_release(run_data, after)]
-    unread = sorted({*state.get("parts", ()), *before, *after} - (before.keys() & after.keys()))
+    unread = sorted({*state.parts, *before, *after} - (before.keys() & after.keys()))
     missing = _("These parts did not report their state: {}").format(", ".join(unread))
     if not problems and (unread or not before):
         raise RunDataIncomplete(missing)
     notes = [labelled(_("harmless"), line) for line in _describe_changes_by_kind(c for c in changes if c.harmless)]
-    facts = state.get("compared", sum(map(len, before.values())))
+    facts = sum(map(len, before.values())) if state.compared is None else state.compared
     summary = _("all files and {} settings and definitions compared: {} differences, and {} harmless ones").format(
         facts, len(serious), len(changes) - len(serious)
     )
@@ -100,7 +103,7 @@ def check_as_before(run_data: RunData) -> Finding:
         *problems,
         *([missing] if unread else []),
         *notes,
-        *describe_files_modified_before_run(state.get("modified", {})),
+        *describe_files_modified_before_run(state.modified or {}),
     )
     return Finding("as-before", Outcome.FAIL if problems else Outcome.PASS, summary, {"facts": facts}, details)
 
@@ -138,7 +141,7 @@ def _describe_change(change: SnapshotDifference) -> Text:
     return _("{} was {}, is {}").format(name, before or "-", after or "-")
 
 
-def describe_files_modified_before_run(files_by_host: dict[str, list[str]]) -> Iterator[str]:
+def describe_files_modified_before_run(files_by_host: Mapping[str, Sequence[str]]) -> Iterator[str]:
     """Yield a line for each server that had files which differed from its image when the run began."""
     for server, paths in files_by_host.items():
         text = _("{} differed from its image before the rehearsal: {}")
@@ -146,10 +149,11 @@ def describe_files_modified_before_run(files_by_host: dict[str, list[str]]) -> I
 
 
 def _find_redirects_to_other_release(run_data: RunData, snapshot: Facts) -> Iterator[str]:
-    for move in run_data.timeline_entries("address_change"):
-        usual, used = (snapshot.get(move.detail[name], {}).get("release") for name in ("desks_of", "to"))
+    for move in run_data.timeline_entries(Kind.ADDRESS_CHANGE):
+        usual = snapshot.get(move.detail.desks_of, {}).get("release")
+        used = snapshot.get(move.detail.to, {}).get("release")
         if usual and used != usual:
-            yield _("{} runs release {}, {} runs {}").format(move.detail["to"], used, move.detail["desks_of"], usual)
+            yield _("{} runs release {}, {} runs {}").format(move.detail.to, used, move.detail.desks_of, usual)
 
 
 FINAL_ANSWERS = 30  # the last ones of each server; the fastest tenth of them counts, since a backlog slows the others

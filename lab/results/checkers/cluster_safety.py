@@ -22,8 +22,10 @@ from lab.results.checkers.checker import (
     is_escalation_run,
 )
 from lab.results.checkers.windows import PeriodAfterFault, list_periods_after_faults, workload_end_time
-from lab.results.failovers import FAILOVER, LAG_SAMPLES, SITE_SAMPLES
-from lab.results.run_data import NodeStateSample, RunData, TimelineEntry
+from lab.results.details import ArrayDetail
+from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
+from lab.results.run_data import NodeStateSample, RunData
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome
 
 
@@ -102,11 +104,11 @@ def check_one_primary(run_data: RunData) -> Finding:
     """
     samples, limit = run_data.final_rows(SITE_SAMPLES), 2 * run_data.limits.sample_gap_s
     both = [_("{:.3f} s: both sites accept writes").format(row["time"]) for row in samples if len(row["writable"]) > 1]
-    start, end = run_data.timeline_entries("workload")[0].time, workload_end_time(run_data)
+    start, end = run_data.timeline_entries(Kind.WORKLOAD)[0].time, workload_end_time(run_data)
     proved = sorted(row["time"] for row in samples if row["closed"] and start < row["time"] < end)
     gap, at = max((later - earlier, earlier) for earlier, later in pairwise([start, *proved, end]))
     seen = {site for row in samples for site in row["writable"]}
-    if not both and (not seen or {mark.detail["to"] for mark in run_data.timeline_entries(FAILOVER)} - seen):
+    if not both and (not seen or {mark.detail.to for mark in run_data.timeline_entries(Kind.SITE_FAILOVER)} - seen):
         raise RunDataIncomplete(_("No sample shows the database open: the sampler does not work"))
     if not both and gap > limit:
         raise RunDataIncomplete(
@@ -147,7 +149,7 @@ def check_failover_as_expected(run_data: RunData) -> Finding:
         for span in list_periods_after_faults(run_data)
     ]
     bad = [move for move in moves if _violates_failover_rule(expected, move[1], move[2])]
-    moved = [f"{fault.name or fault.detail.get('fault')}: {old} -> {new}" for fault, old, new in moves]
+    moved = [f"{fault.name or fault.detail.fault}: {old} -> {new}" for fault, old, new in moves]
     details = tuple(
         (DATABASE_STAYED if old == new else DATABASE_MOVED).format(fault.name, old, new) for fault, old, new in bad
     )
@@ -166,9 +168,9 @@ def _describe_failovers_without_fault(run_data: RunData, expected: FailoverExpec
     A fault explains one move, until a runbook takes over. Where any failover is allowed, only the time before the
     first fault or step is judged.
     """
-    steps = run_data.timeline_entries("step")
+    steps = run_data.timeline_entries(Kind.STEP)
     faults = [mark for mark in run_data.timeline if mark.kind in ("fault", "loss", "change")]
-    seen = [(mark.time, mark.detail.get("active")) for mark in run_data.timeline_entries("steady")[:1]]
+    seen = [(mark.time, mark.detail.active) for mark in run_data.timeline_entries(Kind.STEADY)[:1]]
     seen += sorted((sample.time, sample.open[0]) for sample in run_data.samples if len(sample.open) == 1)
     moves = [(time, old, new) for (_since, old), (time, new) in pairwise(seen) if old not in (None, new)]
     last_move = 0.0
@@ -191,7 +193,7 @@ def _violates_failover_rule(expectation: FailoverExpectation, node_before: str, 
 
 
 def _active_node_before_and_after_fault(run_data: RunData, period: PeriodAfterFault) -> tuple[str, str]:
-    steps = [mark.time for mark in run_data.timeline_entries("step") if mark.time > period.start]
+    steps = [mark.time for mark in run_data.timeline_entries(Kind.STEP) if mark.time > period.start]
     end = min([period.end, *steps])
     before = [sample.open for sample in run_data.samples if sample.time < period.start and sample.open]
     after = [sample.open for sample in run_data.samples if period.start <= sample.time <= end and sample.open]
@@ -209,9 +211,7 @@ IN_SYNC = "in sync"
     CheckerCategory.CLUSTER_SAFETY,
     _("Is the disk array fully redundant again?"),
     "3.1.1",
-    lambda run: (
-        (is_disk_array_repair_run(run) or "3.1.1-L" in run.run.get("clauses", ())) and get_run_purpose(run) != SOAK
-    ),
+    lambda run: (is_disk_array_repair_run(run) or "3.1.1-L" in run.run.clauses) and get_run_purpose(run) != SOAK,
 )
 def check_array_redundancy(run_data: RunData) -> Finding:
     """Check that the disk array detected the fault, and was fully redundant at the start and the end.
@@ -220,7 +220,7 @@ def check_array_redundancy(run_data: RunData) -> Finding:
     The check needs the array's status before, during and after the fault. If a status is missing, the
     result is "unknown", unless the array already had a problem before the fault.
     """
-    snapshots = {mark.name: mark for mark in run_data.timeline_entries("array")}
+    snapshots = {mark.name: mark for mark in run_data.timeline_entries(Kind.ARRAY)}
     missing = [name for name in ("before", "failed", "after") if name not in snapshots]
     early = (
         [_("before: {}").format(text) for text in _find_array_redundancy_problems(snapshots["before"])]
@@ -233,7 +233,7 @@ def check_array_redundancy(run_data: RunData) -> Finding:
         raise RunDataIncomplete(_("The state of the array is not on record: {}").format(", ".join(missing)))
     problems = [
         *early,
-        *([] if snapshots["failed"].detail["concerns"] else [_("the array did not notice that a part failed")]),
+        *([] if snapshots["failed"].detail.concerns else [_("the array did not notice that a part failed")]),
         *(
             []
             if _was_array_rebuilding_if_expected(snapshots)
@@ -241,9 +241,9 @@ def check_array_redundancy(run_data: RunData) -> Finding:
         ),
         *(_("after: {}").format(text) for text in _find_array_redundancy_problems(snapshots["after"])),
     ]
-    rebuilds = [mark.until - mark.time for mark in run_data.timeline_entries("rebuild") if mark.until is not None]
+    rebuilds = [mark.until - mark.time for mark in run_data.timeline_entries(Kind.REBUILD) if mark.until is not None]
     figures: dict[str, Any] = {"rebuild_s": round(max(rebuilds), 1) if rebuilds else None}
-    failed = SEMICOLON.join(snapshots["failed"].detail["concerns"])
+    failed = SEMICOLON.join(snapshots["failed"].detail.concerns)
     return Finding(
         "array-redundancy",
         Outcome.FAIL if problems else Outcome.PASS,
@@ -253,19 +253,19 @@ def check_array_redundancy(run_data: RunData) -> Finding:
     )
 
 
-def _was_array_rebuilding_if_expected(snapshots: dict[str, TimelineEntry]) -> bool:
-    return "rebuilding" not in snapshots or snapshots["rebuilding"].detail["health"] == "rebuilding"
+def _was_array_rebuilding_if_expected(snapshots: dict[str, TimelineEntry[ArrayDetail]]) -> bool:
+    return "rebuilding" not in snapshots or snapshots["rebuilding"].detail.health == "rebuilding"
 
 
-def _find_array_redundancy_problems(snapshot: TimelineEntry) -> list[str]:
+def _find_array_redundancy_problems(snapshot: TimelineEntry[ArrayDetail]) -> list[str]:
     """List the reasons why the disk array is not fully redundant."""
     status = snapshot.detail
-    answering = [name for name, role in status["controllers"].items() if role in ("owner", "standby")]
-    current = [disk for disk in status["disks"] if disk["state"] == IN_SYNC]
-    paths = [state for state in (status["paths"] or {}).get(status["reserved_by"], {}).values() if state != "failed"]
+    answering = [name for name, role in status.controllers.items() if role in ("owner", "standby")]
+    current = [disk for disk in status.disks if disk.state == IN_SYNC]
+    paths = [state for state in (status.paths or {}).get(status.reserved_by, {}).values() if state != "failed"]
     lacking = []
     if len(answering) < CONTROLLERS or len(current) < DISKS:
         lacking.append(_("{} controllers answer, {} disks are in sync").format(len(answering), len(current)))
     if len(paths) < PATHS:
-        lacking.append(_("{} paths of {}").format(len(paths), status["reserved_by"] or "-"))
-    return lacking + [str(text) for text in status["concerns"]]
+        lacking.append(_("{} paths of {}").format(len(paths), status.reserved_by or "-"))
+    return lacking + [str(text) for text in status.concerns]

@@ -1,17 +1,20 @@
 """Figures from an exercise's timeline: waiting times, phases of each level change, and paper forms.
 
-The checkers, the dossier and the exercise's big screen all use them. docs/reference/contracts.md lists the marks.
+The checkers, the dossier and the exercise's big screen all use them. `lab.results.timeline` lists the marks.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import pairwise
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
-from lab.results.run_data import TimelineEntry
+from lab.results.exercise_details import ChecklistDetail, InjectAnswerDetail, LevelChangeDetail
+from lab.results.metadata import ExerciseSetting
+from lab.results.records import invalid_value_error
+from lab.results.timeline import Detail, EntryKind, Kind, TimelineEntry, select_entries
 
 REPAIR, TO_EMERGENCY, TO_PAPER = "3", "3 to 2", "2 to 1"  # what an outage calls for
 HUMAN_PHASES = ("detect", "decide", "declare", "switch", "announce")
@@ -64,21 +67,24 @@ class ExerciseTimeline:
     """
 
     marks: Sequence[TimelineEntry]
-    setting: Mapping[str, Any]
+    setting: ExerciseSetting
 
-    def marks_of_kind(self, kind: str, level_change: str | None = None) -> list[TimelineEntry]:
-        """Return the timeline events of one kind.
+    def marks_of_kind(self, kind: EntryKind[Detail]) -> list[TimelineEntry[Detail]]:
+        """Return the timeline events of one kind."""
+        return select_entries(self.marks, kind)
 
-        `level_change` limits the result to one change of the emergency level, such as "3 to 2".
-        """
-        return [mark for mark in self.marks if mark.kind == kind and level_change in (None, mark.detail.get("change"))]
+    def marks_of_change(
+        self, kind: EntryKind[LevelChangeDetail], level_change: str
+    ) -> list[TimelineEntry[LevelChangeDetail]]:
+        """Return the events of one kind that belong to a change of the emergency level, such as "3 to 2"."""
+        return [mark for mark in self.marks_of_kind(kind) if mark.detail.change == level_change]
 
-    def time_of_first_event(self, kind: str, level_change: str) -> float | None:
+    def time_of_first_event(self, kind: EntryKind[LevelChangeDetail], level_change: str) -> float | None:
         """Return the time of the first event of type `kind`, or None if there is no such event.
 
         Only events that belong to `level_change`, a change of emergency level such as "3 to 2", are searched.
         """
-        return next((mark.time for mark in self.marks_of_kind(kind, level_change)), None)
+        return next((mark.time for mark in self.marks_of_change(kind, level_change)), None)
 
     @property
     def level_change_names(self) -> list[str]:
@@ -86,19 +92,27 @@ class ExerciseTimeline:
 
         There is one change for each outage, and one for the return to normal operation.
         """
-        return list(dict.fromkeys(mark.detail["change"] for mark in self.marks if mark.kind in ("outage", "declared")))
+        marks = select_entries(self.marks, Kind.OUTAGE, Kind.DECLARED)
+        return list(dict.fromkeys(mark.detail.change for mark in marks))
+
+    @property
+    def inject_answers(self) -> list[TimelineEntry[InjectAnswerDetail]]:
+        """The participants' answers to surprise tasks."""
+        return self.marks_of_kind(Kind.HANDLED)
 
     def department_wait_times(self) -> Iterator[DepartmentOutageDuration]:
         """Yield, for each outage and department, the time until the department served its next patient."""
-        for outage in self.marks_of_kind("outage"):
+        if not all(mark.detail.department for mark in self.marks_of_kind(Kind.SERVED)):
+            raise invalid_value_error("timeline.json: served: department")
+        for outage in self.marks_of_kind(Kind.OUTAGE):
             change, later = (
-                outage.detail["change"],
-                [mark for mark in self.marks_of_kind("served") if mark.time > outage.time],
+                outage.detail.change,
+                [mark for mark in self.marks_of_kind(Kind.SERVED) if mark.time > outage.time],
             )
-            for name in self.setting["departments"]:
-                served = next((mark.time - outage.time for mark in later if mark.detail["department"] == name), None)
+            for name in self.setting.departments:
+                served = next((mark.time - outage.time for mark in later if mark.detail.department == name), None)
                 yield DepartmentOutageDuration(
-                    name, change, served, change == TO_EMERGENCY and name in self.setting["inpatient"]
+                    name, change, served, change == TO_EMERGENCY and name in self.setting.inpatient
                 )
 
     def phases(self, level_change: str) -> list[EmergencyPhaseInterval]:
@@ -107,24 +121,24 @@ class ExerciseTimeline:
         If the participants skipped the action that ends a phase, their next action ends that phase.
         """
         outage, served = (
-            self.time_of_first_event("outage", level_change),
-            self.time_of_first_event("served", level_change),
+            self.time_of_first_event(Kind.OUTAGE, level_change),
+            self.time_of_first_event(Kind.SERVED, level_change),
         )
         if level_change == REPAIR:
             return _build_phases_from_times(
-                ("detect", "switch"), [outage, self.time_of_first_event("reported", level_change), served]
+                ("detect", "switch"), [outage, self.time_of_first_event(Kind.REPORTED, level_change), served]
             )
         declared, switched = (
-            self.time_of_first_event("declared", level_change),
-            self.time_of_first_event("switched", level_change),
+            self.time_of_first_event(Kind.DECLARED, level_change),
+            self.time_of_first_event(Kind.SWITCHED, level_change),
         )
         if outage is None:
             spans = _build_phases_from_times(("return",), [declared, switched])
         else:
             boundary_times = [
                 outage,
-                self.time_of_first_event("reported", level_change),
-                self.time_of_first_event("proposed", level_change),
+                self.time_of_first_event(Kind.REPORTED, level_change),
+                self.time_of_first_event(Kind.PROPOSED, level_change),
                 declared,
                 switched,
             ]
@@ -143,7 +157,7 @@ class ExerciseTimeline:
         Return None if a phase has not ended, or if `level_change` is the return to normal operation.
         """
         spans = [span for span in self.phases(level_change) if span.name in HUMAN_PHASES]
-        if self.time_of_first_event("outage", level_change) is None or any(span.end is None for span in spans):
+        if self.time_of_first_event(Kind.OUTAGE, level_change) is None or any(span.end is None for span in spans):
             return None
         return sum((span.end or 0.0) - span.begin for span in spans)
 
@@ -153,20 +167,20 @@ class ExerciseTimeline:
         `stored_keys` holds the keys of the operations in the database. If it is None, a form counts as entered
         when a participant reported entering it.
         """
-        written = sorted(mark.detail["form"] for mark in self.marks_of_kind("written"))
+        written = sorted(mark.detail.form for mark in self.marks_of_kind(Kind.WRITTEN))
         if stored_keys is None:
-            entries = self.marks_of_kind("entered")
+            entries = self.marks_of_kind(Kind.ENTERED)
         else:  # an entry whose answer was lost counts too; a look-up leaves no operation
-            entries = [mark for mark in self.marks_of_kind("entering") if mark.detail["key"] in stored_keys]
-            entries += [mark for mark in self.marks_of_kind("entered") if not mark.detail["key"]]
-        counts = Counter(mark.detail["form"] for mark in entries)
+            entries = [mark for mark in self.marks_of_kind(Kind.ENTERING) if mark.detail.key in stored_keys]
+            entries += [mark for mark in self.marks_of_kind(Kind.ENTERED) if not mark.detail.key]
+        counts = Counter(mark.detail.form for mark in entries)
         return PaperFormReconciliation(
             written, [form for form in written if not counts[form]], [form for form in written if counts[form] > 1]
         )
 
-    def latest_checklist_ticks(self) -> list[TimelineEntry]:
+    def latest_checklist_ticks(self) -> list[TimelineEntry[ChecklistDetail]]:
         """Return the most recent entry that the exercise's observers made for each checklist item."""
-        return list({(mark.detail["of"], mark.clause): mark for mark in self.marks_of_kind("tick")}.values())
+        return list({(mark.detail.of, mark.clause): mark for mark in self.marks_of_kind(Kind.TICK)}.values())
 
     def _time_all_departments_confirmed(self, level_change: str, since: float) -> float | None:
         """Return the time by which all departments had confirmed the announcement of a new emergency level.
@@ -174,11 +188,11 @@ class ExerciseTimeline:
         Only departments that joined the exercise before the time `since` count. Return None if one of those
         departments has not confirmed yet.
         """
-        present = {mark.detail["department"] for mark in self.marks_of_kind("joined") if mark.time < since}
+        present = {mark.detail.department for mark in self.marks_of_kind(Kind.JOINED) if mark.time < since}
         confirmed = {
-            mark.detail["department"]: mark.time for mark in reversed(self.marks_of_kind("confirmed", level_change))
+            mark.detail.department: mark.time for mark in reversed(self.marks_of_change(Kind.CONFIRMED, level_change))
         }
-        wanted = present & set(self.setting["departments"])
+        wanted = present & set(self.setting.departments)
         return max([since, *(confirmed[name] for name in wanted)]) if wanted <= confirmed.keys() else None
 
 

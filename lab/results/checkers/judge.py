@@ -12,7 +12,6 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput, RunDataIncomplete, format_valid_choices_hint
 from lab.core.plugins import load_plugin
 from lab.core.text import COMMA, _
-from lab.core.timing import get_timing_of_run
 from lab.plan.limits import limits_from_dict
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.checker import Check, CheckerCategory, has_second_site, should_have_before_after_snapshots
@@ -21,13 +20,13 @@ from lab.results.checkers.data.operations import IN_DOUBT
 from lab.results.checkers.measurement import judge_measurement
 from lab.results.checkers.outage import count_timeouts_served_on_retry
 from lab.results.checkers.plugin import CheckersPlugin, collect_checkers
-from lab.results.control import control_result_from_dict
 from lab.results.diagnosis.recovery import diagnose_recovery
-from lab.results.failovers import RAISED_SEQUENCES
 from lab.results.history import LOCUST_USER, first_success_per_operation
 from lab.results.measurement import is_measurement
+from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
 from lab.results.summary import summarise_run
+from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
 CHECKERS = collect_checkers(lab.results.checkers) | {
@@ -66,19 +65,19 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
         findings = tuple(finding for finding in findings if _may_explain_early_stop(finding, run_data))
     findings = (*_findings_for_failed_assertion(run), *findings, *_findings_for_incomplete_run(run))
     outcome = Outcome.FAIL if not figures["operations"] else worst_outcome(finding.verdict for finding in findings)
-    starved = not run.get("crash") and _is_caused_by_cpu_overload(run_data, findings)
-    outcome = Outcome.UNKNOWN if run.get("crash") or starved else outcome
+    starved = not run.crash and _is_caused_by_cpu_overload(run_data, findings)
+    outcome = Outcome.UNKNOWN if run.crash or starved else outcome
     return Verdict(
-        procedure=str(run.get("procedure", "")),
-        trigger=str(run.get("trigger", "")),
-        target=str(run.get("target", "")),
-        engine=str(run.get("engine", "")),
+        procedure=run.procedure,
+        trigger=run.trigger,
+        target=run.target,
+        engine=run.engine,
         verdict=outcome,
         findings=findings,
         figures=figures,
         limits=run_data.limits.as_dict(),
         starved=starved,
-        timing=get_timing_of_run(run).value,
+        timing=run.timing_profile.value,
         caveats=() if has_no_fault else tuple(_list_verdict_warnings(run_data, findings)),
         diagnosis=_diagnose_without_raising(run_data),
         summary=_summarise_without_raising(run_data, findings),
@@ -87,7 +86,7 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
 
 def _has_stopped_before_fault(run_data: RunData) -> bool:
     """Return whether an error ended the run before it had injected a fault or performed a step."""
-    return bool(run_data.run.get("problem")) and not run_data.timeline_entries("fault", "loss", "change", "step")
+    return bool(run_data.run.problem) and not run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE, Kind.STEP)
 
 
 def _may_explain_early_stop(finding: Finding, run_data: RunData) -> bool:
@@ -97,15 +96,15 @@ def _may_explain_early_stop(finding: Finding, run_data: RunData) -> bool:
     return finding.verdict is not Outcome.UNKNOWN and finding.checker != "steps-in-order"
 
 
-def list_failed_queries(run_json: Mapping[str, Any]) -> list[str]:
+def list_failed_queries(run: RunMetadata) -> list[str]:
     """List a message for each of the lab's own queries that failed in a run."""
-    errors = {error for errors in run_json.get("failed_queries", {}).values() for error in errors}
+    errors = {error for errors in run.failed_queries.values() for error in errors}
     return [_("not checked, because a query of the lab failed: {}").format(error) for error in sorted(errors)]
 
 
-def _with_failed_queries(finding: Finding, run_json: Mapping[str, Any]) -> Finding:
+def _with_failed_queries(finding: Finding, run: RunMetadata) -> Finding:
     """Add the errors of the queries that a checker needed. It can still fail on the rest, but it cannot pass."""
-    errors = run_json.get("failed_queries", {}).get(finding.checker, ())
+    errors = run.failed_queries.get(finding.checker, ())
     if errors and finding.verdict is Outcome.PASS:
         summary = _("checked only in part: {}").format(finding.summary)
         return replace(finding, verdict=Outcome.NOT_CHECKED, summary=summary, details=(*errors, *finding.details))
@@ -122,7 +121,7 @@ def _diagnose_without_raising(run_data: RunData) -> tuple[str, ...]:
 
 def _summarise_without_raising(run_data: RunData, findings: Sequence[Finding]) -> dict[str, str]:
     """Return the summary, or none if the data are damaged. The checkers say what is wrong with them."""
-    with suppress(LookupError, TypeError, ValueError):
+    with suppress(RunDataIncomplete, LookupError, TypeError, ValueError):
         return summarise_run(run_data, findings)
     return {}
 
@@ -151,10 +150,10 @@ def is_timing_only_failure(verdict: Verdict) -> bool:
     return all(finding.checker in excused for finding in verdict.findings if finding.verdict is Outcome.FAIL)
 
 
-def _findings_for_failed_assertion(run_json: Mapping[str, Any]) -> tuple[Finding, ...]:
+def _findings_for_failed_assertion(run: RunMetadata) -> tuple[Finding, ...]:
     """Return one "fail" result if an assertion failed in the rehearsal's test, or else an empty tuple."""
-    summary, *details = str(run_json.get("assertion") or " ").splitlines()
-    return (Finding("assertions", Outcome.FAIL, summary, details=tuple(details)),) if run_json.get("assertion") else ()
+    summary, *details = str(run.assertion or " ").splitlines()
+    return (Finding("assertions", Outcome.FAIL, summary, details=tuple(details)),) if run.assertion else ()
 
 
 def _is_caused_by_cpu_overload(run_data: RunData, findings: Sequence[Finding]) -> bool:
@@ -167,7 +166,7 @@ def _is_caused_by_cpu_overload(run_data: RunData, findings: Sequence[Finding]) -
     if not failed or set(failed) - CHECKERS.keys() or not run_data.was_overloaded:
         return False
     longer = {name: getattr(run_data.limits, name) * OVERLOAD_FACTOR for name in RELAXED_LIMITS}
-    if run_data.limits.rto_s > (misscount_s := get_timing_of_run(run_data.run).misscount_s):
+    if run_data.limits.rto_s > (misscount_s := run_data.run.timing_profile.misscount_s):
         longer["rto_s"] -= misscount_s * (OVERLOAD_FACTOR - 1)  # a time-out is no longer on a busy machine
     if "no-failures" in failed:
         longer["failed_attempts"] = (run_data.limits.failed_attempts or 0) + count_timeouts_served_on_retry(
@@ -178,8 +177,9 @@ def _is_caused_by_cpu_overload(run_data: RunData, findings: Sequence[Finding]) -
 
 
 def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> Iterator[str]:
-    used, plan = run_data.limits.as_dict(), run_data.run.get("site_limits") or run_data.run.get("plan_limits", {})
-    allowed = limits_from_dict(plan).for_timing(get_timing_of_run(run_data.run))
+    used = run_data.limits.as_dict()
+    plan = run_data.run.site_limits or run_data.run.plan_limits or {}
+    allowed = limits_from_dict(plan).for_timing(run_data.run.timing_profile)
     bounds = {name: getattr(allowed, name) for name, value in plan.items() if not isinstance(value, list)}
     if other := [
         _("{} {} (plan: {})").format(name, used.get(name), value)
@@ -187,11 +187,11 @@ def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> It
         if name in run_data.limits.list_limits_looser_than(allowed)
     ]:
         yield _("judged by looser limits than the plan's: {}").format(COMMA.join(other))
-    if left_out := run_data.run.get("left_out"):
+    if left_out := run_data.run.left_out:
         yield LEFT_OUT.format(COMMA.join(left_out))
-    if "control" in run_data.run:
-        yield control_result_from_dict(run_data.run["control"]).summarise()
-    for reason, clauses in run_data.run.get("unproved", ()):
+    if run_data.run.control:
+        yield run_data.run.control.summarise()
+    for reason, clauses in run_data.run.unproved:
         yield _("no proof of {}: {}").format(", ".join(clauses), reason)
     if any(finding.checker == "data-kept" and finding.verdict is Outcome.NOT_CHECKED for finding in findings):
         yield _("judged without comparing the tables with their state before")
@@ -199,11 +199,12 @@ def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> It
     yield from dict.fromkeys(f.summary for f in unchecked if f.checker in ("lost-operations", "emergency-merged"))
     yield from list_failed_queries(run_data.run)
     yield from _describe_unanswered_requests(run_data, findings)
-    yield from describe_files_modified_before_run((run_data.state or {}).get("servers", {}).get("modified", {}))
-    for mark in run_data.timeline_entries(RAISED_SEQUENCES):
-        if by_hand := mark.detail.get("by_hand"):
+    if run_data.state and run_data.state.servers:
+        yield from describe_files_modified_before_run(run_data.state.servers.modified or {})
+    for mark in run_data.timeline_entries(Kind.RAISED_SEQUENCES):
+        if by_hand := mark.detail.by_hand:
             yield _("these sequences must be raised by hand after a failover: {}").format(COMMA.join(by_hand))
-    engine = CAPABILITIES.get(run_data.run.get("engine", ""))
+    engine = CAPABILITIES.get(run_data.run.engine)
     if has_second_site(run_data) and not (engine and engine.standby_tested):
         yield _("made with a standby whose commands the project has not yet run on Oracle")
     if not should_have_before_after_snapshots(run_data):
@@ -221,9 +222,9 @@ def _describe_unanswered_requests(run_data: RunData, findings: Sequence[Finding]
         yield text.format(len(waits), max(waits))
 
 
-def _findings_for_incomplete_run(run_json: Mapping[str, Any]) -> tuple[Finding, ...]:
+def _findings_for_incomplete_run(run: RunMetadata) -> tuple[Finding, ...]:
     """Return an "unknown" finding if the rehearsal did not complete, so that it cannot pass."""
-    reason = run_json.get("crash") or run_json.get("problem")
+    reason = run.crash or run.problem
     return (
         (Finding("completed", Outcome.UNKNOWN, _("The rehearsal did not complete: {}").format(reason)),)
         if reason

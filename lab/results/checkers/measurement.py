@@ -9,7 +9,8 @@ from math import inf
 
 from lab.core.text import SEMICOLON, _, labelled
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.measurement import END, GET, KINDS, LOGON, MARK, MEASURE, SESSION, STABLE_S, Measurement, Outage
+from lab.results.measurement import END, GET, KINDS, LOGON, MARK, SESSION, STABLE_S, Measurement, Outage
+from lab.results.metadata import MEASURE
 from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
@@ -20,13 +21,14 @@ NOTHING_TO_JUDGE = _("without --rto and --table there are figures, but no pass")
 
 def judge_measurement(run_data: RunData) -> Verdict:
     """Compute the verdict of a measurement."""
-    data, run = Measurement(run_data), run_data.run
+    data = Measurement(run_data)
+    run = data.run
     outage, loss, clients = _check_outages(data), _check_loss(data), _check_clients(data)
     targets = _check_targets(data)
     findings = (outage, loss, _check_double_writes(data), clients, targets, _check_completeness(data))
     figures = {
         "outage_s": outage.figures["outage_s"],
-        "outage_limit_s": run["limits"].get("rto_s"),
+        "outage_limit_s": run.rto_s,
         "lost": loss.figures.get("lost"),
         "operations": len(data.acknowledged),
         "lasted_s": round(data.end, 1),
@@ -35,13 +37,13 @@ def judge_measurement(run_data: RunData) -> Verdict:
     notes = (*targets.details, *_describe_unserved_targets(data), *([clients.summary] if clients.details else []))
     return Verdict(
         MEASURE,
-        run["trigger"],
-        run["target"],
-        run["engine"],
+        run.trigger,
+        run.target,
+        run.engine,
         outcome,
         findings,
         figures,
-        run["limits"],
+        run.limits,
         diagnosis=notes,
     )
 
@@ -63,7 +65,7 @@ def _check_outages(data: Measurement) -> Finding:
 
 
 def _judge_outages(data: Measurement, longest_s: float) -> tuple[Outcome, str]:
-    rto_s = data.run["limits"].get("rto_s", inf)
+    rto_s = data.run.rto_s or inf
     outages = [outage for outage in data.outages if not outage.is_slow_logon]
     summary = _("the longest outage took {:.1f} s").format(longest_s) if data.outages else _("no outage was seen")
     if any(not outage.ended and outage.target not in data.dropped for outage in outages):
@@ -86,7 +88,7 @@ def _judge_outages(data: Measurement, longest_s: float) -> tuple[Outcome, str]:
         return Outcome.UNKNOWN, _("{}, but not every instance was watched").format(summary)
     if rto_s < inf:
         return Outcome.PASS, summary
-    if data.run["table"]:
+    if data.run.table:
         return Outcome.NOT_CHECKED, _("{}; no limit was given with --rto").format(summary)
     return Outcome.UNKNOWN, SEMICOLON.join((summary, NOTHING_TO_JUDGE))
 
@@ -124,7 +126,7 @@ def _describe_unserved_targets(data: Measurement) -> Iterator[str]:
 
 
 def _check_loss(data: Measurement) -> Finding:
-    if not data.run["table"]:
+    if not data.run.table:
         return Finding("lost-rows", Outcome.NOT_CHECKED, NO_TABLE)
     if not data.primary:
         return Finding("lost-rows", Outcome.UNKNOWN, _("the final primary was not read; use `lab measure --finish`"))
@@ -142,7 +144,7 @@ def _check_loss(data: Measurement) -> Finding:
         for record in doubts
     ]
     figures = {"lost": len(data.lost), "lost_span_s": span_s, "in_doubt": len(doubts)}
-    rpo_s = data.run["limits"].get("rpo_s", 0)
+    rpo_s = data.run.rpo_s
     outcome = Outcome.FAIL if data.lost and span_s >= rpo_s else Outcome.PASS  # the loss began before its first row
     if data.lost:
         summary = _("{}; the limit (--rpo) is {:g} s").format(summary, rpo_s)
@@ -173,7 +175,7 @@ def _check_double_writes(data: Measurement) -> Finding:
         for first, second, start, end in data.find_double_writes()
     ):
         return Finding("split-brain", Outcome.FAIL, _("two databases took writes at once"), details=details)
-    if not data.run["table"] or len(data.databases) < 2:
+    if not data.run.table or len(data.databases) < 2:
         return Finding("split-brain", Outcome.NOT_CHECKED, _("this needs --table, and the standby's connect string"))
     reached = {record.server for record in data.attempts if record.response or not record.error}
     if unseen := [data.name(target) for target in data.databases if target not in reached]:
@@ -196,8 +198,8 @@ def _check_clients(data: Measurement) -> Finding:
 
 def _check_targets(data: Measurement) -> Finding:
     """Name the targets and instances that were not measured. Only the loss of a serving target prevents a pass."""
-    details = list(data.run.get("warnings", ()))
-    for target in data.run["names"]:
+    details = list(data.run.warnings)
+    for target in data.run.names:
         records = data.records[target, LOGON if target in data.databases else GET]
         answers = [record for record in records if record.response or not record.error]
         if drop := data.dropped.get(target):
@@ -207,12 +209,12 @@ def _check_targets(data: Measurement) -> Finding:
             details.append(_("{} never answered as it should: {}").format(data.name(target), records[-1].error))
         elif not answers:
             details.append(labelled(data.name(target), _("no answer")))
-        elif target in data.run.get("unusable_urls", ()):
+        elif target in data.run.unusable_urls:
             details.append(_("{} was measured only from {} on").format(data.name(target), data.clock(answers[0].time)))
     details += map(
         _("instance {} was not reached in time, so its clients were not measured").format, data.unwatched_instances
     )
-    if data.run.get("instances") is None:
+    if data.run.instances is None:
         details.append(INSTANCES_UNKNOWN)
     if not details:
         return Finding("targets", Outcome.PASS, _("all targets and instances were measured"))
@@ -224,7 +226,7 @@ def _check_completeness(data: Measurement) -> Finding:
     measured_s, run_data = data.measured_s(0, data.end), data.run_data
     outcome = Outcome.PASS
     summary = _("{:.1f} s measured, {:.1f} s not measured").format(measured_s, data.end - measured_s)
-    if problem := data.run.get("problem"):
+    if problem := data.run.problem:
         outcome, summary = Outcome.UNKNOWN, _("the measurement ended early: {}").format(problem)
     elif run_data.altered or (run_data.written and run_data.written != len(run_data.history)):
         outcome, summary = Outcome.UNKNOWN, _("The history is damaged")
@@ -232,7 +234,7 @@ def _check_completeness(data: Measurement) -> Finding:
         outcome = Outcome.UNKNOWN
         message = _("{}; the command was killed or could not write, and nothing after {} was measured")
         summary = message.format(summary, data.clock(data.end))
-    elif data.end < (planned_s := data.run.get("planned_s") or 0):
+    elif data.end < (planned_s := data.run.planned_s or 0):
         outcome = Outcome.UNKNOWN
         summary = _("{}; it was ended before the {:g} s of --for").format(summary, planned_s)
     events = tuple(f"{data.clock(time)} " + text for time, text in sorted(_list_events(data)))

@@ -10,9 +10,10 @@ from lab.core.terms import translate_status_word
 from lab.core.text import _
 from lab.results.checkers.checker import CheckerCategory, checker, has_procedure_or_step_with_prefix
 from lab.results.checkers.procedure import SEQUENCE_OFFSET
-from lab.results.failovers import NEW_PRIMARY, RAISED_SEQUENCES
 from lab.results.history import first_success_per_keyed_operation, first_success_per_operation
-from lab.results.run_data import SCHEMA_WITH_NEW_PRIMARY, RunData, TimelineEntry
+from lab.results.records import require
+from lab.results.run_data import SCHEMA_WITH_NEW_PRIMARY, RunData
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome
 
 REDIRECT_STEPS = ("dr-failover-G", "dr-switchover-C")
@@ -32,45 +33,45 @@ def check_new_primary(run_data: RunData) -> Finding:
     The result is "unknown" if the clients were never redirected, or if a reading of the new primary is missing.
     """
     redirects = _list_steps(run_data, *REDIRECT_STEPS)
-    logons, sequences = run_data.timeline_entries(NEW_PRIMARY), run_data.timeline_entries(RAISED_SEQUENCES)
+    logons, sequences = run_data.timeline_entries(Kind.NEW_PRIMARY), run_data.timeline_entries(Kind.RAISED_SEQUENCES)
     problems = [text for step in redirects for text in _describe_unserved_groups(run_data, step)]
     problems += [
         _("the service {} refused a logon at the site {}: {}").format(service, mark.name, error)
         for mark in logons
-        for service, error in mark.detail["services"].items()
+        for service, error in mark.detail.services.items()
         if error
     ]
     problems += [
         _("the sequence {} rose by {} in the failover, less than {}").format(name, increments, SEQUENCE_OFFSET)
         for mark in sequences
-        for name, increments in mark.detail["raised"].items()
-        if increments < SEQUENCE_OFFSET and name not in mark.detail["by_hand"]
+        for name, increments in mark.detail.raised.items()
+        if increments < SEQUENCE_OFFSET and name not in mark.detail.by_hand
     ]
     if not problems and not redirects:
         raise RunDataIncomplete(_("No client was redirected to another server"))
     unread = len(logons) < len(redirects) or len(sequences) < len(_list_steps(run_data, SEQUENCES_STEP))
-    if not problems and unread and run_data.run.get("schema", 0) >= SCHEMA_WITH_NEW_PRIMARY:
+    if not problems and unread and run_data.run.schema >= SCHEMA_WITH_NEW_PRIMARY:
         raise RunDataIncomplete(_("The services or sequences of a new primary were not read"))
     figures = {
         "role_changes": len(redirects),
-        "logons": sum(len(mark.detail["services"]) for mark in logons),
-        "sequences": sum(len(mark.detail["raised"]) for mark in sequences),
+        "logons": sum(len(mark.detail.services) for mark in logons),
+        "sequences": sum(len(mark.detail.raised) for mark in sequences),
     }
     summary = _("{} role changes, {} logons, {} sequences, {} problems").format(*figures.values(), len(problems))
     return Finding("new-primary", Outcome.FAIL if problems else Outcome.PASS, summary, figures, tuple(problems[:50]))
 
 
 def _list_steps(run_data: RunData, *clauses: str) -> list[TimelineEntry]:
-    return [step for step in run_data.timeline_entries("step") if step.clause in clauses]
+    return [step for step in run_data.timeline_entries(Kind.STEP) if step.clause in clauses]
 
 
 def _describe_unserved_groups(run_data: RunData, step: TimelineEntry) -> Iterator[str]:
     """Describe each group of clients that was not served at its new address between `step` and the next role change."""
     end = min((later.time for later in _list_steps(run_data, *CLOSING_STEPS) if later.time > step.time), default=inf)
-    moves = [move.detail for move in run_data.timeline_entries("address_change") if step.time <= move.time < end]
-    names = run_data.run["parameters"].get("groups") or {}
-    for home in dict.fromkeys([*names, *run_data.limits.servers, *(move["desks_of"] for move in moves)]):
-        server = next((move["to"] for move in moves if move["desks_of"] == home), None)
+    moves = [move.detail for move in run_data.timeline_entries(Kind.ADDRESS_CHANGE) if step.time <= move.time < end]
+    names = require(run_data.run.parameters, "run.json: parameters").groups or {}
+    for home in dict.fromkeys([*names, *run_data.limits.servers, *(move.desks_of for move in moves)]):
+        server = next((move.to for move in moves if move.desks_of == home), None)
         records = [record for record in run_data.history if record.desk.startswith(f"{home} ")]
         # A locustfile's request without a key may be a page that needs no database.
         answers = first_success_per_keyed_operation(records) or first_success_per_operation(records)

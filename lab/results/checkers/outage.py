@@ -36,8 +36,11 @@ from lab.results.checkers.checker import (
 from lab.results.checkers.exercise_timeline import DepartmentOutageDuration, ExerciseTimeline
 from lab.results.checkers.user_outages import HANGING_S, find_user_outages
 from lab.results.checkers.windows import list_periods_after_faults, workload_end_time
+from lab.results.details import RedirectDetail
 from lab.results.history import ClientRequestState
-from lab.results.run_data import Row, RunData, TimelineEntry
+from lab.results.records import require
+from lab.results.run_data import Row, RunData
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome
 
 DECISION_STEPS = {"dr-failover-A": "site_failover_s", "dr-switchover-A": "site_switchover_s"}  # clause -> figure
@@ -105,8 +108,8 @@ def _measure_site_switch_times(run_data: RunData, groups: Sequence[ClientGroupAv
     Return the longest time for a failover and for a switchover, keyed by the name of the metric.
     """
     figures: dict[str, float] = {}
-    redirects = [mark.time for mark in run_data.timeline_entries("address_change")]
-    for step in run_data.timeline_entries("step"):
+    redirects = [mark.time for mark in run_data.timeline_entries(Kind.ADDRESS_CHANGE)]
+    for step in run_data.timeline_entries(Kind.STEP):
         if name := DECISION_STEPS.get(step.clause):
             redirected = min((time for time in redirects if time > step.end), default=inf)
             served = max(
@@ -134,7 +137,7 @@ def _find_outage_limit_violations(run_data: RunData, groups: Sequence[ClientGrou
 
 def _find_overlong_planned_stops(run_data: RunData) -> Iterator[Text]:
     limit = run_data.limits.planned_stop_s
-    for mark in run_data.timeline_entries("planned_stop"):
+    for mark in run_data.timeline_entries(Kind.PLANNED_STOP):
         if mark.until is None:
             yield _("the planned stop at {:.1f} s never ended").format(mark.time)
     for stop in successful_planned_stops(run_data):
@@ -281,7 +284,7 @@ def check_desks_moved(run_data: RunData) -> Finding:
     Idle clients are ignored. The result is "unknown" if no client was redirected, or if a client that was
     still waiting was redirected again before the time limit ended.
     """
-    notices = run_data.timeline_entries("address_change")
+    notices = run_data.timeline_entries(Kind.ADDRESS_CHANGE)
     if not notices:
         raise RunDataIncomplete(_("No client was redirected to another server"))
     limit = run_data.limits.move_s
@@ -310,13 +313,15 @@ def check_desks_moved(run_data: RunData) -> Finding:
     )
 
 
-def _seconds_until_served_after_redirect(run_data: RunData, redirect: TimelineEntry) -> dict[str, float | None]:
+def _seconds_until_served_after_redirect(
+    run_data: RunData, redirect: TimelineEntry[RedirectDetail]
+) -> dict[str, float | None]:
     """Return how many seconds each redirected client needed to get a success from its new server.
 
     `redirect` is the redirect event. The value is None if the new server never served the client. Clients
     that were idle, or only finished a request on the old server, are omitted.
     """
-    home, server = f"{redirect.detail['desks_of']} ", redirect.detail["to"]
+    home, server = f"{redirect.detail.desks_of} ", redirect.detail.to
     until = _next_redirect_time(run_data, redirect)
     latest = {r.desk: r for r in run_data.history if r.desk.startswith(home) and r.time < until}
     clients = sorted(
@@ -339,7 +344,7 @@ def _seconds_until_served_after_redirect(run_data: RunData, redirect: TimelineEn
     return {client: first.get(client) for client in clients if client in first or client not in finished}
 
 
-def _clients_redirected_again_too_soon(run_data: RunData, redirect: TimelineEntry) -> set[str]:
+def _clients_redirected_again_too_soon(run_data: RunData, redirect: TimelineEntry[RedirectDetail]) -> set[str]:
     """Return the clients that tried their new server but were redirected again too soon.
 
     `redirect` is the first redirect. Too soon means before the time limit for a move (`move_s`) ended.
@@ -347,18 +352,18 @@ def _clients_redirected_again_too_soon(run_data: RunData, redirect: TimelineEntr
     until = _next_redirect_time(run_data, redirect)
     if until - redirect.time >= run_data.limits.move_s:
         return set()
-    return {r.desk for r in run_data.history if r.server == redirect.detail["to"] and redirect.time < r.time < until}
+    return {r.desk for r in run_data.history if r.server == redirect.detail.to and redirect.time < r.time < until}
 
 
-def _next_redirect_time(run_data: RunData, redirect: TimelineEntry) -> float:
+def _next_redirect_time(run_data: RunData, redirect: TimelineEntry[RedirectDetail]) -> float:
     """Return the time of the next redirect of the clients that the event `redirect` sent to another server.
 
     Return infinity if there is no later redirect of those clients.
     """
     redirects = (
         mark
-        for mark in run_data.timeline_entries("address_change")
-        if mark.detail["desks_of"] == redirect.detail["desks_of"]
+        for mark in run_data.timeline_entries(Kind.ADDRESS_CHANGE)
+        if mark.detail.desks_of == redirect.detail.desks_of
     )
     return min((mark.time for mark in redirects if mark.time > redirect.time), default=float("inf"))
 
@@ -385,8 +390,9 @@ def check_departments_served(run_data: RunData) -> Finding:
     Departments that the emergency plan tells to wait are not checked. The result is "unknown" if the
     exercise ended before a fault was injected.
     """
-    timeline, limit = ExerciseTimeline(run_data.timeline, run_data.run.get("exercise", {})), run_data.limits.rto_s
-    if not timeline.marks_of_kind("outage"):
+    timeline = ExerciseTimeline(run_data.timeline, require(run_data.run.exercise, "run.json: exercise"))
+    limit = run_data.limits.rto_s
+    if not timeline.marks_of_kind(Kind.OUTAGE):
         raise RunDataIncomplete(_("The exercise was closed before its fault"))
     waits = [wait for wait in timeline.department_wait_times() if not wait.excused]
     late = [wait for wait in waits if wait.seconds is None or wait.seconds > limit]
@@ -428,7 +434,7 @@ def check_reads_answered(run_data: RunData) -> Finding:
     failures = list(_describe_reads_failed_outside_outage(run_data, reads))
     answered = sum(attempt.phase is ClientRequestState.OK for attempt, _ in reads)
     if not answered and not failures:
-        if run_data.run.get("reads"):
+        if run_data.run.reads:
             raise RunDataIncomplete(NOTHING_READ)
         return Finding("reads-answered", Outcome.NOT_CHECKED, NOTHING_READ)
     return Finding(

@@ -18,8 +18,10 @@ from lab.results.checkers.checker import (
     run_uses_offline_pcs_and_paper,
     uses_the_emergency_system,
 )
+from lab.results.details import AttemptDetail, PhaseDetail, StepDetail
 from lab.results.history import first_success_per_operation
-from lab.results.run_data import Row, RunData, TimelineEntry
+from lab.results.run_data import Row, RunData
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome
 
 
@@ -33,16 +35,16 @@ def check_steps_in_order(run_data: RunData) -> Finding:
     """
     required = run_data.required_steps
     wanted = (*required.procedure, *required.inside)
-    steps = {mark.clause: mark for mark in run_data.timeline_entries("step") if not mark.detail.get("repetition")}
+    steps = {mark.clause: mark for mark in run_data.timeline_entries(Kind.STEP) if not mark.detail.repetition}
     problems: list[str] = [_("{} was not performed").format(clause) for clause in wanted if clause not in steps]
     performed = [steps[clause] for clause in wanted if clause in steps]
-    executions = [mark for mark in run_data.timeline_entries("step") if mark.clause in wanted]
+    executions = [mark for mark in run_data.timeline_entries(Kind.STEP) if mark.clause in wanted]
     problems += [
         text
         for mark in executions
         if (text := _describe_failed_or_unconfirmed_step(mark) or _describe_false_repair_report(mark, run_data))
     ]
-    plays = Counter((mark.clause, mark.name) for mark in executions if not mark.detail.get("repetition"))
+    plays = Counter((mark.clause, mark.name) for mark in executions if not mark.detail.repetition)
     problems += _find_repeated_step_problems(executions, wanted)
     problems += [
         _("{} was done {} times").format(clause, times)
@@ -68,11 +70,13 @@ def _section_number_of_clause(clause_id: str) -> str:
     return clause_id.partition("-")[0] if clause_id[0].isdigit() else clause_id.rpartition("-")[0]
 
 
-def _find_repeated_step_problems(steps: list[TimelineEntry], required_steps: tuple[str, ...]) -> Iterator[Text]:
+def _find_repeated_step_problems(
+    steps: list[TimelineEntry[StepDetail]], required_steps: tuple[str, ...]
+) -> Iterator[Text]:
     """Yield a message for each step that is missing, doubled or out of order when a procedure is run again."""
     repetitions = defaultdict[tuple[str, int], list[TimelineEntry]](list)
     for mark in steps:
-        if number := mark.detail.get("repetition"):
+        if number := mark.detail.repetition:
             repetitions[_section_number_of_clause(mark.clause), number].append(mark)
     for (section, _unused), marks in repetitions.items():
         times = Counter(mark.clause for mark in marks)
@@ -90,24 +94,24 @@ def _find_steps_out_of_order(steps: Iterable[TimelineEntry]) -> list[Text]:
     ]
 
 
-def _describe_false_repair_report(step: TimelineEntry, run_data: RunData) -> str:
+def _describe_false_repair_report(step: TimelineEntry[StepDetail], run_data: RunData) -> str:
     """Return an error message if a step reported "repaired" before the fault was removed, or else ""."""
-    if step.detail.get("said") != "repaired":
+    if step.detail.said != "repaired":
         return ""
-    injected = {mark.name for mark in run_data.timeline_entries("fault") if mark.time < step.time}
-    healed = {mark.name for mark in run_data.timeline_entries("heal") if mark.time <= step.end}
-    later = (injected - healed) & {mark.name for mark in run_data.timeline_entries("heal")}
+    injected = {mark.name for mark in run_data.timeline_entries(Kind.FAULT) if mark.time < step.time}
+    healed = {mark.name for mark in run_data.timeline_entries(Kind.HEAL) if mark.time <= step.end}
+    later = (injected - healed) & {mark.name for mark in run_data.timeline_entries(Kind.HEAL)}
     return _("{} ended before {} was repaired").format(step.clause, ", ".join(sorted(later))) if later else ""
 
 
-def _describe_failed_or_unconfirmed_step(entry: TimelineEntry) -> str:
-    if entry.detail.get("status") != "ok":
+def _describe_failed_or_unconfirmed_step(entry: TimelineEntry[StepDetail]) -> str:
+    if entry.detail.status != "ok":
         return _("{} ended {}").format(
-            entry.clause, translate_status_word(entry.detail.get("status", _("without a result")))
+            entry.clause, translate_status_word(entry.detail.status or _("without a result"))
         )
     if entry.until is None:
         return _("{} never ended").format(entry.clause)
-    if entry.detail.get("human") and not entry.detail.get("answered_by"):
+    if entry.detail.human and not entry.detail.answered_by:
         return _("{} is a manual step and was not confirmed").format(entry.clause)
     return ""
 
@@ -140,13 +144,13 @@ def check_level_changes(run_data: RunData) -> Finding:
     so on) must finish within its time limit. Decisions and declarations must name the responsible person
     and the evidence. The result is "unknown" if the run expects no change of level.
     """
-    limits, phases = run_data.limits, run_data.timeline_entries("phase")
+    limits, phases = run_data.limits, run_data.timeline_entries(Kind.PHASE)
     if not limits.level_changes:
         raise RunDataIncomplete(_("This rehearsal has no change of level"))
     problems, seconds = [], {}
     begun: list[float] = []
     for change in limits.level_changes:
-        phase_of = {mark.name: mark for mark in phases if mark.detail.get("change") == change}
+        phase_of = {mark.name: mark for mark in phases if mark.detail.change == change}
         for name in phase_names_for_level_change(change):
             mark = phase_of.get(name)
             if mark is None or mark.until is None:
@@ -171,7 +175,7 @@ def check_level_changes(run_data: RunData) -> Finding:
     )
 
 
-def _find_level_change_phase_problems(entry: TimelineEntry, limit_s: float) -> list[Text]:
+def _find_level_change_phase_problems(entry: TimelineEntry[PhaseDetail], limit_s: float) -> list[Text]:
     took = (entry.until or entry.time) - entry.time
     problems = (
         [_("{} took {:.1f} s, budget {:g} s").format(translate_status_word(entry.name), took, limit_s)]
@@ -180,14 +184,10 @@ def _find_level_change_phase_problems(entry: TimelineEntry, limit_s: float) -> l
     )
     if entry.name in SIGNED_PHASES:
         problems += (
-            []
-            if entry.detail.get("who")
-            else [_("{}: does not say who did it").format(translate_status_word(entry.name))]
+            [] if entry.detail.who else [_("{}: does not say who did it").format(translate_status_word(entry.name))]
         )
         problems += (
-            []
-            if entry.detail.get("evidence")
-            else [_("{}: gives no evidence").format(translate_status_word(entry.name))]
+            [] if entry.detail.evidence else [_("{}: gives no evidence").format(translate_status_word(entry.name))]
         )
     return problems
 
@@ -220,12 +220,14 @@ def check_offline_work_declared_first(run_data: RunData) -> Finding:
         raise RunDataIncomplete(_("Nothing was charged on a PC or written on paper"))
     first = min(charges)
     decisions = [
-        mark for mark in run_data.timeline_entries("decision") if mark.time >= fault and mark.name == OFFLINE_DECISION
+        mark
+        for mark in run_data.timeline_entries(Kind.DECISION)
+        if mark.time >= fault and mark.name == OFFLINE_DECISION
     ]
     problems = [] if decisions else [_("no decision to use the desktop system is on record")]
     for mark in decisions:
-        silence = float(mark.detail.get("silent_s", 0.0))
-        problems += [] if mark.detail.get("who") else [_("the decision does not say who made it")]
+        silence = mark.detail.silent_s or 0.0
+        problems += [] if mark.detail.who else [_("the decision does not say who made it")]
         problems += [_("decided after only {:.1f} s of outage").format(silence)] if silence < MIN_OUTAGE_S else []
     if decisions and first < decisions[0].time:
         problems.append(_("charged at {:.1f} s, decided at {:.1f} s").format(first, decisions[0].time))
@@ -283,7 +285,9 @@ def check_emergency_opened(run_data: RunData) -> Finding:
 def _declaration_problems_and_metrics(run_data: RunData) -> tuple[list[Text], dict[str, Any]]:
     fault = run_data.faults[0].time
     decisions = [
-        mark for mark in run_data.timeline_entries("decision") if mark.time >= fault and mark.name == EMERGENCY_DECISION
+        mark
+        for mark in run_data.timeline_entries(Kind.DECISION)
+        if mark.time >= fault and mark.name == EMERGENCY_DECISION
     ]
     works = [
         record.time for record in first_success_per_operation(run_data.history) if record.server == EMERGENCY_SERVER
@@ -294,10 +298,10 @@ def _declaration_problems_and_metrics(run_data: RunData) -> tuple[list[Text], di
             _("the emergency was never declared") if not decisions else _("nothing was done on the emergency system")
         ], figures
     decision, first = decisions[0], min(works)
-    age = decision.detail.get("copy_age_s")
+    age = decision.detail.copy_age_s
     figures = {"opening_s": round(first - decision.time, 1), "copy_age_s": age}
-    problems = [] if decision.detail.get("who") else [_("the declaration does not say who made it")]
-    problems += [] if isinstance(age, int | float) else [_("the declaration does not give the age of the copy")]
+    problems = [] if decision.detail.who else [_("the declaration does not say who made it")]
+    problems += [] if age is not None else [_("the declaration does not give the age of the copy")]
     problems += [_("work began before the declaration")] if first < decision.time else []
     late, limit = first - decision.time, run_data.limits.opening_s
     return problems + (
@@ -344,7 +348,7 @@ REQUIRED_MISHAPS = {
     CheckerCategory.PROCEDURE,
     _("Were operators' mistakes refused or reported?"),
     "3.2.1",
-    lambda run: get_run_purpose(run) == MISHAPS or bool(run.timeline_entries("attempt")),
+    lambda run: get_run_purpose(run) == MISHAPS or bool(run.timeline_entries(Kind.ATTEMPT)),
     name="mishaps",
 )
 def check_operator_mistakes_handled(run_data: RunData) -> Finding:
@@ -353,7 +357,7 @@ def check_operator_mistakes_handled(run_data: RunData) -> Finding:
     A forbidden command must be refused with a clear message. A data conflict must be listed. An
     interrupted command must report failure. The result is "unknown" if no mistake was simulated.
     """
-    tried = run_data.timeline_entries("attempt")
+    tried = run_data.timeline_entries(Kind.ATTEMPT)
     if not tried:
         raise RunDataIncomplete(_("No mishap was tried"))
     problems = [labelled(mark.name, text) for mark in tried if (text := _describe_mishandled_operator_mistake(mark))]
@@ -369,9 +373,9 @@ def check_operator_mistakes_handled(run_data: RunData) -> Finding:
     )
 
 
-def _describe_mishandled_operator_mistake(entry: TimelineEntry) -> str:
-    status, output = entry.detail["status"], str(entry.detail["said"])
-    match entry.detail["wanted"]:
+def _describe_mishandled_operator_mistake(entry: TimelineEntry[AttemptDetail]) -> str:
+    status, output = entry.detail.status, entry.detail.said
+    match entry.detail.wanted:
         case "refused":
             if status != 2:
                 return _("it was not refused (exit status {})").format(status)

@@ -16,9 +16,12 @@ from lab.results.checkers.checker import (
     get_run_purpose,
     should_have_before_after_snapshots,
 )
+from lab.results.details import FaultDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.records import require
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome
 
 
@@ -29,7 +32,7 @@ def check_faults_proved(run_data: RunData) -> Finding:
     The result is "unknown" if no fault was injected or an effect was not observed. It is never "fail",
     because an ineffective fault is a problem of the test, not of the hospital's systems.
     """
-    marks = [*run_data.faults, *run_data.timeline_entries("loss"), *run_data.timeline_entries("change")]
+    marks = [*run_data.faults, *run_data.timeline_entries(Kind.LOSS), *run_data.timeline_entries(Kind.CHANGE)]
     proofs = [
         (_("{} on {}").format(mark.name, host), _get_proof_fault_took_effect(mark, host))
         for mark in marks
@@ -52,14 +55,14 @@ RECENT_S = 10.0  # before a fault, in which those clients must have been answere
 @checker(
     CheckerCategory.VALIDITY,
     _("Did every fault break a part that carried work?"),
-    when=lambda run: run.run.get("schema", 0) >= SCHEMA_WITH_USED_BY,
+    when=lambda run: run.run.schema >= SCHEMA_WITH_USED_BY,
 )
 def check_faults_hit_work(run_data: RunData) -> Finding:
     """Check that clients depended on the broken part at each fault, and were answered in the 10 seconds before.
 
     Otherwise the result is "unknown". It is "not checked" if the test declares all its parts as idle.
     """
-    faults = [mark for mark in run_data.faults if _list_hosts_targeted_by_fault(mark) and not mark.detail.get("idle")]
+    faults = [mark for mark in run_data.faults if _list_hosts_targeted_by_fault(mark) and not mark.detail.idle]
     if not faults:
         return Finding("faults-hit-work", Outcome.NOT_CHECKED, _("no fault was meant for a part that carries work"))
     answers = [record for record in (*run_data.history, *run_data.probes) if record.phase is ClientRequestState.OK]
@@ -67,24 +70,24 @@ def check_faults_hit_work(run_data: RunData) -> Finding:
     idle = []
     for fault in faults:
         answering = {answer.server for answer in answers if fault.time - RECENT_S <= answer.time <= fault.time}
-        if answering.isdisjoint(fault.detail.get("used_by", ())):
-            idle.append(message.format(fault.name, fault.detail.get("host")))
+        if answering.isdisjoint(fault.detail.used_by):
+            idle.append(message.format(fault.name, fault.detail.host))
     summary = _("{} of {} faults broke a part that carried work").format(len(faults) - len(idle), len(faults))
     return Finding("faults-hit-work", Outcome.UNKNOWN if idle else Outcome.PASS, summary, {}, tuple(idle))
 
 
-def _list_hosts_targeted_by_fault(entry: TimelineEntry) -> list[str]:
+def _list_hosts_targeted_by_fault(entry: TimelineEntry[FaultDetail]) -> list[str]:
     """List the servers on which a fault was injected.
 
     The list is empty for a placeholder entry, which `lab verify` and benchmarks record instead of a fault.
     """
-    if entry.detail.get("host") == entry.detail.get("role") == "":
+    if entry.detail.host == entry.detail.role == "":
         return []
-    return str(entry.detail.get("host") or _("an unnamed server")).split(", ")
+    return str(entry.detail.host or _("an unnamed server")).split(", ")
 
 
-def _get_proof_fault_took_effect(entry: TimelineEntry, host: str) -> str:
-    return str((entry.detail.get("proof") or {}).get(host) or "").strip()
+def _get_proof_fault_took_effect(entry: TimelineEntry[FaultDetail], host: str) -> str:
+    return str((entry.detail.proof or {}).get(host) or "").strip()
 
 
 @checker(CheckerCategory.VALIDITY, _("Did the workload really run?"), drills=True, timed=True)
@@ -132,7 +135,7 @@ def check_whole_ledger(run_data: RunData) -> Finding:
     not read at the end, or if the prefix of the run's operation keys was not recorded or matches nothing.
     A locustfile makes its own keys, which cannot be told from older rows: alone, it gives "not checked".
     """
-    run = str((run_data.run.get("parameters") or {}).get("run", ""))
+    run = run_data.run.key_prefix or ""
     if not run:
         raise RunDataIncomplete(_("The run does not say what its keys begin with"))
     requested = {record.key for record in run_data.history}
@@ -141,7 +144,7 @@ def check_whole_ledger(run_data: RunData) -> Finding:
     ]
     unrequested = [key for key in stored if key not in requested]
     written, present = run_data.written, len(run_data.history) + len(run_data.probes) + len(run_data.reads)
-    if not unrequested and run_data.run.get("schema", 0) >= SCHEMA_WITH_END_RECORD and written != present:
+    if not unrequested and run_data.run.schema >= SCHEMA_WITH_END_RECORD and written != present:
         raise RunDataIncomplete(
             _("The ledger has {} records, its writers wrote {}").format(present, written or _("no end"))
         )
@@ -150,7 +153,7 @@ def check_whole_ledger(run_data: RunData) -> Finding:
             _("The ledger's record of {} at {:.3f} s does not fit those before it").format(damaged.key, damaged.time)
         )
     if not stored:
-        outcome = Outcome.NOT_CHECKED if "locustfile" in run_data.run else Outcome.UNKNOWN
+        outcome = Outcome.NOT_CHECKED if run_data.run.locustfile is not None else Outcome.UNKNOWN
         summary = _("no key in the database has this run's prefix, so requests that the ledger lacks cannot be found")
         return Finding("whole-ledger", outcome, summary)
     return Finding(
@@ -182,7 +185,9 @@ def _find_inconsistent_ledger_records(run_data: RunData) -> Iterator[LedgerRecor
         )
         clocks[record.desk] = record.time
         if last is None:
-            fits = fits and (invoke or not record.key.startswith(run_data.run["parameters"]["run"]))
+            fits = fits and (
+                invoke or not record.key.startswith(require(run_data.run.key_prefix, "run.json: parameters"))
+            )
         elif invoke:
             fits = fits and record.time >= last.time and record.request == last.request
         else:
@@ -215,18 +220,13 @@ def check_own_evidence(run_data: RunData) -> Finding:
     """
     states, run = run_data.states_before_and_after, run_data.run
     problems = [_("{} was changed after the run").format(name) for name in run_data.altered]
-    problems += (
-        [] if states["run"] == run["parameters"]["run"] else [_("state.json is of the run {}").format(states["run"])]
-    )
-    problems += [*_find_workload_timeline_mismatches(run_data, states["time"]), *_find_sample_problems(run_data)]
-    lasted = states["unix"] - datetime.fromisoformat(run["started"]).timestamp()
-    if (
-        not problems
-        and get_run_purpose(run_data) not in WITH_PEOPLE
-        and abs(lasted - states["time"]) > MAX_CLOCK_DRIFT_S
-    ):
+    if states.run != require(run.key_prefix, "run.json: parameters"):
+        problems.append(_("state.json is of the run {}").format(states.run))
+    problems += [*_find_workload_timeline_mismatches(run_data, states.time), *_find_sample_problems(run_data)]
+    lasted = states.unix - datetime.fromisoformat(run.started).timestamp()
+    if not problems and get_run_purpose(run_data) not in WITH_PEOPLE and abs(lasted - states.time) > MAX_CLOCK_DRIFT_S:
         raise RunDataIncomplete(
-            _("The run took {:.0f} s by the wall clock and {:.0f} s by its own").format(lasted, states["time"])
+            _("The run took {:.0f} s by the wall clock and {:.0f} s by its own").format(lasted, states.time)
         )
     return Finding(
         "own-evidence",
@@ -238,12 +238,12 @@ def check_own_evidence(run_data: RunData) -> Finding:
 
 
 def _find_workload_timeline_mismatches(run_data: RunData, end: float) -> Iterator[Text]:
-    workloads = run_data.timeline_entries("workload")
+    workloads = run_data.timeline_entries(Kind.WORKLOAD)
     if len(workloads) != 1:
         yield _("the timeline has {} workloads").format(len(workloads))
     last = max((record.time for record in run_data.history), default=0.0)
     idle = any(mark.end - last > MAX_IDLE_SHARE * mark.end for mark in workloads)
-    if last > end or (idle and not run_data.run.get("problem")):
+    if last > end or (idle and not run_data.run.problem):
         yield _("the ledger ends at {:.0f} s, the run at {:.0f} s").format(last, end)
 
 
@@ -258,7 +258,7 @@ def _find_sample_problems(run_data: RunData) -> Iterator[Text]:
     if any(later <= earlier for times in series for earlier, later in pairwise(times)):
         yield _("the samples do not follow each other in time")
     unknown = {site for row in sites for site in (*row["writable"], *row["closed"])} - {"main", "dr"}
-    if servers := run_data.states_before_and_after["servers"]["before"]:
+    if servers := require(run_data.states_before_and_after.servers, "state.json: servers").before:
         unknown |= {host for sample in run_data.samples for host in sample.open} - servers.keys()
     if unknown:
         yield _("the samples are of other servers: {}").format(", ".join(sorted(unknown)))

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.details import FaultDetail
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 
 
 @dataclass(frozen=True)
 class PeriodAfterFault:
     """The time from a fault to the next fault, the next planned stop, or the end of the workload."""
 
-    fault: TimelineEntry
+    fault: TimelineEntry[FaultDetail]
     start: float
     end: float
 
@@ -32,7 +34,7 @@ def _end_time_of_period_after_fault(run_data: RunData, since: float) -> float:
 
     If the clients stopped sending requests before any such event, return the time when they stopped.
     """
-    times = [mark.time for mark in (*run_data.faults, *run_data.timeline_entries("planned_stop"))]
+    times = [mark.time for mark in (*run_data.faults, *run_data.timeline_entries(Kind.PLANNED_STOP))]
     return min([time for time in (*times, workload_end_time(run_data)) if time > since], default=run_data.end)
 
 
@@ -41,6 +43,6 @@ def workload_end_time(run_data: RunData) -> float:
 
     If the timeline does not record the end of the workload, use the time of the last request.
     """
-    ends = [mark.until for mark in run_data.timeline_entries("workload") if mark.until is not None]
+    ends = [mark.until for mark in run_data.timeline_entries(Kind.WORKLOAD) if mark.until is not None]
     sent = [record.time for record in run_data.history if record.phase == "invoke"]
     return max(ends) if ends else max(sent, default=run_data.end)

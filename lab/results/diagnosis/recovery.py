@@ -10,9 +10,9 @@ from dataclasses import dataclass
 from math import inf
 
 from lab.core.text import COMMA, SEMICOLON, _, labelled
-from lab.core.timing import get_timing_of_run
 from lab.results.checkers.availability import AvailabilityState, TimeInterval, compute_availability
 from lab.results.checkers.windows import PeriodAfterFault, list_periods_after_faults
+from lab.results.details import ConnectionsDetail
 from lab.results.diagnosis.pools import (
     DEFAULTS,
     RECOMMENDED,
@@ -21,7 +21,9 @@ from lab.results.diagnosis.pools import (
     read_recommended_settings,
 )
 from lab.results.diagnosis.settings import PoolSetting
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.metadata import ConnectionPools
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 
 LARGE_DELAY_S = 3.0
 TIMEOUT_MARGIN_S = 2.0  # from the end of a time-out to the first answer
@@ -80,8 +82,8 @@ class ApplicationPool:
 
 def diagnose_recovery(run_data: RunData) -> Iterator[str]:
     """Yield the sentences of the diagnosis, for each fault after which the lab saw the database go and return."""
-    outages = run_data.timeline_entries("database_outage")
-    for period in list_periods_after_faults(run_data) if outages and run_data.timeline_entries("fault") else ():
+    outages = run_data.timeline_entries(Kind.DATABASE_OUTAGE)
+    for period in list_periods_after_faults(run_data) if outages and run_data.timeline_entries(Kind.FAULT) else ():
         if own_outages := [outage for outage in outages if period.start < outage.end < period.end]:
             yield from _diagnose_fault(run_data, period, max(own_outages, key=lambda entry: entry.end - entry.time))
 
@@ -96,7 +98,7 @@ def _diagnose_fault(run_data: RunData, period: PeriodAfterFault, database: Timel
     ]
     if not ends:
         return
-    restarts = [entry.time for entry in run_data.timeline_entries("application_restart") if entry.time <= period.end]
+    restarts = [entry.time for entry in run_data.timeline_entries(Kind.APPLICATION_RESTART) if entry.time <= period.end]
     end = min([period.end, *(restarts or [max(ends)])])
     is_back, delay_s = not restarts and end < period.end, max(0.0, end - database.end)
     back = _("the database was back after {:.1f} s, your application {:.1f} s later")
@@ -119,7 +121,7 @@ def _find_end_of_runbook(run_data: RunData, period: PeriodAfterFault, begun_befo
     if not steps or steps[0].time >= begun_before:
         return -inf
     last_step_end = max(step.end for step in steps)
-    ends = [entry.time for entry in run_data.timeline_entries("runbook_end") if entry.time >= last_step_end]
+    ends = [entry.time for entry in run_data.timeline_entries(Kind.RUNBOOK_END) if entry.time >= last_step_end]
     return min(ends, default=last_step_end)
 
 
@@ -127,9 +129,9 @@ def _diagnose_pool(
     run_data: RunData, period: PeriodAfterFault, database: TimelineEntry, delay: TimeInterval, is_back: bool
 ) -> Iterator[str]:
     """Yield evidence and advice for the `delay` that neither the database nor a runbook explains."""
-    stored = run_data.run.get("pool") or {}
-    pool = ApplicationPool(stored.get("names", ()), [PoolSetting(*values) for values in stored.get("settings", ())])
-    counts = [entry for entry in run_data.timeline_entries("connections") if delay.start < entry.time < period.end]
+    stored = run_data.run.pool or ConnectionPools()
+    pool = ApplicationPool(stored.names, [PoolSetting(*values) for values in stored.settings])
+    counts = [entry for entry in run_data.timeline_entries(Kind.CONNECTIONS) if delay.start < entry.time < period.end]
     if delay.seconds >= LARGE_DELAY_S:
         evidence = list(_find_connection_evidence([entry for entry in counts if entry.time < delay.end], database.end))
         equal = _("the outage is about as long as a time-out of {:g} s, which may be chance: {}")
@@ -145,15 +147,17 @@ def _diagnose_pool(
         evidence = [item for item in _find_connection_evidence(late, database.end) if item[0] == "read"]
     yield from (sentence for _purpose, sentence in evidence)
     yield from map(pool.format_advice, dict(evidence))
-    if evidence and (fault := MEASURED_FAULTS.get((period.fault.name, get_timing_of_run(run_data.run).value))):
+    if evidence and (fault := MEASURED_FAULTS.get((period.fault.name, run_data.run.timing_profile.value))):
         yield from (_quote_measurement(name, fault) for name in pool.names if name in read_recommended_settings())
 
 
-def _find_connection_evidence(counts: Sequence[TimelineEntry], database_back_at: float) -> Iterator[tuple[str, str]]:
+def _find_connection_evidence(
+    counts: Sequence[TimelineEntry[ConnectionsDetail]], database_back_at: float
+) -> Iterator[tuple[str, str]]:
     """Yield (the purpose of a setting, a sentence) for what the last count of connections shows on any server."""
     if not counts:
         return
-    seconds, servers = counts[-1].time - database_back_at, counts[-1].detail["servers"]
+    seconds, servers = counts[-1].time - database_back_at, counts[-1].detail.servers
     for kind, (purpose, sentence) in CONNECTION_EVIDENCE.items():
         if number := sum(server.get(kind, 0) for server in servers.values()):
             yield purpose, sentence.format(seconds, number)
@@ -162,8 +166,8 @@ def _find_connection_evidence(counts: Sequence[TimelineEntry], database_back_at:
         yield "refill", sentence.format(seconds, COMMA.join(empty))
 
 
-def _was_connected(counts: Sequence[TimelineEntry], server: str) -> bool:
-    return any(entry.detail["servers"].get(server, {}).get("working") for entry in counts)
+def _was_connected(counts: Sequence[TimelineEntry[ConnectionsDetail]], server: str) -> bool:
+    return any(entry.detail.servers.get(server, {}).get("working") for entry in counts)
 
 
 def _quote_measurement(pool: str, fault: str) -> str:

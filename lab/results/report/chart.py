@@ -9,10 +9,12 @@ from dataclasses import dataclass
 from lab.core.terms import translate_status_word
 from lab.core.text import _
 from lab.results.checkers.attempts import ClientRequestAttempt
+from lab.results.details import StepDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES, list_operations_lost_in_failovers
 from lab.results.report.labels import LabelledVerticalLine, position_chart_event_labels
 from lab.results.report.span import LEFT, RIGHT, WIDTH, ChartTimeAxis
-from lab.results.run_data import NodeStateSample, RunData, TimelineEntry
+from lab.results.run_data import NodeStateSample, RunData
+from lab.results.timeline import Kind, TimelineEntry
 
 PANEL, STRIP, LANE, GAP, ROW = 84, 20, 22, 14, 17
 LAG_HEIGHT = 48
@@ -95,7 +97,8 @@ def build_chart(
     `attempts` holds the requests, and `axis` is the time range to show. `chart_id` is the chart's id, which must
     be unique in the HTML page. `lost` has the keys of lost requests that no failover in the timeline lists.
     """
-    zero = min([mark.time for mark in run_data.timeline_entries("fault")], default=0.0)
+    faults = run_data.timeline_entries(Kind.FAULT)
+    zero = min([mark.time for mark in faults], default=0.0)
     marks, rows = position_chart_event_labels(run_data, axis, zero)
     top = rows * ROW + 8.0
     lost_keys = {answer.key for answer in list_operations_lost_in_failovers(run_data)}.union(lost)
@@ -105,7 +108,7 @@ def build_chart(
     sites, site_names, y = _build_database_open_bars(_list_writable_site_samples(run_data), axis, y)
     steps, step_names, y = _build_step_bars(run_data, axis, y)
     servers = ", ".join(panel.server for panel in panels)
-    origin = _("seconds from the event at 0; ") if run_data.timeline_entries("fault") else _("seconds from the start; ")
+    origin = _("seconds from the event at 0; ") if faults else _("seconds from the start; ")
     return Chart(
         id=chart_id,
         title=title,
@@ -258,11 +261,11 @@ def _build_step_bars(
     return blocks, [(top_y + 13, _("steps"))], top_y + LANE + GAP
 
 
-def _build_step_bar(entry: TimelineEntry, axis: ChartTimeAxis, top_y: float) -> ChartBar:
+def _build_step_bar(entry: TimelineEntry[StepDetail], axis: ChartTimeAxis, top_y: float) -> ChartBar:
     x = axis.x_position(entry.time)
     width = round(max(axis.x_position(entry.end) - x, 3.0), 1)
     letter = entry.clause.rsplit("-", 1)[-1]
-    status = str(entry.detail.get("status", "unknown"))
+    status = entry.detail.status or "unknown"
     kind = "step" if status == "ok" else "step bad"
     title = _("{} {}: {}, {:.2f} to {:.2f} s").format(
         entry.clause, entry.name, translate_status_word(status), entry.time, entry.end

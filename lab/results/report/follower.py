@@ -8,9 +8,11 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from lab.core.errors import RunDataIncomplete
 from lab.core.settings import runs_root_folder
 from lab.results.failovers import REENTRY_CLIENT
 from lab.results.history import ClientRequestState, IncrementalLedgerReader, LedgerRecord
+from lab.results.metadata import RunMetadata
 from lab.results.store import RUNNING
 
 WINDOW_S = 90  # seconds of the past
@@ -29,9 +31,9 @@ def find_folder_of_run_in_progress(lab_name: str) -> Path | None:
 def _is_run_in_progress(run_folder: Path, lab_name: str) -> bool:
     try:
         written = time.time() - (run_folder / "history.jsonl").stat().st_mtime < STALE_AFTER_S
-        metadata = json.loads((run_folder / "run.json").read_text(encoding="utf-8"))
-        return written and (metadata["state"], metadata["lab"]) == (RUNNING, lab_name)
-    except (OSError, ValueError, KeyError):
+        metadata = RunMetadata.from_json(json.loads((run_folder / "run.json").read_bytes()))
+        return written and (metadata.state, metadata.lab) == (RUNNING, lab_name)
+    except (OSError, ValueError, RunDataIncomplete):
         return False
 
 

@@ -7,10 +7,11 @@ from dataclasses import dataclass
 
 from lab.core.terms import translate_status_word
 from lab.core.text import Language, _, local
-from lab.results.failovers import FAILOVER
+from lab.results.details import FaultDetail, NodeFailoverDetail, SiteFailoverDetail
 from lab.results.measurement import MARK, PAUSE
 from lab.results.report.span import RIGHT, WIDTH, ChartTimeAxis
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 
 CHARACTER_WIDTH = 6.3
 EVENT_NAMES = {
@@ -20,7 +21,7 @@ EVENT_NAMES = {
     "detected": _("detected"),
     "fenced": _("fenced"),
     "takeover": _("failover"),
-    FAILOVER: _("failover to site"),
+    Kind.SITE_FAILOVER: _("failover to site"),
     "heal": _("healed"),
     PAUSE: _("not measured"),
 }
@@ -74,9 +75,13 @@ def _format_label_text(entry: TimelineEntry, origin_time: float) -> str:
         return f"{entry.name} {when}"
     if entry.kind == "planned_stop":
         return _("planned stop {}").format(when)
-    named = entry.detail.get("fault") or entry.detail.get("to", "")
-    if entry.detail.get("host") == "":  # the test's own action, such as a switchover
-        return translate_status_word(entry.name) + f" {when}"
+    named = ""
+    if isinstance(entry.detail, FaultDetail):
+        if entry.detail.host == "":  # the test's own action, such as a switchover
+            return translate_status_word(entry.name) + f" {when}"
+        named = entry.detail.fault
+    elif isinstance(entry.detail, NodeFailoverDetail | SiteFailoverDetail):
+        named = entry.detail.to
     return EVENT_NAMES[entry.kind] + f" {named} {when}".replace("  ", " ")
 
 

@@ -14,6 +14,7 @@ from lab.results.report.steps import RunbookStepReportRow, build_runbook_step_re
 from lab.results.report.table import footnotes_for_simulated_times, format_outage_times
 from lab.results.run_data import RunData, load_run_data
 from lab.results.store import StoredRun
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome, Verdict
 
 UNTIMED = "depends on people"
@@ -71,7 +72,7 @@ def _format_rehearsal_table(runs_with_verdicts: Sequence[tuple[StoredRun, Verdic
     rows = [
         f"| {verdict.trigger} | {verdict.target or '-'} | {' | '.join(format_outage_times(verdict.figures))} "
         f"| {_format_number(verdict.figures.get('lost'))} | {verdict.figures.get('operations', 0)} "
-        f"| {str(run.run.get('started', ''))[:10]} |"
+        f"| {run.run.started[:10]} |"
         for run, verdict in runs_with_verdicts
     ]
     head = [
@@ -95,7 +96,7 @@ def _format_step_times_table(plan: EmergencyPlan, runs_data: Sequence[RunData]) 
     rows: dict[str, list[RunbookStepReportRow]] = {}
     human: set[str] = set()
     for run_data in runs_data:
-        human |= {mark.clause for mark in run_data.timeline_entries("step") if mark.detail.get("human")}
+        human |= {mark.clause for mark in run_data.timeline_entries(Kind.STEP) if mark.detail.human}
         for row in build_runbook_step_report_rows(run_data, plan):
             if row.good:
                 rows.setdefault(row.clause, []).append(row)

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from lab.core.errors import BadInput, RunDataIncomplete
 from lab.core.text import _
+from lab.results.metadata import GitState
 from lab.results.report.page import write_report
 from lab.results.report.trend import key_for_grouping_runs, name_of_rehearsal
 from lab.results.store import FINISHED, StoredRun, ensure_private_runs_folder, list_runs_in_folder
@@ -31,11 +32,11 @@ def import_runs_and_pick_per_rehearsal(folders: Sequence[Path]) -> tuple[list[St
         raise BadInput(_("Nothing to merge"), todo=_("Name the folders: lab report --merge part-1 part-2"))
     counted: dict[tuple[str, ...], StoredRun | None] = {}
     for run in sorted(
-        (run for folder in folders for run in _find_runs_or_raise(folder)), key=lambda run: run.run.get("started", "")
+        (run for folder in folders for run in _find_runs_or_raise(folder)), key=lambda run: run.run.started
     ):
         engine = key_for_grouping_runs(run)[-1]
-        build = (engine, str(run.run.get("plan_hash")), str((run.run.get("git") or {}).get("commit")))
-        for name in run.run.get("wanted", ()):
+        build = (engine, run.run.plan_hash, (run.run.git or GitState()).commit)
+        for name in run.run.wanted:
             counted.setdefault((name, *build), None)
         key, imported = (name_of_rehearsal(run), *build), _copy_run_unless_tampered(run)
         before = counted.get(key)

@@ -13,7 +13,6 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.ownership import give_to_sudo_user
 from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local, reader_language
-from lab.core.timing import get_timing_of_run
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, TIMING_NOTES, describe_engine_limitations
 from lab.results.checkers.attempts import attempts_from_ledger
@@ -40,6 +39,7 @@ from lab.results.report.trend import (
 from lab.results.run_data import RunData, load_run_data
 from lab.results.store import list_runs_in_folder, read_verdict_checking_signature, write_atomically
 from lab.results.summary import HEADINGS, list_group_outages, summarise_run
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome, Verdict
 
 TEMPLATES = Path(__file__).parent
@@ -104,7 +104,7 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
         return _render_measurement(run_data, verdict, trend or OutageTrendAcrossRuns())
     plan = read_emergency_plan()
     procedure = plan.procedures.get(verdict.procedure)
-    milestones = list_recovery_milestones(run_data) if run_data.timeline_entries("fault") else []
+    milestones = list_recovery_milestones(run_data) if run_data.timeline_entries(Kind.FAULT) else []
     summary = verdict.summary or summarise_run(run_data, verdict.findings)
     return (
         make_jinja_environment()
@@ -125,7 +125,7 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
             summary={HEADINGS[key]: text for key, text in summary.items()},
             steps=build_runbook_step_report_rows(run_data, plan),
             note=describe_engine_limitations(verdict.engine),
-            pair_notes=(NO_RAC, TIMING_NOTES[get_timing_of_run(run_data.run)]),
+            pair_notes=(NO_RAC, TIMING_NOTES[run_data.run.timing_profile]),
             standby_note=NO_DATA_GUARD if has_second_site(run_data) else "",
             losses=build_lost_operation_rows(run_data),
             history=trend or OutageTrendAcrossRuns(),
@@ -151,7 +151,7 @@ def _render_measurement(run_data: RunData, verdict: Verdict, trend: OutageTrendA
             verdict=verdict,
             title=TITLE,
             figures=figures,
-            footnotes=[f"{key} {name}" for key, name in run_data.run["names"].items()],
+            footnotes=[f"{key} {name}" for key, name in run_data.run.as_measurement().names.items()],
             charts=build_measurement_charts(run_data),
             note=describe_scope(run_data.run),
             comparison=None,
@@ -243,9 +243,9 @@ def _build_charts(run_data: RunData, milestones: Sequence[RecoveryMilestone]) ->
     """Build the chart of the whole run, then one from each fault to the recovery from it."""
     tries = attempts_from_ledger(run_data.history)
     charts = [build_chart(run_data, tries, ChartTimeAxis(0.0, max(run_data.end, 1.0)), "whole", _("The whole run"))]
-    for number, fault in enumerate(run_data.timeline_entries("fault"), 1):
+    for number, fault in enumerate(run_data.timeline_entries(Kind.FAULT), 1):
         seconds = max([MIN_CLOSE_UP_S, *(event.since for event in milestones if event.fault == number)])
         axis = ChartTimeAxis(max(fault.time - MARGIN_S, 0), fault.time + seconds + MARGIN_S)
-        if fault.detail.get("host") != "":
+        if fault.detail.host != "":
             charts.append(build_chart(run_data, tries, axis, f"fault-{number}", _("Around fault {}").format(number)))
     return charts

@@ -17,6 +17,7 @@ from lab.results.checkers.availability import (
 from lab.results.checkers.user_outages import HANGING_S
 from lab.results.checkers.windows import list_periods_after_faults
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 
 EVENT_NAMES = {
     "detected": _("the cluster detected the failure"),
@@ -97,7 +98,7 @@ def seconds_from_fault_to_each_event(run_data: RunData) -> dict[str, float]:
     ]
     fault = run_data.faults[0].time
     events += [
-        (_("{} started").format(m.detail.get("resource")), m.time - fault) for m in run_data.timeline_entries("started")
+        (_("{} started").format(m.detail.resource), m.time - fault) for m in run_data.timeline_entries(Kind.STARTED)
     ]
     first: dict[str, float] = {}
     for name, since in sorted(events, key=lambda item: item[1]):

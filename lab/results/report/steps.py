@@ -7,7 +7,9 @@ from dataclasses import dataclass
 from lab.core.terms import translate_status_word
 from lab.core.text import COLON, Text, _
 from lab.plan.catalogue import EmergencyPlan
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.details import StepDetail
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 
 BLANK = Text("", "")
 
@@ -34,8 +36,8 @@ def build_runbook_step_report_rows(run_data: RunData, plan: EmergencyPlan) -> li
     Required steps come first, in the order of the emergency plan. Their repetitions and the other performed steps
     follow in order of time.
     """
-    zero = min([mark.time for mark in run_data.timeline_entries("fault")], default=0.0)
-    first_entries = {step.clause: step for step in reversed(run_data.timeline_entries("step"))}
+    zero = min([mark.time for mark in run_data.timeline_entries(Kind.FAULT)], default=0.0)
+    first_entries = {step.clause: step for step in reversed(run_data.timeline_entries(Kind.STEP))}
     required = {clause: first_entries.get(clause) for clause in run_data.required_steps.procedure}
     rows = [_build_step_row(clause, step, plan, zero) for clause, step in required.items()]
     for step in run_data.performed_steps:
@@ -45,16 +47,16 @@ def build_runbook_step_report_rows(run_data: RunData, plan: EmergencyPlan) -> li
 
 
 def _build_step_row(
-    step_id: str, entry: TimelineEntry | None, plan: EmergencyPlan, origin_time: float
+    step_id: str, entry: TimelineEntry[StepDetail] | None, plan: EmergencyPlan, origin_time: float
 ) -> RunbookStepReportRow:
     clause = plan.clauses.get(step_id)
     text = clause.text if clause else Text(entry.name, entry.name) if entry else BLANK
     who = plan.roles[clause.who] if clause else BLANK
     if entry is None:
         return RunbookStepReportRow(step_id, text, who, None, None, _("not performed"), False)
-    status = str(entry.detail.get("status", _("no result")))
-    answered = entry.detail.get("answered_by")
-    reply = entry.detail.get("said")
+    status = entry.detail.status or _("no result")
+    answered = entry.detail.answered_by
+    reply = entry.detail.said
     result = (
         _("{}, confirmed by {}").format(translate_status_word(status), answered)
         if answered

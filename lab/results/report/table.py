@@ -192,7 +192,7 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
         cells = (
             format_verdict_as_table_row(run.verdict)[1:]
             if run.verdict
-            else (str(run.run.get("trigger", "")), *["-"] * (len(COLUMNS) - 2))
+            else (run.run.trigger, *["-"] * (len(COLUMNS) - 2))
         )
         state = translate_status_word(run.finished_or_unfinished)
         rows.append((f"{run.path.parent.name}/{run.path.name}", state, *cells))

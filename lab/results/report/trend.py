@@ -12,6 +12,7 @@ from typing import Any
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import _
 from lab.results.measurement import is_measurement
+from lab.results.metadata import GitState
 from lab.results.report.phases import list_recovery_milestones
 from lab.results.run_data import load_run_data
 from lab.results.store import StoredRun
@@ -83,8 +84,7 @@ def key_for_grouping_runs(run: StoredRun) -> RehearsalKey:
 
     Runs with the same tuple repeat the same test, so their results can be compared.
     """
-    procedure, trigger, target, engine = (str(run.run.get(n, "")) for n in ("procedure", "trigger", "target", "engine"))
-    return procedure, trigger, target, engine
+    return run.run.procedure, run.run.trigger, run.run.target, run.run.engine
 
 
 def name_of_rehearsal(run: StoredRun) -> str:
@@ -149,12 +149,13 @@ def build_outage_trend_chart(points: Sequence[RunResultForTrend]) -> TrendChart 
 
 
 def _build_trend_point(run: StoredRun, with_milestones: bool) -> RunResultForTrend:
-    git, verdict = run.run.get("git") or {}, run.verdict
+    git = run.run.git or GitState()
+    verdict = run.verdict
     figures: dict[str, Any] = {name: verdict and verdict.figures.get(name) for name in FIGURES}
     return RunResultForTrend(
-        started=str(run.run.get("started", "")),
-        commit=str(git.get("commit", ""))[:8] + ("+" if git.get("changed") else ""),
-        machine=str(run.run.get("machine", "")),
+        started=run.run.started,
+        commit=git.commit[:8] + ("+" if git.changed else ""),
+        machine=run.run.machine,
         verdict=str(verdict.verdict) if verdict else "",
         **figures,
         simulated=bool(verdict and verdict.figures.get("simulated")),

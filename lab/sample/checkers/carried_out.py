@@ -9,6 +9,7 @@ from functools import partial
 from lab.results.checkers.checker import WITH_PEOPLE, get_run_purpose
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import ClientRequestState, first_success_per_operation
+from lab.results.records import require
 from lab.results.run_data import Row, RunData
 from lab.sample.checkers.books import ExecutedOperation, InMemoryTables, op_key_for_paper_form
 from lab.sample.checkers.data.reconciliation import RUN_KEY_PREFIX
@@ -43,7 +44,7 @@ def executed_operations(
     for key in requests.keys() & {*answers, *new}:
         sent, reply = requests[key], answers.get(key)
         form = sent.request.get("prescription_no", "")  # charged on a PC: imported later, after its form was entered
-        times = window(sent.time, reply.time if reply and not form else states["time"])
+        times = window(sent.time, reply.time if reply and not form else states.time)
         operation = ExecutedOperation(
             key,
             sent.operation,
@@ -55,7 +56,7 @@ def executed_operations(
         entries.append((max(sent.time, requests.get(op_key_for_paper_form(form), sent).time), bool(form), operation))
     for key in new.keys() - requests.keys():
         kind, time = new[key]["kind"], (datetime.fromisoformat(new[key]["created_at"]) - zero).total_seconds()
-        late = RUN_KEY_PREFIX.match(key) and not key.startswith(states["run"]) and time < LATE_REQUEST_S
+        late = RUN_KEY_PREFIX.match(key) and not key.startswith(states.run) and time < LATE_REQUEST_S
         if (late or get_run_purpose(run_data) in WITH_PEOPLE) and (
             request := _rebuild_request_from_db_rows(kind, key, initial_tables, final_tables)
         ):
@@ -63,7 +64,7 @@ def executed_operations(
                 (
                     time,
                     False,
-                    ExecutedOperation(key, kind, request, {}, new[key]["source"], *window(time, states["time"])),
+                    ExecutedOperation(key, kind, request, {}, new[key]["source"], *window(time, states.time)),
                 )
             )
     return [operation for *_, operation in sorted(entries, key=lambda entry: entry[:2])]
@@ -76,14 +77,15 @@ def run_seconds_to_database_time_range(run_data: RunData, begin: float, end: flo
     """
     states = run_data.states_before_and_after
     # A wall clock that was set, or a machine that slept, has moved the run's zero.
-    moved = abs(states["unix"] - states["time"] - datetime.fromisoformat(run_data.run["started"]).timestamp())
+    moved = abs(states.unix - states.time - datetime.fromisoformat(run_data.run.started).timestamp())
     for time in (begin - CLOCK_SKEW_S - moved, end + CLOCK_SKEW_S + moved):
         yield (_run_start_time(run_data) + timedelta(seconds=time)).isoformat(" ", "microseconds")
 
 
 def _run_start_time(run_data: RunData) -> datetime:
     states = run_data.states_before_and_after
-    return datetime(1970, 1, 1) + timedelta(seconds=states["unix"] - states["time"] + states["zone"])
+    zone_s = require(states.zone, "state.json: zone")
+    return datetime(1970, 1, 1) + timedelta(seconds=states.unix - states.time + zone_s)
 
 
 def source_column_for_server(server: str) -> str:

@@ -18,6 +18,7 @@ from lab.results.checkers.checker import (
 from lab.results.checkers.procedure import EMERGENCY_DECISION, EMERGENCY_SERVER, EMERGENCY_SOURCE
 from lab.results.history import ClientRequestState, first_success_per_operation
 from lab.results.run_data import Row, RunData
+from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome
 from lab.sample.checkers.books import parse_amount
 from lab.sample.paper_rules import list_rule_violations
@@ -263,7 +264,7 @@ def _payments_in_wrong_period(run_data: RunData, declared_at: str) -> Iterator[s
 
     The times and the server that the client recorded decide which period is correct.
     """
-    decisions = [mark.time for mark in run_data.timeline_entries("decision") if mark.name == EMERGENCY_DECISION]
+    decisions = [mark.time for mark in run_data.timeline_entries(Kind.DECISION) if mark.name == EMERGENCY_DECISION]
     if not decisions:
         return
     of_the_day = (
@@ -332,7 +333,7 @@ def _find_system_use_during_paper_work(run_data: RunData, paper_records: PaperRe
     until = min(
         [
             paper_records.ended,
-            *(mark.time for mark in run_data.timeline_entries("heal") if mark.time >= paper_records.began),
+            *(mark.time for mark in run_data.timeline_entries(Kind.HEAL) if mark.time >= paper_records.began),
         ]
     )
     servers = run_data.limits.servers

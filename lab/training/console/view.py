@@ -17,7 +17,11 @@ from lab.rehearsal.sampler import find_nodes_running_database
 from lab.replica.docker.status import LabStatus
 from lab.replica.faults.catalogue import fault_title
 from lab.replica.provision import Lab
+from lab.results.details import FaultDetail, StepDetail
+from lab.results.metadata import RunMetadata
+from lab.results.records import require
 from lab.results.report.follower import ClientGroupStats, LiveClientRequestStats, find_folder_of_run_in_progress
+from lab.results.timeline import Kind, TimelineEntry, parse_entry
 from lab.training.console.screen import DepartmentStatus, StatusScreenContent, group_server_states_by_tier
 from lab.training.console.words import WORDS
 from lab.training.drills import words
@@ -117,7 +121,8 @@ class CachedLabStatusView:
                 _build_department_status(words.AREAS["own"] + f" ({name})", group, 0)
                 for name, group in sorted(site_groups.items())
             ]
-        rate = json.loads((run_folder / "run.json").read_bytes())["parameters"]["pace"]["visits_per_second"]
+        run = RunMetadata.from_json(json.loads((run_folder / "run.json").read_bytes()))
+        rate = require(run.parameters, "run.json: parameters").pace["visits_per_second"]
         return [
             _build_department_status(name, group, rate)
             for area, name in words.AREAS.items()
@@ -157,18 +162,20 @@ def _build_department_status(name: str, group: ClientGroupStats, patients_per_se
 
 def _read_timeline_events(run_folder: Path) -> list[tuple[float, str]]:
     try:
-        marks = json.loads((run_folder / "timeline.json").read_bytes())
+        marks = [parse_entry(values) for values in json.loads((run_folder / "timeline.json").read_bytes())]
     except (OSError, ValueError):
         return []
     return [
-        (mark["time"], _describe_timeline_entry(mark))
+        (mark.time, _describe_timeline_entry(mark))
         for mark in marks
-        if mark["kind"] in ("step", "fault", "loss", "heal") and mark["detail"].get("status") != "skipped"
+        if mark.kind in (Kind.FAULT, Kind.LOSS, Kind.HEAL)
+        or (isinstance(mark.detail, StepDetail) and mark.detail.status != "skipped")
     ]
 
 
-def _describe_timeline_entry(entry: Mapping[str, Any]) -> str:
-    if clause := read_emergency_plan().clauses.get(entry["clause"]):
+def _describe_timeline_entry(entry: TimelineEntry) -> str:
+    if clause := read_emergency_plan().clauses.get(entry.clause):
         return clause.text
-    what = WORDS["repaired"] if entry["kind"] == "heal" else fault_title(entry["name"])
-    return COLON.join(filter(None, [entry["detail"].get("host"), what]))
+    what = WORDS["repaired"] if entry.kind == "heal" else fault_title(entry.name)
+    host = entry.detail.host if isinstance(entry.detail, FaultDetail) else None
+    return COLON.join(filter(None, [host, what]))

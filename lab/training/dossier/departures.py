@@ -8,7 +8,8 @@ from dataclasses import replace
 
 from lab.core.text import Text, _
 from lab.plan.catalogue import read_emergency_plan
-from lab.results.departures import FINDINGS_NOTE, Departure, merge_findings, summarise_comparisons
+from lab.results.departures import FINDINGS_NOTE, merge_findings, summarise_comparisons
+from lab.results.metadata import Departure
 from lab.training.dossier.details import CorrectiveAction
 from lab.training.dossier.exercise import ExerciseAuditFormData
 from lab.training.dossier.form import Block, Heading, build_table

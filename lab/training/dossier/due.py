@@ -13,7 +13,6 @@ from prometheus_client import CollectorRegistry, Gauge, generate_latest
 from lab.core.installation import require_papers_extra
 from lab.core.settings import LabSettings
 from lab.core.text import local
-from lab.core.timing import get_timing_of_run
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import Clause
 from lab.plan.limits import limits_from_dict
@@ -21,7 +20,7 @@ from lab.rehearsal.suites.coverage import coverage_proved_by_runs
 from lab.replica.configuration import hash_configuration_parts
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.loader import read_site
-from lab.results.control import get_restart_allowance_of_run
+from lab.results.records import require
 from lab.results.report.trend import key_for_grouping_runs
 from lab.results.store import FINISHED, StoredRun, stored_runs
 from lab.results.verdict import Outcome
@@ -88,10 +87,10 @@ class ValidRunCriteria:
     def _reason_run_is_not_valid_evidence(self, run: StoredRun) -> str:
         if not -1 <= (self.now.date() - start_time(run).date()).days <= self.days:
             return "old"
-        if run.run.get("plan_hash") != read_emergency_plan().hash:
+        if run.run.plan_hash != read_emergency_plan().hash:
             return "plan"
-        if "configuration" in run.run and run.run["configuration"] != self._current_configuration_hashes:
-            return "configuration" if run.run.get("engine") == self.settings.engine else "engine"
+        if run.run.configuration is not None and run.run.configuration != self._current_configuration_hashes:
+            return "configuration" if run.run.engine == self.settings.engine else "engine"
         if not (seal := run.seal).is_trusted():
             return "changed" if seal.changes else "key" if seal.signer else "unsealed"
         if run.verdict and run.verdict.verdict is not Outcome.PASS:
@@ -105,13 +104,13 @@ class ValidRunCriteria:
         """
         plan = (
             read_site(self.settings.site)
-            .limits_with_site_overrides(limits_from_dict(run.run.get("plan_limits", {})))
-            .for_timing(get_timing_of_run(run.run))
+            .limits_with_site_overrides(limits_from_dict(run.run.plan_limits or {}))
+            .for_timing(run.run.timing_profile)
         )
         engine = get_engine(self.settings.engine).capabilities
-        traits = read_emergency_plan().traits(run.run["procedure"])
-        allowed = plan.with_engine_allowance(engine, traits, get_restart_allowance_of_run(run.run))
-        return bool(limits_from_dict(run.run["limits"]).list_limits_looser_than(allowed))
+        traits = read_emergency_plan().traits(run.run.procedure)
+        allowed = plan.with_engine_allowance(engine, traits, run.run.restart_allowance_s)
+        return bool(limits_from_dict(require(run.run.limits, "run.json: limits")).list_limits_looser_than(allowed))
 
 
 def clause_ids_passed_in_run(run: StoredRun) -> set[str]:
@@ -195,5 +194,5 @@ def build_due_date_calendar(statuses: Sequence[ClauseRehearsalStatus], lab_name:
 
 
 def _clause_ids_run_should_test(run: StoredRun) -> set[str]:
-    owed = run.run.get("owed", {})
-    return {*run.run.get("clauses", ()), *owed.get("procedure", ()), *owed.get("inside", ())}
+    owed = run.run.required_steps
+    return {*run.run.clauses, *owed.procedure, *owed.inside}

@@ -12,6 +12,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
 from lab.results.departures import summarise_comparisons
 from lab.results.summary import describe_wait_for_repair
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
 from lab.training.dossier import exercise_results
 from lab.training.dossier.departures import build_departures_section, build_plan_findings_section, summarise_departures
@@ -158,7 +159,7 @@ def build_plan_revisions_form(form_data: ExerciseAuditFormData) -> Iterator[Bloc
     older = (
         run
         for run in reversed(form_data.stored_runs)
-        if start_time(run) < start_time(first) and run.run.get("plan_hash") != first.run.get("plan_hash")
+        if start_time(run) < start_time(first) and run.run.plan_hash != first.run.plan_hash
     )
     runs = [
         *filter(None, [next(form_data.filter_runs_with_trusted_signature(older), None)]),
@@ -182,7 +183,7 @@ def build_plan_revisions_form(form_data: ExerciseAuditFormData) -> Iterator[Bloc
     yield build_label_value_table(
         _("Version of the plan|Hash when exercised|Hash today"),
         form_data.details.plan_version,
-        first.run.get("plan_hash", ""),
+        first.run.plan_hash,
         today.hash,
     )
     yield format_message("revision.note" if rows else "revision.none")
@@ -199,8 +200,7 @@ def _evaluation_items_from_measurements(form_data: ExerciseAuditFormData) -> Ite
         for clause in summary.required_steps
     ]:
         completed = sum(
-            any(m.clause == clause and m.detail.get("status") == "ok" for m in summary.steps)
-            for summary, clause in owed
+            any(m.clause == clause and m.detail.status == "ok" for m in summary.steps) for summary, clause in owed
         )
         yield 1, _evaluate_feasibility(summaries, completed, len(owed))
     if noticed := [
@@ -286,12 +286,12 @@ def _evaluate_staff_response(timeline: ExerciseTimeline) -> Iterator[tuple[int, 
                 None,
             ),
         )
-    if kept := [mark.detail["kept"] for mark in timeline.latest_checklist_ticks()]:
+    if kept := [mark.detail.kept for mark in timeline.latest_checklist_ticks()]:
         yield (5, (_("{} of {} observed duties were done").format(sum(kept), len(kept)), all(kept)))
-    if injects := timeline.marks_of_kind("inject"):
+    if injects := timeline.marks_of_kind(Kind.INJECT):
         yield (
             6,
-            (_("{} of {} injects were answered").format(len(timeline.marks_of_kind("handled")), len(injects)), None),
+            (_("{} of {} injects were answered").format(len(timeline.marks_of_kind(Kind.HANDLED)), len(injects)), None),
         )
 
 

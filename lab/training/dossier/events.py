@@ -4,7 +4,19 @@ from __future__ import annotations
 
 from lab.core.text import COLON, _
 from lab.results.checkers.availability import successful_planned_stops
-from lab.results.run_data import TimelineEntry
+from lab.results.details import (
+    AttemptDetail,
+    CommandDetail,
+    FaultDetail,
+    HostDetail,
+    NightDetail,
+    NodeFailoverDetail,
+    PhaseDetail,
+    RedirectDetail,
+    SiteFailoverDetail,
+    StepDetail,
+)
+from lab.results.timeline import Kind, TimelineEntry
 from lab.training.dossier.exercise_results import describe_exercise_event
 from lab.training.dossier.figures import format_level_change
 from lab.training.dossier.run_summary import RunSummary, describe_fault_and_servers
@@ -34,33 +46,56 @@ def describe_timeline_entry(summary: RunSummary, entry: TimelineEntry) -> str:
         return mark_simulated(describe_exercise_event(entry), not summary.had_people)
     key = f"mark.{entry.kind}"
     text = WORDING.get(f"{key}.{_choose_variant(summary, entry)}") or WORDING.get(key)
-    if text is None:
+    if text is None or not entry.has_valid_detail:
         return _("recorded as: {}").format(COLON.join(filter(None, (entry.kind, entry.name))))
     return text.format(**_build_placeholders(summary, entry))
 
 
 def _choose_variant(summary: RunSummary, entry: TimelineEntry) -> str:
-    if entry.kind in ("step", "night"):
-        return "failed" if entry.detail.get("failed") else str(entry.detail.get("status", "ok"))
-    if entry.kind == "address_change":
-        return "back" if entry.detail["to"] == entry.detail["desks_of"] else ""
+    if isinstance(entry.detail, StepDetail):
+        return entry.detail.status or "ok"
+    if isinstance(entry.detail, NightDetail):
+        return "failed" if entry.detail.failed else "ok"
+    if isinstance(entry.detail, RedirectDetail):
+        return "back" if entry.detail.to == entry.detail.desks_of else ""
     if entry.kind == "planned_stop":
         return "" if (entry.time, entry.end) in successful_planned_stops(summary.run_data) else "failed"
     return entry.name
 
 
 def _build_placeholders(summary: RunSummary, entry: TimelineEntry) -> dict[str, object]:
-    detail = entry.detail
     return {
-        **{name: display_name("host", str(detail.get(name))) for name in ("host", "to", "desks_of")},
         "name": display_name("phase", entry.name),
-        "site": display_name("site", detail.get("to", entry.name)),
-        "fault": describe_fault_and_servers(entry),
+        "site": display_name("site", entry.name),
         "clause": format_clause_id(entry.clause),
         "role": summary.responsible_role(entry.clause),
         "took": _("no end was recorded") if entry.until is None else format_seconds(round(entry.end - entry.time, 1)),
-        "change": format_level_change(detail["change"]) if entry.kind == "phase" else "",
-        "lost": len(detail.get("lost", ())),
-        "said": str(detail.get("said"))[:MAX_COMMAND_CHARS],
-        "status": detail.get("status"),
+        **_build_detail_placeholders(entry),
     }
+
+
+def _build_detail_placeholders(entry: TimelineEntry) -> dict[str, object]:
+    """Return the placeholders that only some kinds of entries have."""
+    detail = entry.detail
+    values: dict[str, object] = {}
+    match detail:
+        case FaultDetail():
+            values["fault"] = describe_fault_and_servers(entry.as_kind(Kind.FAULT))
+        case HostDetail():
+            values["host"] = display_name("host", detail.host)
+        case NodeFailoverDetail():
+            values["to"] = display_name("host", detail.to)
+        case RedirectDetail():
+            values["to"] = display_name("host", detail.to)
+            values["desks_of"] = display_name("host", detail.desks_of)
+        case SiteFailoverDetail():
+            values["site"] = display_name("site", detail.to)
+            values["lost"] = len(detail.lost)
+        case PhaseDetail():
+            values["change"] = format_level_change(detail.change)
+        case AttemptDetail():
+            values["status"] = detail.status
+        case CommandDetail():
+            values["host"] = display_name("host", detail.host)
+            values["said"] = detail.said[:MAX_COMMAND_CHARS]
+    return values

@@ -11,9 +11,11 @@ from lab.core.text import Text, _, local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.procedure import Procedure
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.records import require
 from lab.results.report.trend import key_for_grouping_runs
 from lab.results.seal.runs import verify_run_signature
 from lab.results.store import StoredRun
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome, worst_outcome
 from lab.training.dossier.details import Group, HospitalFormDetails, Participant
 from lab.training.dossier.due import ClauseRehearsalStatus
@@ -170,7 +172,7 @@ class ExerciseAuditFormData:
         """The names of the rehearsals that were planned for this exercise but never started."""
         runs = [*(summary.stored for summary in self.summaries), *self.same_day_runs_not_in_dossier]
         begun = {"{}: {}, {}".format(*key_for_grouping_runs(run)).removesuffix(", ") for run in runs}
-        return {name for summary in self.summaries for name in summary.stored.run.get("wanted", ())} - begun
+        return {name for summary in self.summaries for name in summary.stored.run.wanted} - begun
 
     def local_start_time(self, run: StoredRun) -> datetime:
         """Return a run's start in the servers' time zone."""
@@ -214,10 +216,10 @@ class ExerciseAuditFormData:
 
 
 def _signed_in_participants(timeline: ExerciseTimeline) -> Iterator[Participant]:
-    for mark in timeline.marks_of_kind("signed"):
-        seat = mark.detail["department"]
+    for mark in timeline.marks_of_kind(Kind.SIGNED):
+        seat = mark.detail.department
         department = "" if seat in GROUPS else local(department_display_name(seat))
-        yield Participant(name=mark.detail["who"], department=department, group=GROUPS.get(seat, "execution"))
+        yield Participant(name=mark.detail.who, department=department, group=GROUPS.get(seat, "execution"))
 
 
 def _run_proves_problems_fixed(run: StoredRun, summary: RunSummary) -> bool:
@@ -227,6 +229,8 @@ def _run_proves_problems_fixed(run: StoredRun, summary: RunSummary) -> bool:
         or record["early"]
         or record["standstill_s"] > (summary.drill.allowed_outage_s if summary.drill else 0)
     )
-    wider = any(now["limits"].get(name, 0) > most for name, most in then["limits"].items() if name.endswith("_s"))
-    shorter = set(summary.run_data.required_steps.procedure) - set(now.get("owed", {}).get("procedure", ()))
+    limits_then = require(then.limits, "run.json: limits")
+    limits_now = require(now.limits, "run.json: limits")
+    wider = any(limits_now.get(name, 0) > most for name, most in limits_then.items() if name.endswith("_s"))
+    shorter = set(summary.run_data.required_steps.procedure) - set(now.required_steps.procedure)
     return run_or_trainee_outcome(run) is Outcome.PASS and not (flawed or wider or shorter)

@@ -8,8 +8,9 @@ from contextlib import suppress
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import COLON, Text, _
 from lab.results.checkers.exercise_timeline import HUMAN_PHASES, REPAIR, DepartmentOutageDuration, ExerciseTimeline
-from lab.results.run_data import TimelineEntry, load_run_data
+from lab.results.run_data import load_run_data
 from lab.results.store import StoredRun
+from lab.results.timeline import Kind, TimelineEntry
 from lab.training.dossier.figures import format_level_change
 from lab.training.dossier.form import Block, Heading, build_table
 from lab.training.dossier.wording import WORDING
@@ -28,9 +29,9 @@ MAX_FORMS_SHOWN = 12  # in a cell; the verdict names them all
 
 def load_timeline(run: StoredRun | None) -> ExerciseTimeline | None:
     """Load an exercise's timeline. Return None if the run is missing, unreadable or not an exercise."""
-    if run and "exercise" in run.run:
+    if run and run.run.exercise:
         with suppress(RunDataIncomplete):
-            return ExerciseTimeline(load_run_data(run.path).timeline, run.run["exercise"])
+            return ExerciseTimeline(load_run_data(run.path).timeline, run.run.exercise)
     return None
 
 
@@ -44,7 +45,7 @@ def build_result_tables(
         previous_timeline: The timeline of the previous exercise, for comparison.
         stored_keys: The operation keys in the database, used to check that the paper forms were entered.
     """
-    if not (outages := [mark.detail["change"] for mark in timeline.marks_of_kind("outage")]):
+    if not (outages := [mark.detail.change for mark in timeline.marks_of_kind(Kind.OUTAGE)]):
         return
     waits, before = (
         {wait[:2]: wait for wait in timeline.department_wait_times()} if timeline else {}
@@ -55,7 +56,7 @@ def build_result_tables(
             department_display_name(name),
             *(_format_wait_time(by_key.get((name, outage))) for outage in outages for by_key in (waits, before)),
         )
-        for name in timeline.setting["departments"]
+        for name in timeline.setting.departments
     ]
     yield Heading(_("From the fault to the first patient served again (min:s)"))
     yield (
@@ -83,24 +84,24 @@ def build_observation_tables(timeline: ExerciseTimeline) -> Iterator[Block]:
     if ticks := timeline.latest_checklist_ticks():
         rows = [
             (
-                department_display_name(mark.detail["of"]),
+                department_display_name(mark.detail.of),
                 role_card_instruction_text(mark.clause),
-                format_message("met" if mark.detail["kept"] else "unmet"),
+                format_message("met" if mark.detail.kept else "unmet"),
             )
             for mark in ticks
         ]
         yield from (Heading(_("Observers' sheets")), build_table(_("Department|Expected|Done"), (20, 68, 12), rows))
-    if notes := timeline.marks_of_kind("noted"):
+    if notes := timeline.marks_of_kind(Kind.NOTED):
         yield Heading(_("Observers' notes"))
-        yield LINES.join(mark.detail["said"] for mark in notes)
-    answers = {mark.detail["number"]: mark for mark in timeline.marks_of_kind("handled")}
-    if injects := timeline.marks_of_kind("inject"):
+        yield LINES.join(mark.detail.said for mark in notes)
+    answers = {mark.detail.number: mark for mark in timeline.marks_of_kind(Kind.HANDLED)}
+    if injects := timeline.marks_of_kind(Kind.INJECT):
         yield Heading(_("Injects"))
         exchanges = [(mark, answers.get(number)) for number, mark in enumerate(injects)]
         handled = [
-            (department_display_name(mark.detail["to"]), mark.detail["said"])
+            (department_display_name(mark.detail.to), mark.detail.said)
             + (
-                (answer.detail["said"], format_minutes_seconds(answer.time - mark.time))
+                (answer.detail.said, format_minutes_seconds(answer.time - mark.time))
                 if answer
                 else (_("not answered"), NONE)
             )
@@ -111,8 +112,8 @@ def build_observation_tables(timeline: ExerciseTimeline) -> Iterator[Block]:
 
 def build_feedback_table(timeline: ExerciseTimeline) -> Iterator[Block]:
     """Yield a table with the latest feedback from each participant of the exercise."""
-    if last := {mark.name: mark for mark in timeline.marks_of_kind("feedback")}:
-        rows = [(department_display_name(mark.detail["department"]), *mark.detail["said"]) for mark in last.values()]
+    if last := {mark.name: mark for mark in timeline.marks_of_kind(Kind.FEEDBACK)}:
+        rows = [(department_display_name(mark.detail.department), *mark.detail.said) for mark in last.values()]
         yield from (
             Heading(_("What the participants said")),
             build_table(_("Department|Went well|To improve"), (20, 40, 40), rows),
@@ -123,11 +124,11 @@ def describe_exercise_event(entry: TimelineEntry) -> str:
     """Describe an event of an exercise in one line. Return "" if no message is defined for its kind."""
     if f"told.{entry.kind}" not in WORDING:
         return ""
-    detail = {"department": "", "who": "", "said": "", **entry.detail}
-    who = join_unique([department_display_name(detail["department"]), detail["who"]], Text(" ", ""))
-    level = "end" if detail["change"][-1:] in ("", "3") else detail["change"][-1]
+    detail = entry.as_kind(Kind.DECLARED).detail  # all kinds with such a text have this type of detail
+    who = join_unique([department_display_name(detail.department), detail.who or ""], Text(" ", ""))
+    level = "end" if detail.change[-1:] in ("", "3") else detail.change[-1]
     line = format_message(f"told.{entry.kind}", who, format_message(f"level.{level}"))
-    return join_unique([line, detail["said"]], COLON)
+    return join_unique([line, detail.said or ""], COLON)
 
 
 def _format_paper_form_numbers(serial_numbers: list[str]) -> str:

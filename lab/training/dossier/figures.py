@@ -13,9 +13,11 @@ from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.data.operations import table_name_by_operation
 from lab.results.checkers.plugin import CheckersPlugin
 from lab.results.checkers.procedure import ESCALATION_PHASES, phase_names_for_level_change
+from lab.results.details import RedirectDetail
 from lab.results.failovers import list_site_failovers
 from lab.results.history import first_success_per_operation
 from lab.results.report.losses import build_lost_operation_rows
+from lab.results.timeline import Kind
 from lab.training.dossier.run_summary import RunSummary
 from lab.training.dossier.words import display_name, format_message, mark_simulated, split_row_into_cells
 
@@ -42,9 +44,7 @@ def recovery_phase_timings(summary: RunSummary) -> Iterator[RecoveryPhaseLimitAn
     Otherwise yield the phases that followed the first fault.
     """
     limits = summary.run_data.limits
-    took = {
-        (m.detail.get("change"), m.name): m.end - m.time for m in summary.run_data.timeline_entries("phase") if m.until
-    }
+    took = {(m.detail.change, m.name): m.end - m.time for m in summary.run_data.timeline_entries(Kind.PHASE) if m.until}
     for change in limits.level_changes:
         yield from (
             RecoveryPhaseLimitAndDuration(phase, getattr(limits, f"{phase}_s"), took.get((change, phase)), change)
@@ -68,7 +68,7 @@ def sum_money_of_lost_operations(summary: RunSummary) -> Decimal | None:
     Return None if the amount is unknown. The lab cannot read amounts from a hospital's own schema.
     """
     run_data, lost = summary.run_data, summary.verdict.figures["lost"]
-    if not lost or run_data.run.get("site"):
+    if not lost or run_data.run.site:
         return Decimal(0) if lost == 0 else None
     kept = {
         kind: {row["op_key"] for row in run_data.final_rows(name)}
@@ -112,7 +112,7 @@ def _list_rto_rpo_limits_and_results(
     for timing in recovery_phase_timings(summary):
         name = _("RTO: {}").format(format_message(f"phase.{timing.phase}"))
         name = _("{} ({})").format(name, format_level_change(timing.change)) if timing.change else name
-        by_cluster = summary.run_data.timeline_entries("takeover") and not timing.change and timing.phase != "return"
+        by_cluster = summary.run_data.timeline_entries(Kind.TAKEOVER) and not timing.change and timing.phase != "return"
         yield mark_simulated(name, simulated and not by_cluster), timing.wanted, timing.reached, "s"
     failovers, rpo_s = list_site_failovers(summary.run_data), limits.rpo_s
     for failover in failovers:
@@ -123,9 +123,7 @@ def _list_rto_rpo_limits_and_results(
         yield _("RPO: lost operations not entered again"), 0, sum(not row.new_numbers for row in lost), "operations"
     yield _("RPO: value of the lost operations"), allowed, sum_money_of_lost_operations(summary), "yuan"
     ages = [
-        mark.detail["copy_age_s"]
-        for mark in summary.run_data.timeline_entries("decision")
-        if mark.detail.get("copy_age_s")
+        mark.detail.copy_age_s for mark in summary.run_data.timeline_entries(Kind.DECISION) if mark.detail.copy_age_s
     ]
     yield _("RPO: age of the emergency copy"), None, max(ages, default=None), "s"
 
@@ -136,7 +134,7 @@ def _recovery_phase_durations(summary: RunSummary) -> Iterator[tuple[str, float]
     For example, the phase `detect` ends at the first `detected` event between this fault and the next.
     """
     run_data = summary.run_data
-    since, until, *_ = [*(mark.time for mark in summary.faults if mark.detail.get("host")), run_data.end, run_data.end]
+    since, until, *_ = [*(mark.time for mark in summary.faults if mark.detail.host), run_data.end, run_data.end]
     for phase, kinds in {
         "detect": ("detected",),
         "decide": ("decision",),
@@ -146,8 +144,10 @@ def _recovery_phase_durations(summary: RunSummary) -> Iterator[tuple[str, float]
             yield phase, signs[0].time - since
             since = signs[0].time
     answers = [record for record in first_success_per_operation(run_data.history) if signs and record.time > since]
-    if served := [record.time for record in answers if record.desk.startswith(signs[0].detail.get("desks_of", ""))]:
+    switch = signs[0].detail if signs else None
+    home = switch.desks_of if isinstance(switch, RedirectDetail) else ""
+    if served := [record.time for record in answers if record.desk.startswith(home)]:
         yield "verify", min(served) - since
     # they bring the failed node back
-    if summary.steps and run_data.timeline_entries("takeover") and since < summary.steps[0].time:
+    if summary.steps and run_data.timeline_entries(Kind.TAKEOVER) and since < summary.steps[0].time:
         yield "return", max(mark.end for mark in summary.steps) - summary.steps[0].time

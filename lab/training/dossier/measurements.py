@@ -41,7 +41,10 @@ def write_measurement_dossier(runs: Sequence[StoredRun], output: Path, forms: Pa
         signer = fingerprint(key.public_key())
         digest = hash_run_records_and_signer(copies, signer)
         documents = [PrintableDocument("", list(_build_form(run, signer, digest)), TITLE) for run in runs]
-        values = {"hospital": read_hospital_form_details(forms).hospital, "date": runs[0].run["clock"][:10]}
+        values = {
+            "hospital": read_hospital_form_details(forms).hospital,
+            "date": runs[0].run.as_measurement().clock[:10],
+        }
         values |= {"exercise": TITLE, "title": TITLE, "fingerprint": signer, "digest": digest}
         write_forms_as_docx(folder / "measurement.docx", documents, forms / LETTERHEAD, values)
         write_pdf(folder / PDF, documents, forms / LETTERHEAD, values, say)
@@ -53,9 +56,9 @@ def _build_form(run: StoredRun, signer: str, digest: str) -> Iterator[Block]:
     assert run.verdict
     yield build_label_value_table(
         _("Start|Measured from|Targets|Limit (RTO), s|Result|Key fingerprint|Digest of the records"),
-        run.run["clock"],
-        run.run["machine"],
-        LINES.join(f"{key} {name}" for key, name in run.run["names"].items()),
+        run.run.as_measurement().clock,
+        run.run.machine,
+        LINES.join(f"{key} {name}" for key, name in run.run.as_measurement().names.items()),
         str(run.verdict.limits.get("rto_s", "-")),
         translate_status_word(run.verdict.verdict),
         signer,

@@ -9,7 +9,6 @@ from math import inf
 from typing import get_args
 
 from lab.core.text import COLON, SEMICOLON, _, labelled
-from lab.core.timing import get_timing_of_run
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import Clause, ClauseKind, Condition, ManualCommand
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, NOTES, TIMING_NOTES
@@ -17,7 +16,9 @@ from lab.plan.limits import limits_from_dict
 from lab.plan.runbook_words import CONDITIONS
 from lab.plan.servers import name_replica_servers
 from lab.results.failovers import is_site_failover_run
+from lab.results.metadata import GitState
 from lab.results.seal.runs import SEAL_DISCLAIMER
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
 from lab.training.dossier.departures import build_limit_sources_table, summarise_departures
 from lab.training.dossier.details import Group
@@ -56,7 +57,7 @@ from lab.training.drills.score import PASS_SCORE
 def build_cover_page(form_data: ExerciseAuditFormData) -> Iterator[Block]:
     """Yield the cover page: scope, result, contents and disclaimers."""
     details, others = form_data.details, form_data.same_day_runs_not_in_dossier
-    hashes = join_unique(summary.run_data.run.get("plan_hash", "") for summary in form_data.summaries)
+    hashes = join_unique(summary.run_data.run.plan_hash for summary in form_data.summaries)
     red = sum(run_or_trainee_outcome(run) is not Outcome.PASS for run in others)
     where = (
         details.hospital,
@@ -215,11 +216,10 @@ def build_exercise_resources_form(form_data: ExerciseAuditFormData) -> Iterator[
     machines = join_unique(
         _("A machine with {} processors and {} GiB of memory").format(*sizes)
         for run in runs
-        if len(sizes := run.get("machine", "").split()[::2]) == 2
+        if len(sizes := run.machine.split()[::2]) == 2
     )
     commits = join_unique(
-        run.get("git", {}).get("commit", "")[:10]
-        + (_(", with local changes") if run.get("git", {}).get("changed") else "")
+        (run.git or GitState()).commit[:10] + (_(", with local changes") if run.git and run.git.changed else "")
         for run in runs
     )
     tools = _("The lab, version {}; database: {}").format(commits or NONE, form_data.database_engines_text)
@@ -242,10 +242,10 @@ def build_exercise_resources_form(form_data: ExerciseAuditFormData) -> Iterator[
         ),
         checked,
     )
-    yield from dict.fromkeys(NOTES[run["engine"]] for run in runs if run["engine"] in NOTES)
+    yield from dict.fromkeys(NOTES[run.engine] for run in runs if run.engine in NOTES)
     yield NO_RAC
-    yield from dict.fromkeys(TIMING_NOTES[get_timing_of_run(run)] for run in runs)
-    if any(run.get("standby") for run in runs):
+    yield from dict.fromkeys(TIMING_NOTES[run.timing_profile] for run in runs)
+    if any(run.standby for run in runs):
         yield NO_DATA_GUARD
     yield build_signature_table(_("Prepared by|Approved by"))
 
@@ -325,9 +325,7 @@ def build_evaluator_table(form_data: ExerciseAuditFormData) -> tuple[Heading, Fo
 def has_passed_health_checks(summary: RunSummary, before_or_after: str) -> bool:
     """Return whether all health checks passed `before` or `after` the run."""
     return {
-        mark.detail.get("healthy")
-        for mark in summary.run_data.timeline_entries("steady")
-        if mark.name == before_or_after
+        mark.detail.healthy for mark in summary.run_data.timeline_entries(Kind.STEADY) if mark.name == before_or_after
     } == {True}
 
 
@@ -341,8 +339,8 @@ def _describe_additional_pass_limits(summary: RunSummary) -> Iterator[str]:
     )
     if summary.drill:
         yield _("{} minutes allowed; pass mark {} of 100").format(f"{summary.drill.par:g}", PASS_SCORE)
-    elif plan := summary.run_data.run.get("site_limits") or summary.run_data.run.get("plan_limits"):
-        plan_rto_s = limits_from_dict(plan).for_timing(get_timing_of_run(summary.run_data.run)).rto_s
+    elif plan := summary.run_data.run.site_limits or summary.run_data.run.plan_limits:
+        plan_rto_s = limits_from_dict(plan).for_timing(summary.run_data.run.timing_profile).rto_s
         if summary.run_data.limits.rto_s != plan_rto_s:
             yield _("NOTE: not the plan's default limits (outage {})").format(format_seconds(plan_rto_s))
 
@@ -360,7 +358,7 @@ def _build_fault_and_step_rows(summary: RunSummary) -> Iterator[Sequence[str]]:
         (
             mark.time,
             True,
-            [NONE, lab, describe_fault_and_servers(mark), *(inject if mark.detail.get("host") else (NONE, NONE))],
+            [NONE, lab, describe_fault_and_servers(mark), *(inject if mark.detail.host else (NONE, NONE))],
         )
         for mark in summary.staged
     ]
@@ -373,7 +371,7 @@ def _build_fault_and_step_rows(summary: RunSummary) -> Iterator[Sequence[str]]:
             format_message("script.passes", PASS_SCORE),
         ]
         rows.append((inf, False, ticket))
-    for mark in summary.exercise_timeline.marks_of_kind("declared") if summary.exercise_timeline else ():
+    for mark in summary.exercise_timeline.marks_of_kind(Kind.DECLARED) if summary.exercise_timeline else ():
         rows.append(
             (
                 mark.time,
@@ -418,10 +416,10 @@ def _build_step_row(summary: RunSummary, step_id: str) -> list[str]:
 def _list_commands_of_run(summary: RunSummary, clause: Clause) -> list[ManualCommand]:
     """List a step's commands, without those for a direction in which the run did not switch over."""
     directions = set()
-    for step in summary.run_data.timeline_entries("step"):
-        for change in summary.run_data.timeline_entries("address_change"):
+    for step in summary.run_data.timeline_entries(Kind.STEP):
+        for change in summary.run_data.timeline_entries(Kind.ADDRESS_CHANGE):
             if step.clause.startswith(clause.procedure) and step.time <= change.time <= step.end:
-                is_home = change.detail.get("to") == change.detail.get("desks_of")
+                is_home = change.detail.to == change.detail.desks_of
                 directions.add(Condition.TO_MAIN if is_home else Condition.TO_DR)
     not_taken = {Condition.TO_DR, Condition.TO_MAIN} - directions if directions else set()
     return [command for command in clause.list_commands("replica") if command.only not in not_taken]

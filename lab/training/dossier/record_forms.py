@@ -7,6 +7,7 @@ from datetime import datetime
 
 from lab.core.text import SEMICOLON, _, labelled
 from lab.results.seal.runs import SEAL_DISCLAIMER
+from lab.results.timeline import Kind
 from lab.training.dossier import exercise_results
 from lab.training.dossier.departures import list_departures_briefly
 from lab.training.dossier.events import MAX_COMMAND_CHARS, describe_timeline_entry
@@ -139,13 +140,13 @@ def _describe_impact_on_clients(summary: RunSummary) -> str:
 
 
 def _describe_actions_taken(summary: RunSummary) -> str:
-    done = join_unique(format_clause_id(mark.clause) for mark in summary.steps if mark.detail.get("status") == "ok")
+    done = join_unique(format_clause_id(mark.clause) for mark in summary.steps if mark.detail.status == "ok")
     by = _("Steps that the lab performed: {}.").format(done)
     by = by if done else _("No manual step of the plan was completed.")
-    if failed := join_unique(format_clause_id(m.clause) for m in summary.steps if m.detail.get("status") == "failed"):
+    if failed := join_unique(format_clause_id(m.clause) for m in summary.steps if m.detail.status == "failed"):
         by = _("{} Failed: {}.").format(by, failed)
     if summary.exercise_timeline:
-        declared = (describe_timeline_entry(summary, mark) for mark in summary.run_data.timeline_entries("declared"))
+        declared = (describe_timeline_entry(summary, mark) for mark in summary.run_data.timeline_entries(Kind.DECLARED))
         by = _("{}.").format(join_unique(declared, SEMICOLON) or NONE)
     return _("{} Result: {}.").format(
         format_message("by.trainee", summary.trainee_drill_record["who"]) if summary.trainee_drill_record else by,

@@ -16,11 +16,13 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.replica.faults.catalogue import fault_title
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
 from lab.results.departures import PlanComparison, compare_run_with_plan
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.details import FaultDetail, StepDetail
+from lab.results.run_data import RunData
 from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import DRILL
 from lab.results.store import StoredRun
 from lab.results.summary import PLACES, GroupOutage, describe_fault, list_group_outages
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome, Verdict
 from lab.training.dossier.selection import start_time
 from lab.training.dossier.words import (
@@ -76,7 +78,7 @@ class RunSummary:
     @cached_property
     def exercise_timeline(self) -> ExerciseTimeline | None:
         """The timeline of the hospital staff's actions; None if the run was not a staff exercise."""
-        setting = self.run_data.run.get("exercise")
+        setting = self.run_data.run.exercise
         return ExerciseTimeline(self.run_data.timeline, setting) if setting else None
 
     @property
@@ -90,24 +92,22 @@ class RunSummary:
         return run_or_trainee_outcome(self.stored)
 
     @property
-    def faults(self) -> list[TimelineEntry]:
+    def faults(self) -> list[TimelineEntry[FaultDetail]]:
         """The run's timeline entries that record an injected fault, in time order."""
-        return self.run_data.timeline_entries("fault", "loss")
+        return self.run_data.timeline_entries(Kind.FAULT, Kind.LOSS)
 
     @property
-    def staged(self) -> list[TimelineEntry]:
+    def staged(self) -> list[TimelineEntry[FaultDetail]]:
         """The faults, and the changes with which the test prepared them, in time order."""
-        return self.run_data.timeline_entries("fault", "loss", "change")
+        return self.run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE)
 
     @property
     def had_people(self) -> bool:
         """Whether a trainee or real staff took part. Otherwise the lab simulated all people."""
-        return bool(
-            self.trainee_drill_record or (self.exercise_timeline and not self.exercise_timeline.setting["trial"])
-        )
+        return bool(self.trainee_drill_record or (self.exercise_timeline and not self.exercise_timeline.setting.trial))
 
     @property
-    def steps(self) -> list[TimelineEntry]:
+    def steps(self) -> list[TimelineEntry[StepDetail]]:
         """The run's timeline entries that record a runbook step. Skipped steps are excluded."""
         return self.run_data.performed_steps
 
@@ -120,7 +120,7 @@ class RunSummary:
     @property
     def clauses(self) -> list[str]:
         """The ids of all clauses of the emergency plan that the run was meant to test."""
-        return list(dict.fromkeys([*self.run_data.run.get("clauses", ()), *self.required_steps]))
+        return list(dict.fromkeys([*self.run_data.run.clauses, *self.required_steps]))
 
     @cached_property
     def title(self) -> Text:
@@ -224,12 +224,12 @@ class RunSummary:
         problems += [
             (
                 _("Observed as not done, {}: {}").format(
-                    department_display_name(item.detail["of"]), role_card_instruction_text(item.clause)
+                    department_display_name(item.detail.of), role_card_instruction_text(item.clause)
                 ),
                 format_clause_id_or_dash(item.clause),
             )
             for item in (self.exercise_timeline.latest_checklist_ticks() if self.exercise_timeline else ())
-            if not item.detail["kept"]
+            if not item.detail.kept
         ]
         if self.trainee_drill_record and self.outcome is not Outcome.PASS:
             problems.append(
@@ -266,15 +266,15 @@ class RunSummary:
         return concerned or self.verdict.procedure.partition("-")[0]
 
 
-def describe_fault_and_servers(entry: TimelineEntry) -> Text:
+def describe_fault_and_servers(entry: TimelineEntry[FaultDetail]) -> Text:
     """Describe a fault and its servers, or what a test did in `Hospital.disturbance`."""
-    if not (hosts := str(entry.detail.get("host", "")).replace(",", " ").split()):
+    if not (hosts := (entry.detail.host or "").replace(",", " ").split()):
         return describe_fault(entry)
     servers = [host for host in hosts if not host.startswith("bmc-")]
     switches = _("remote power switches: {}").format(len(hosts) - len(servers))
     names = [*servers, switches] if 0 < len(servers) < len(hosts) else hosts
-    place = PLACES.get(entry.detail.get("role", "")) or join_server_names(names)
-    return _("{} ({})").format(entry.detail.get("title") or fault_title(entry.name), place)
+    place = PLACES.get(entry.detail.role or "") or join_server_names(names)
+    return _("{} ({})").format(entry.detail.title or fault_title(entry.name), place)
 
 
 def read_trainee_drill_result(run_folder: Path) -> dict[str, Any]:

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta, timezone
-from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.settings import runs_root_folder
 from lab.core.text import _
 from lab.results.checkers.checker import CHANGE, DRILL, SOAK
 from lab.results.measurement import is_measurement
+from lab.results.metadata import RunMetadata, parse_valid_metadata
 from lab.results.seal import runs as sealed
 from lab.results.seal.outline import parse_json_object
 from lab.results.store import (
@@ -30,7 +30,7 @@ REHEARSE = _("Run `lab rehearse`")
 def start_time(run: StoredRun) -> datetime:
     """Return a run's start time, or 1970 if run.json has none."""
     with suppress(ValueError):
-        return datetime.fromisoformat(str(run.run.get("started"))).astimezone(UTC)
+        return datetime.fromisoformat(run.run.started).astimezone(UTC)
     return datetime.fromtimestamp(0, UTC)
 
 
@@ -48,31 +48,27 @@ def list_runs_usable_as_evidence() -> list[StoredRun]:
     """
     drills = [run for run in list_runs_in_folder(runs_root_folder() / "drills") if _has_human_participants(run)]
     return sorted(
-        (
-            run
-            for run in [*list_runs_in_folder(runs_root_folder()), *drills]
-            if run.run.get("purpose") not in (CHANGE, SOAK)
-        ),
+        (run for run in [*list_runs_in_folder(runs_root_folder()), *drills] if run.run.purpose not in (CHANGE, SOAK)),
         key=start_time,
     )
 
 
-def find_previous_exercise(run_json: Mapping[str, Any]) -> StoredRun | None:
-    """Return the last finished exercise that started before `run_json` and has the same emergency level.
+def find_previous_exercise(run: RunMetadata) -> StoredRun | None:
+    """Return the last finished exercise that started before `run` and has the same emergency level.
 
-    `run_json` is the content of a run.json file. Only runs with a trusted signature count. Return None if
+    `run` is the content of a run.json file. Only runs with a trusted signature count. Return None if
     there is no such exercise.
     """
     alike = (
         candidate
         for candidate in reversed(list_runs_usable_as_evidence())
-        if candidate.run.get("trigger") == run_json["trigger"] and candidate.seal.is_trusted()
+        if candidate.run.trigger == run.trigger and candidate.seal.is_trusted()
     )
     return next(
         (
             candidate
             for candidate in alike
-            if candidate.finished_or_unfinished == FINISHED and candidate.run["started"] < run_json["started"]
+            if candidate.finished_or_unfinished == FINISHED and candidate.run.started < run.started
         ),
         None,
     )
@@ -84,10 +80,10 @@ def select_runs_by_name(names: Sequence[str]) -> list[StoredRun]:
     Raise BadInput if a run is not signed with a trusted key, or was changed after it was signed.
     """
     paths = dict.fromkeys(map(find_run, names)) or [_list_finished_runs_or_raise()[-1].path]
-    runs = [
-        StoredRun(path, parse_json_object((path / "run.json").read_bytes()), read_verdict_checking_signature(path))
-        for path in paths
-    ]
+    runs = []
+    for path in paths:
+        metadata = parse_valid_metadata(parse_json_object((path / "run.json").read_bytes()))
+        runs.append(StoredRun(path, metadata, read_verdict_checking_signature(path)))
     for run in runs:
         _require_run_usable_as_evidence(run)
     if len({is_measurement(run.run) for run in runs}) > 1:
@@ -116,7 +112,7 @@ def select_runs_by_day(wanted: date | None) -> list[StoredRun]:
 
 
 def _has_human_participants(run: StoredRun) -> bool:
-    return any(run.path.glob(f"{sealed.DRILL}*")) or run.run.get("exercise", {}).get("trial") is False
+    return any(run.path.glob(f"{sealed.DRILL}*")) or (run.run.exercise is not None and not run.run.exercise.trial)
 
 
 def _list_finished_runs_or_raise() -> list[StoredRun]:
@@ -134,6 +130,6 @@ def _require_run_usable_as_evidence(run: StoredRun) -> None:
             where=f"{run.path}: " + seal.status_line(),
             todo=sealed.TRUST_HINT if seal.is_trusted([seal.signer]) else REHEARSE,
         )
-    if run.run.get("purpose") == DRILL and not (run.path / sealed.DRILL).exists():
+    if run.run.purpose == DRILL and not (run.path / sealed.DRILL).exists():
         todo = _("Name a drill that a trainee has finished")
         raise BadInput(what, where=str(run.path), todo=todo)

@@ -9,6 +9,7 @@ from pathlib import Path
 from lab.core.errors import BadInput, LabError
 from lab.core.text import COLON, _, escaped
 from lab.results.checkers.judge import compute_run_verdict
+from lab.results.metadata import GitState
 from lab.results.run_data import load_run_data
 from lab.results.seal.outline import describe_changes_since_signing, parse_json_object
 from lab.results.seal.runs import DRILL, ORIGINAL, summarise_run_folder, verify_run_signature
@@ -102,7 +103,7 @@ def _recheck_stored_verdict(run_folder: Path, result: DossierVerificationResult)
     run_data, stored = load_run_data(run_folder), read_verdict_ignoring_signature(run_folder)
     result.verdicts.append(verdict := compute_run_verdict(run_data))
     if stored is None or _verdict_values_to_compare(stored) != _verdict_values_to_compare(verdict):
-        yield VERDICT_MISMATCH.format(run_data.run.get("git", {}).get("commit", "?")[:10])
+        yield VERDICT_MISMATCH.format((run_data.run.git or GitState()).commit[:10] or "?")
     if (run_folder / DRILL).exists():
         record = parse_json_object((run_folder / DRILL).read_bytes())
         result.drills.append({name: record[name] for name in ("who", "points", "passed")})

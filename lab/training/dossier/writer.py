@@ -119,11 +119,11 @@ def _copy_runs_and_collect_dossier_data(
     runs: Sequence[StoredRun], folder: Path, forms_folder: Path, criteria: ValidRunCriteria, say: Say
 ) -> ExerciseAuditFormData:
     details, key, summaries = read_hospital_form_details(forms_folder), signing_key(), []
-    programme = runs[0].run.get("exercise", {})
-    hospital = details.hospital or programme.get("hospital") or runs[0].run.get("hospital") or hospital_name()
-    current = all(run.run.get("plan_hash") == read_emergency_plan().hash for run in runs)
+    programme = runs[0].run.exercise
+    hospital = details.hospital or (programme and programme.hospital) or runs[0].run.hospital or hospital_name()
+    current = all(run.run.plan_hash == read_emergency_plan().hash for run in runs)
     version = details.plan_version or (read_letterhead().version if current else "")
-    place = details.place or programme.get("place", "")
+    place = details.place or (programme.place if programme else "")
     details = details.model_copy(update={"hospital": hospital, "plan_version": version, "place": place})
     zone = next((zone for zone in map(server_time_zone, runs) if zone != UTC), UTC)
     say(_("replacing names, and judging the runs again"))

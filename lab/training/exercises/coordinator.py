@@ -13,6 +13,16 @@ from pydantic import BaseModel, ConfigDict, Field
 from lab.core.errors import BadInput
 from lab.plan.paper.forms import Forms, generate_form_serial_numbers
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.exercise_details import (
+    ChecklistDetail,
+    FeedbackDetail,
+    InjectAnswerDetail,
+    InjectDetail,
+    NoteDetail,
+    ParticipantDetail,
+    SignInDetail,
+)
+from lab.results.timeline import Kind
 from lab.training.dossier.form import UNPRINTABLE
 from lab.training.exercises import role_cards
 from lab.training.exercises.desk import ParticipantServiceDesk
@@ -115,7 +125,7 @@ class ExerciseCoordinator:
     def record_participant_joined(self, participant: ParticipantPosition) -> None:
         """Record in the timeline that a participant has joined the exercise, unless it is already recorded."""
         if not self.exercise.has_timeline_mark("joined", participant):
-            self.exercise.add_timeline_event("joined", participant)
+            self.exercise.add_timeline_event(Kind.JOINED, ParticipantDetail(), participant)
 
     async def perform_action(self, participant: ParticipantPosition, action: SubmittedParticipantAction) -> None:
         """Perform an action that a participant submitted. Raise BadInput if they may not do it now."""
@@ -139,9 +149,13 @@ class ExerciseCoordinator:
     ) -> dict[str, Callable[[], object]]:
         exercise = self.exercise
         return {
-            "sign": lambda: exercise.add_timeline_event("signed", participant, who=action.required_field_text("who")),
+            "sign": lambda: exercise.add_timeline_event(
+                Kind.SIGNED, SignInDetail(who=action.required_field_text("who")), participant
+            ),
             "feedback": lambda: exercise.add_timeline_event(
-                "feedback", participant, said=[action.required_field_text("said"), action.required_field_text("bad")]
+                Kind.FEEDBACK,
+                FeedbackDetail(said=(action.required_field_text("said"), action.required_field_text("bad"))),
+                participant,
             ),
             "handle": lambda: self._answer_surprise_task(participant, action),
             "report": lambda: exercise.record_fault_report(participant),
@@ -152,7 +166,9 @@ class ExerciseCoordinator:
             "declare": lambda: self._declare_emergency_level(participant, action),
             "assess": lambda: exercise.record_it_assessment(participant, action.required_field_text("said")),
             "tick": lambda: self._record_observer_checklist_answer(participant, action),
-            "note": lambda: exercise.add_timeline_event("noted", participant, said=action.required_field_text("said")),
+            "note": lambda: exercise.add_timeline_event(
+                Kind.NOTED, NoteDetail(said=action.required_field_text("said")), participant
+            ),
             "begin": exercise.begin,
             "hurry": exercise.reschedule_next_fault_to_now,
             "inject": lambda: self._send_surprise_task(participant, action),
@@ -161,7 +177,7 @@ class ExerciseCoordinator:
 
     def _acknowledge_level_change(self, participant: ParticipantPosition, transition: str) -> None:
         if transition and transition == self.exercise.notice:
-            self.exercise.add_timeline_event_once("confirmed", participant, transition)
+            self.exercise.add_timeline_event_once(Kind.CONFIRMED, participant, transition)
 
     def _declare_emergency_level(self, participant: ParticipantPosition, action: SubmittedParticipantAction) -> None:
         if action.number not in (1, 2, 3):
@@ -170,7 +186,8 @@ class ExerciseCoordinator:
             participant, action.number, action.required_field_text("who"), action.required_field_text("said")
         )
         if self.exercise.signed_in_name(participant) != action.required_field_text("who"):
-            self.exercise.add_timeline_event("signed", participant, who=action.required_field_text("who"))
+            detail = SignInDetail(who=action.required_field_text("who"))
+            self.exercise.add_timeline_event(Kind.SIGNED, detail, participant)
 
     def _record_observer_checklist_answer(
         self, participant: ParticipantPosition, action: SubmittedParticipantAction
@@ -178,7 +195,8 @@ class ExerciseCoordinator:
         watched = action.about in self.programme.departments_observed_by(participant)
         if not watched or not any(action.item in part for part in self.role_card_lines(action.about).values()):
             raise BadInput(format_message("refused.role"))
-        self.exercise.add_timeline_event("tick", participant, action.item, of=action.about, kept=action.kept == "yes")
+        detail = ChecklistDetail(of=action.about, kept=action.kept == "yes")
+        self.exercise.add_timeline_event(Kind.TICK, detail, participant, action.item)
 
     def _send_surprise_task(self, participant: ParticipantPosition, action: SubmittedParticipantAction) -> None:
         if not any(
@@ -186,15 +204,13 @@ class ExerciseCoordinator:
             for recipient in self.programme.seats
         ):
             raise BadInput(format_message("refused.role"))
-        self.exercise.add_timeline_event(
-            "inject", participant, to=action.about, said=action.required_field_text("said")
-        )
+        detail = InjectDetail(to=action.about, said=action.required_field_text("said"))
+        self.exercise.add_timeline_event(Kind.INJECT, detail, participant)
 
     def _answer_surprise_task(self, participant: ParticipantPosition, action: SubmittedParticipantAction) -> None:
         if action.number in self.unanswered_surprise_tasks(participant):
-            self.exercise.add_timeline_event(
-                "handled", participant, number=action.number, said=action.required_field_text("said")
-            )
+            detail = InjectAnswerDetail(number=action.number, said=action.required_field_text("said"))
+            self.exercise.add_timeline_event(Kind.HANDLED, detail, participant)
 
     def unanswered_surprise_tasks(self, participant: ParticipantPosition) -> dict[int, str]:
         """Return the instructor's surprise tasks that this participant's department has not answered yet.
@@ -202,10 +218,10 @@ class ExerciseCoordinator:
         The result maps each task's number to its text.
         """
         afternoon = self.exercise.timeline
-        answered = {entry.detail["number"] for entry in afternoon.marks_of_kind("handled")}
-        given = enumerate(entry.detail for entry in afternoon.marks_of_kind("inject"))
+        answered = {entry.detail.number for entry in afternoon.marks_of_kind(Kind.HANDLED)}
+        given = enumerate(entry.detail for entry in afternoon.marks_of_kind(Kind.INJECT))
         return {
-            number: entry["said"]
+            number: entry.said
             for number, entry in given
-            if entry["to"] == participant.department and number not in answered
+            if entry.to == participant.department and number not in answered
         }

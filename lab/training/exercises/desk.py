@@ -13,6 +13,8 @@ import httpx
 
 from lab.core.errors import BadInput, StepFailed
 from lab.plan.areas import HospitalArea
+from lab.results.exercise_details import FormEntryDetail, PaperFormDetail
+from lab.results.timeline import Kind
 from lab.training.dossier.words import split_row_into_cells
 from lab.training.exercises.programme import ParticipantPosition
 from lab.training.exercises.relay import ParticipantRequestProxy, RequestDestination
@@ -157,7 +159,7 @@ class ParticipantServiceDesk:
             return None
         if case and case.errand and case.errand.path == path and key not in self._keys:
             if case.form:
-                self.exercise.add_timeline_event("entering", self.seat, form=case.form, key=key)
+                self.exercise.add_timeline_event(Kind.ENTERING, FormEntryDetail(form=case.form, key=key), self.seat)
             case.keys.add(key)
         self._keys.add(key)  # sent again later, it must not count for the next patient
         answer = await self.relay.send_and_record_attempt(route, self.seat.name, operation, path, key, body)
@@ -177,7 +179,7 @@ class ParticipantServiceDesk:
         if self.numbers:
             if (number := self._resolve_full_form_serial_number(typed_serial)) in self.written:
                 raise BadInput(format_message("refused.form_used", number))
-            self.exercise.add_timeline_event("written", self.seat, form=number)
+            self.exercise.add_timeline_event(Kind.WRITTEN, PaperFormDetail(form=number), self.seat)
             self.written[number] = case.patient
         self._record_patient_served(case, self.exercise.awaited_transition)
 
@@ -232,6 +234,6 @@ class ParticipantServiceDesk:
         self.case, self.served = None, self.served + 1
         self._next_at = self.exercise.now() + self.exercise.programme.pause
         if visit.form:
-            self.exercise.add_timeline_event("entered", self.seat, form=visit.form, key=key)
+            self.exercise.add_timeline_event(Kind.ENTERED, FormEntryDetail(form=visit.form, key=key), self.seat)
         if transition and transition == self.exercise.awaited_transition:
-            self.exercise.add_timeline_event_once("served", self.seat, transition)
+            self.exercise.add_timeline_event_once(Kind.SERVED, self.seat, transition)

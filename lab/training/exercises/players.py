@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from lab.core.text import local
 from lab.core.wait import deliberate_sleep_async, wait_until_async
 from lab.results.checkers.exercise_timeline import REPAIR
+from lab.results.timeline import Kind
 from lab.training.exercises.coordinator import ExerciseCoordinator
 from lab.training.exercises.desk import ParticipantServiceDesk
 from lab.training.exercises.programme import CENTRE, ParticipantPosition, ParticipantRole
@@ -69,8 +70,9 @@ class SimulatedParticipants:
 
     async def _respond_to_outage(self, required_response: str) -> None:
         exercise = self.coordinator.exercise
-        noticed = "outage" if required_response == REPAIR else "reported"  # some troubles of level 3 reach no desk
-        await self._wait_until(lambda: exercise.timeline.marks_of_kind(noticed, required_response), "reported")
+        # Some troubles of level 3 reach no desk.
+        noticed = Kind.OUTAGE if required_response == REPAIR else Kind.REPORTED
+        await self._wait_until(lambda: exercise.timeline.marks_of_change(noticed, required_response), "reported")
         await self._sleep_for_think_time()
         exercise.record_it_assessment(
             ParticipantPosition(ParticipantRole.CENTRE, CENTRE), local(format_message("trial.said"))
@@ -94,7 +96,7 @@ class SimulatedParticipants:
     def _has_every_desk_served_a_patient(self) -> bool:
         exercise = self.coordinator.exercise
         working = (desk for desk in self.coordinator.desks.values() if desk.system_in_use is not SystemInUse.NONE)
-        return all(exercise.has_timeline_mark("served", desk.seat, exercise.change) for desk in working)
+        return all(exercise.has_timeline_mark(Kind.SERVED, desk.seat, exercise.change) for desk in working)
 
     async def _simulate_desk_staff(self, desk: ParticipantServiceDesk) -> None:
         exercise, forms, key = self.coordinator.exercise, list[str](), ""
@@ -103,7 +105,7 @@ class SimulatedParticipants:
             desk.assign_next_patient_if_due()
             await self._sleep_for_think_time()
             if exercise.notice:
-                exercise.add_timeline_event_once("confirmed", desk.seat, exercise.notice)
+                exercise.add_timeline_event_once(Kind.CONFIRMED, desk.seat, exercise.notice)
             case = desk.case
             if case and case.system is not desk.system_in_use:
                 continue

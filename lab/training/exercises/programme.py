@@ -6,7 +6,7 @@ import datetime
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from ipaddress import IPv4Address
-from typing import Annotated, Any, Literal, Self
+from typing import Annotated, Literal, Self
 
 from pydantic import Field, model_validator
 
@@ -19,6 +19,7 @@ from lab.replica.site.site import Site
 from lab.replica.workload.config import RateAndTimeouts
 from lab.results.checkers.checker import EXERCISE
 from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER
+from lab.results.metadata import ExerciseSetting
 from lab.training.dossier.words import department_display_name
 from lab.training.drills.drill import Drill, get_drill_by_name, read_drills, require_known_name
 from lab.training.drills.fallback import FALLBACK_PROCEDURES
@@ -201,7 +202,7 @@ class ExerciseConfig(StrictYamlModel):
         limits = replace(limits, level_changes=tuple(changes))
         return replace(drill, trigger=label, limits=limits, purpose=EXERCISE, pace=BACKGROUND_PACE)
 
-    def build_run_json_entry(self, site: Site, *, trial: bool) -> dict[str, Any]:
+    def build_run_json_entry(self, site: Site, *, trial: bool) -> ExerciseSetting:
         """Return the exercise's details, such as place and departments, to be stored in the file run.json.
 
         `trial` says whether the participants are simulated.
@@ -211,5 +212,11 @@ class ExerciseConfig(StrictYamlModel):
             for name, workplace in load_department_app_interfaces(site).items()
             if workplace.area is HospitalArea.INPATIENT
         ]
-        basics = self.model_dump(include={"hospital", "place", "level"})
-        return {**basics, "departments": list(self.departments), "inpatient": inpatient, "trial": trial}
+        return ExerciseSetting(
+            hospital=self.hospital,
+            place=self.place,
+            level=self.level,
+            departments=list(self.departments),
+            inpatient=inpatient,
+            trial=trial,
+        )

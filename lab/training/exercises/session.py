@@ -23,9 +23,10 @@ from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
 from lab.rehearsal.targets import FaultAndTarget, Target
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.checkers.exercise_timeline import TO_PAPER
+from lab.results.details import CommandDetail, PhaseDetail
 from lab.results.report.follower import LiveClientRequestStats
-from lab.results.run_data import TimelineEntry
 from lab.results.store import ensure_private_runs_folder
+from lab.results.timeline import Kind, TimelineEntry
 from lab.training.dossier.exercise_results import load_timeline
 from lab.training.dossier.selection import find_previous_exercise
 from lab.training.drills import steps
@@ -86,7 +87,7 @@ class ExerciseSession(DrillSession):
     def _run_session(self, hospital: Hospital) -> None:
         self.context = context = hospital.context
         setting = self.folder.programme.build_run_json_entry(self.lab.hospital.site, trial=self.trial)
-        context.record.folder.update_run_json(exercise=setting)
+        context.record.folder.update_run_json(lambda run: replace(run, exercise=setting))
         self.exercise = ExerciseState(self.folder.programme, setting, context.record.now)
         self.engineer = SimulatedEngineer(context, self.drill, self.drill_state, self.over)
         with prepare_fallback_system(self.drill.procedure, context) as self.fallback:
@@ -207,16 +208,16 @@ class ExerciseSession(DrillSession):
         self._store_new_timeline_events()
         afternoon, record = self.exercise.timeline, self.context.record
         for change in self.context.scenario.limits.level_changes:
-            declared = next((entry.detail for entry in afternoon.marks_of_kind("declared", change)), {})
-            detail = {"change": change, "who": declared.get("who", ""), "evidence": declared.get("said", "")}
+            detail = PhaseDetail(change=change, who="", evidence="")
+            if declarations := afternoon.marks_of_change(Kind.DECLARED, change):
+                detail = replace(detail, who=declarations[0].detail.who, evidence=declarations[0].detail.said)
             record.add_timeline_entries(
-                *(TimelineEntry(at, "phase", name, "", end, detail) for name, at, end in afternoon.phases(change))
+                *(TimelineEntry(at, Kind.PHASE, name, "", end, detail) for name, at, end in afternoon.phases(change))
             )
         for number, entry in enumerate(event for event in self.drill_state.events() if event.kind == "typed"):
             command = mask_secrets(entry.what)
-            record.add_timeline_entry(
-                "typed", record.unix_time_to_run_seconds(entry.at), name=str(number), host=entry.where, said=command
-            )
+            typed = CommandDetail(host=entry.where, said=command)
+            record.add_timeline_entry(Kind.TYPED, record.unix_time_to_run_seconds(entry.at), typed, name=str(number))
 
     # ---- for the information department
 

@@ -4,18 +4,21 @@ from __future__ import annotations
 
 import random
 import threading
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
 from enum import StrEnum
-from typing import Any
+from typing import TypeVar
 
 from lab.core.errors import BadInput
 from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER, ExerciseTimeline
-from lab.results.run_data import TimelineEntry
+from lab.results.exercise_details import LevelChangeDetail, ParticipantDetail
+from lab.results.metadata import ExerciseSetting
+from lab.results.timeline import EntryKind, Kind, TimelineEntry
 from lab.training.exercises import role_cards
 from lab.training.exercises.programme import ExerciseConfig, ParticipantPosition
 from lab.training.exercises.words import format_message
 
+EventDetail = TypeVar("EventDetail", bound=ParticipantDetail)
 MAX_MARKS_PER_SEAT = 500  # of one seat
 
 
@@ -57,7 +60,7 @@ class ExerciseState:
     """
 
     programme: ExerciseConfig
-    setting: Mapping[str, Any]
+    setting: ExerciseSetting
     now: Callable[[], float]
     step: ExerciseStage = ExerciseStage.GATHERING
     level: int = 3
@@ -80,7 +83,7 @@ class ExerciseState:
 
         It is an empty string if no more faults are planned.
         """
-        return next(iter(self.programme.required_outage_responses[len(self.timeline.marks_of_kind("outage")) :]), "")
+        return next(iter(self.programme.required_outage_responses[len(self.timeline.marks_of_kind(Kind.OUTAGE)) :]), "")
 
     @property
     def current_role_card_part(self) -> str:
@@ -96,44 +99,50 @@ class ExerciseState:
         )
 
     def add_timeline_event(
-        self, kind: str, participant: ParticipantPosition | None = None, clause: str = "", **detail: Any
+        self,
+        kind: EntryKind[EventDetail],
+        detail: EventDetail,
+        participant: ParticipantPosition | None = None,
+        clause: str = "",
     ) -> None:
         """Add an event with the current time to the exercise's timeline.
 
         Raise BadInput if the participant (`participant`) has already reached the maximum number of events.
         """
-        whose = {"department": str(participant.department)} if participant else {}
+        if participant:
+            detail = replace(detail, department=str(participant.department))
         if participant and sum(mark.name == participant.name for mark in self.marks) >= MAX_MARKS_PER_SEAT:
             raise BadInput(format_message("refused.flood"))
         with self._lock:  # the timeline would take two marks of the same moment for one
             time = round(max(self.now(), self.marks[-1].time + 0.001 if self.marks else 0), 3)
-            self.marks.append(
-                TimelineEntry(time, kind, participant.name if participant else "", clause, detail={**whose, **detail})
-            )
+            self.marks.append(TimelineEntry(time, kind, participant.name if participant else "", clause, detail=detail))
 
     def has_timeline_mark(self, kind: str, participant: ParticipantPosition, transition: str | None = None) -> bool:
         """Return whether the timeline has an event of this kind from the participant (`participant`).
 
         If `transition` is given, only events of that repair or change of emergency level count.
         """
-        return any(mark.name == participant.name for mark in self.timeline.marks_of_kind(kind, transition))
+        details = [mark.detail for mark in self.marks if mark.kind == kind and mark.name == participant.name]
+        if transition is None:
+            return bool(details)
+        return any(isinstance(detail, LevelChangeDetail) and detail.change == transition for detail in details)
 
     def add_timeline_event_once(
-        self, kind: str, participant: ParticipantPosition, transition: str, **detail: Any
+        self, kind: EntryKind[LevelChangeDetail], participant: ParticipantPosition, transition: str
     ) -> None:
         """Add an event to the timeline, unless it has one with the same kind, participant and `transition`.
 
         `transition` names a repair or a change of emergency level, such as `3 to 2`.
         """
         if not self.has_timeline_mark(kind, participant, transition):
-            self.add_timeline_event(kind, participant, change=transition, **detail)
+            self.add_timeline_event(kind, LevelChangeDetail(change=transition), participant)
 
     def signed_in_name(self, participant: ParticipantPosition) -> str:
         """Return the name of the person who last signed in for this participant position, or "" if nobody did."""
         return next(
             (
-                mark.detail["who"]
-                for mark in reversed(self.timeline.marks_of_kind("signed"))
+                mark.detail.who
+                for mark in reversed(self.timeline.marks_of_kind(Kind.SIGNED))
                 if mark.name == participant.name
             ),
             "",
@@ -161,18 +170,17 @@ class ExerciseState:
         If there is no outage now, the report is recorded as a false alarm.
         """
         self.add_timeline_event_once(
-            "reported", participant, self.change if self.step in (ExerciseStage.DOWN, ExerciseStage.DECLARED) else ""
+            Kind.REPORTED, participant, self.change if self.step in (ExerciseStage.DOWN, ExerciseStage.DECLARED) else ""
         )
 
     def record_it_assessment(self, participant: ParticipantPosition, assessment: str) -> None:
         """Record in the timeline what the IT department told the managers about the failure (`assessment`)."""
-        self.add_timeline_event(
-            "proposed",
-            participant,
+        detail = LevelChangeDetail(
             change=self.change if self.step is ExerciseStage.DOWN else "",
             who=self.signed_in_name(participant),
             said=assessment,
         )
+        self.add_timeline_event(Kind.PROPOSED, detail, participant)
 
     def declare_emergency_level(
         self, participant: ParticipantPosition, level: int, decided_by: str, reason: str
@@ -184,7 +192,7 @@ class ExerciseState:
         _raise_bad_input_unless(self.step not in (ExerciseStage.RETURNING, ExerciseStage.BACK), "over")
         if level == 3:
             mended = self.step is ExerciseStage.WORKING or (
-                self.change == REPAIR and self.timeline.marks_of_kind("served")
+                self.change == REPAIR and self.timeline.marks_of_kind(Kind.SERVED)
             )
             _raise_bad_input_unless(mended and not self.action_required_for_next_fault, "not_mended")
             self.change, self.awaited_transition, self.step = f"{self.level} to 3", "", ExerciseStage.RETURNING
@@ -194,7 +202,8 @@ class ExerciseState:
                 self.step is ExerciseStage.DOWN and self.change == f"{self.level} to {level}", f"level_{level}"
             )
             self.level, self.step = level, ExerciseStage.DECLARED
-        self.add_timeline_event("declared", participant, change=self.change, who=decided_by, said=reason)
+        detail = LevelChangeDetail(change=self.change, who=decided_by, said=reason)
+        self.add_timeline_event(Kind.DECLARED, detail, participant)
         if self.change == TO_PAPER:
             self.record_system_switch(SystemInUse.PAPER)
 
@@ -212,7 +221,7 @@ class ExerciseState:
             None,
             ExerciseStage.DOWN,
         )
-        self.add_timeline_event("outage", change=self.change)
+        self.add_timeline_event(Kind.OUTAGE, LevelChangeDetail(change=self.change))
 
     def start_watching_for_recovery(self) -> None:
         """Treat patients who are served from now on as proof that the main system has been repaired.
@@ -227,7 +236,7 @@ class ExerciseState:
 
         If `system` is a fallback system and another fault is planned, also schedule that fault.
         """
-        self.add_timeline_event("switched", change=self.change)
+        self.add_timeline_event(Kind.SWITCHED, LevelChangeDetail(change=self.change))
         self.system, self.awaited_transition, self.notice = system, self.change, self.change
         self.level, self.step = (
             (3, ExerciseStage.BACK) if system is SystemInUse.MAIN else (self.level, ExerciseStage.WORKING)

@@ -35,9 +35,11 @@ from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.checkers.data.operations import check_data_kept
 from lab.results.history import ClientRequestState, first_success_per_operation, load_write_request_records
+from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
 from lab.verify.leftovers import diff_schemas, snapshot_database_schema
 from standin.tests.wire.server_thread import ServerThread
+from tests.stored_values import make_state
 
 LONG = 60  # seconds
 
@@ -273,8 +275,11 @@ CREATE TRIGGER moved AFTER INSERT ON postings BEGIN UPDATE moves SET total = tot
         before = database.snapshot(connection)
 
         def damaged() -> set[str]:
-            state = {"tables": database.compare_snapshots(before, database.snapshot(connection), [])}
-            return {text.partition(":")[0] for text in check_data_kept(RunData({}, Limits(), state=state)).details}
+            state = replace(make_state(), tables=database.compare_snapshots(before, database.snapshot(connection), []))
+            return {
+                text.partition(":")[0]
+                for text in check_data_kept(RunData(RunMetadata(), Limits(), state=state)).details
+            }
 
         database.enter_paper_form("hire", "one", {"name": "Chen Min", "department": 3})
         database.enter_paper_form("transfer", "two", {"employee": 1000, "department": 2})

@@ -21,6 +21,7 @@ from lab.rehearsal.record import RunTimelineWriter
 from lab.replica.docker import dictionary
 from lab.replica.health.checks import database
 from lab.replica.snapshot import read_snapshot
+from lab.results.metadata import RunMetadata
 from lab.results.state_diff import diff_replica_snapshots, list_unread_views
 from lab.results.store import create_run_folder
 
@@ -55,7 +56,7 @@ def hide(monkeypatch: pytest.MonkeyPatch):
 
 @pytest.fixture
 def record(tmp_path) -> RunTimelineWriter:
-    return RunTimelineWriter(create_run_folder("p", tmp_path, trigger="", target="", engine="", limits={}), print)
+    return RunTimelineWriter(create_run_folder(RunMetadata(procedure="p"), tmp_path), print)
 
 
 @pytest.fixture
@@ -91,7 +92,7 @@ def test_the_snapshot_stores_the_ora_code(connect, hide, record, monkeypatch, pa
     monkeypatch.setattr(states, "list_replica_components", lambda _: [])
     monkeypatch.setattr(states.BeforeAfterSnapshotRecorder, "_read_data_and_time_zone", lambda _: ({}, 0))
     states.BeforeAfterSnapshotRecorder(Mock(), record).take_snapshot_before_rehearsal()
-    assert record.folder.run["failed_queries"]["as-before"][0].startswith(error)
+    assert record.folder.run.failed_queries["as-before"][0].startswith(error)
 
 
 def test_a_rejected_query_ends_a_wait(system, hide) -> None:
@@ -109,7 +110,7 @@ def test_a_rejected_health_check_is_stored_and_is_no_error(check, hide, record, 
     monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda _: status)
     store = MethodType(RunContext._record_rejected_checks, Mock(record=record))
     assert steady_state.wait_for_steady_state(Mock(), 0, on_status=store) == []
-    assert code in record.folder.run["failed_queries"]["steady-state"][0]
+    assert code in record.folder.run.failed_queries["steady-state"][0]
 
 
 def test_a_lock_is_reported_with_its_instance(system, check, monkeypatch) -> None:

@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from lab.results.history import ClientRequestState
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from tests.mutants.mutant import mutant
 from tests.mutants.mutations import changed_mark, last, with_records, with_state
 
@@ -19,13 +20,13 @@ def agent_gone(run: RunData) -> RunData:
 @mutant("forgotten-faults")
 def fault_left_behind(run: RunData) -> RunData:
     """A fault is still there when the rehearsal ends."""
-    return changed_mark(run, last(run.timeline_entries("sweep")), left=["cut-lan on dbserver-a"])
+    return changed_mark(run, last(run.timeline_entries(Kind.SWEEP)), left=["cut-lan on dbserver-a"])
 
 
 @mutant("steady-state")
 def sick_afterwards(run: RunData) -> RunData:
     """After the last step a node is still out of service."""
-    after = last(mark for mark in run.timeline_entries("steady") if mark.detail["when"] == "after")
+    after = last(mark for mark in run.timeline_entries(Kind.STEADY) if mark.detail.when == "after")
     return changed_mark(run, after, healthy=False, reasons=["dbserver-a is not in the cluster"])
 
 

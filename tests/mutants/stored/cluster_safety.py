@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from lab.plan.limits import FailoverExpectation
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
 from tests.mutants.mutant import NothingToBreak, mutant
 from tests.mutants.mutations import changed_mark, last, middle, with_samples
@@ -14,7 +15,9 @@ from tests.mutants.mutations import changed_mark, last, middle, with_samples
 @mutant("array-redundancy", "3.1.1-array")
 def array_noticed_nothing(run: RunData) -> RunData:
     """A part of the disk array failed, and it says that all is well."""
-    return changed_mark(run, last(mark for mark in run.timeline_entries("array") if mark.name == "failed"), concerns=[])
+    return changed_mark(
+        run, last(mark for mark in run.timeline_entries(Kind.ARRAY) if mark.name == "failed"), concerns=[]
+    )
 
 
 @mutant("one-node-open", says=Outcome.UNKNOWN)
@@ -38,7 +41,7 @@ def database_on_the_wrong_node(run: RunData) -> RunData:
 def failover_without_a_fault(run: RunData) -> RunData:
     """Before the fault, the database was on the other node for a moment."""
     chosen = middle([sample for sample in run.samples if sample.open and sample.time < run.faults[0].time])
-    run = changed_mark(run, run.timeline_entries("workload")[0], cpu_pressure=0.1)
+    run = changed_mark(run, run.timeline_entries(Kind.WORKLOAD)[0], cpu_pressure=0.1)
     return with_samples(run, lambda sample: replace(sample, open=("dbserver-z",)) if sample is chosen else sample)
 
 
@@ -51,8 +54,8 @@ def lock_never_tried(run: RunData) -> RunData:
 @mutant("array-redundancy", "3.1.1-array")
 def mirror_not_rebuilt(run: RunData) -> RunData:
     """The disk array ends with one disk in sync."""
-    after = last(mark for mark in run.timeline_entries("array") if mark.name == "after")
-    first, *others = after.detail["disks"]
+    after = last(mark for mark in run.timeline_entries(Kind.ARRAY) if mark.name == "after")
+    first, *others = after.detail.to_json()["disks"]
     return changed_mark(run, after, disks=[*others, {**first, "state": "failed"}])
 
 

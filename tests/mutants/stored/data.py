@@ -8,7 +8,9 @@ from decimal import Decimal
 
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import ClientRequestState
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.run_state import TableCounts
+from lab.results.timeline import Kind
 from tests.mutants.copies import with_difference
 from tests.mutants.mutant import mutant
 from tests.mutants.mutations import (
@@ -29,6 +31,7 @@ from tests.mutants.mutations import (
     without_data,
     without_row,
 )
+from tests.stored_values import make_entry
 
 
 @mutant("right-data")
@@ -44,15 +47,15 @@ MISSING = ["PATIENTS: 5000 rows in the database, 0 in the backup", "DRUGS: 60 ro
 @mutant("proved-backup")
 def backup_lacks_two_tables(run: RunData) -> RunData:
     """The backup has no rows of two tables; restored, it is equal to itself."""
-    taken = step(run, lambda mark: "backup" in mark.detail)
-    return changed_mark(run, taken, backup={**taken.detail["backup"], "missing": MISSING})
+    taken = step(run, lambda mark: mark.detail.backup)
+    return changed_mark(run, taken, backup={**taken.detail.to_json()["backup"], "missing": MISSING})
 
 
 @mutant("proved-backup")
 def backup_restored_otherwise(run: RunData) -> RunData:
     """What was restored from the backup is not what was exported."""
-    taken = step(run, lambda mark: "backup" in mark.detail)
-    return changed_mark(run, taken, backup={**taken.detail["backup"], "checksums_equal": False})
+    taken = step(run, lambda mark: mark.detail.backup)
+    return changed_mark(run, taken, backup={**taken.detail.to_json()["backup"], "checksums_equal": False})
 
 
 @mutant("right-data")
@@ -73,7 +76,7 @@ def charged_twice(run: RunData) -> RunData:
 @mutant("nightly-copy", "3.2.1-nightly-copy")
 def copy_that_a_bad_night_replaced(run: RunData) -> RunData:
     """A nightly copy failed, and left another copy in use than before it."""
-    bad = last(mark for mark in run.timeline_entries("night") if mark.detail["failed"])
+    bad = last(mark for mark in run.timeline_entries(Kind.NIGHT) if mark.detail.failed)
     return changed_mark(run, bad, after="COPY9 of nobody knows when")
 
 
@@ -136,7 +139,7 @@ def empty_work_list(run: RunData) -> RunData:
 def form_never_entered(run: RunData) -> RunData:
     """In an exercise, a paper form is written, and never entered."""
     return replace(
-        run, timeline=(*run.timeline, TimelineEntry(run.end, "written", "cashier-1", detail={"form": "H03000999"}))
+        run, timeline=(*run.timeline, make_entry(run.end, "written", "cashier-1", detail={"form": "H03000999"}))
     )
 
 
@@ -202,7 +205,7 @@ def merged_stock_movement_unmarked(run: RunData) -> RunData:
 @mutant("copies-equal", "3.1.1-array")
 def mirror_that_differs(run: RunData) -> RunData:
     """The two copies of the data are not the same."""
-    return changed_mark(run, last(run.timeline_entries("scrub")), corrected=4096)
+    return changed_mark(run, last(run.timeline_entries(Kind.SCRUB)), corrected=4096)
 
 
 @mutant("desktop-charging", "3.3.1-desktop")
@@ -237,7 +240,9 @@ def own_operation_lost(run: RunData) -> RunData:
 def own_rows_gone(run: RunData) -> RunData:
     """A table of a site has lost rows, and none of its operations deletes any."""
     table = last(
-        name for name, candidate in run.states_before_and_after["tables"].items() if "gone" not in candidate["explain"]
+        name
+        for name, candidate in run.states_before_and_after.tables_as(TableCounts).items()
+        if "gone" not in candidate.explain
     )
     return with_state(run, ("tables", table, "gone"), 7)
 
@@ -318,7 +323,7 @@ def settled_and_still_there(run: RunData) -> RunData:
 @mutant("nightly-copy", "3.2.1-nightly-copy")
 def silent_bad_night(run: RunData) -> RunData:
     """A nightly copy failed without an alert."""
-    bad = last(mark for mark in run.timeline_entries("night") if mark.detail["failed"])
+    bad = last(mark for mark in run.timeline_entries(Kind.NIGHT) if mark.detail.failed)
     return changed_mark(run, bad, alarm=None, concerns=[], notice="")
 
 
@@ -328,7 +333,10 @@ def stale_after_failover(run: RunData) -> RunData:
     paths = {read.key: read.request["path"] for read in run.reads if read.request}
     cache = {paths.get(read.key): read.response for read in reversed(run.reads) if read.response}
     return with_answers(
-        run, None, lambda read: replace(read, response=cache[paths[read.key]]), last(run.timeline_entries("fault")).end
+        run,
+        None,
+        lambda read: replace(read, response=cache[paths[read.key]]),
+        last(run.timeline_entries(Kind.FAULT)).end,
     )
 
 
@@ -364,9 +372,9 @@ def yesterdays_dump(run: RunData) -> RunData:
     """A nightly copy loaded yesterday's dump under today's name."""
     good = last(
         mark
-        for mark in run.timeline_entries("night")
-        if not mark.detail["failed"] and mark.detail["copy"].get("newest")
+        for mark in run.timeline_entries(Kind.NIGHT)
+        if not mark.detail.failed and mark.detail.copy and mark.detail.copy.newest
     )
-    copy = good.detail["copy"]
+    copy = good.detail.to_json()["copy"]
     yesterday = datetime.fromisoformat(copy["newest"]) - timedelta(days=1)
     return changed_mark(run, good, copy={**copy, "newest": str(yesterday)})

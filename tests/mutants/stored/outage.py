@@ -7,7 +7,9 @@ from dataclasses import replace
 from lab.results.checkers.outage import check_no_failures
 from lab.results.checkers.windows import list_periods_after_faults
 from lab.results.history import ClientRequestState, first_success_per_operation
+from lab.results.records import require
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from tests.mutants.mutant import mutant
 from tests.mutants.mutations import answers_lost, last, middle, with_answers, with_marks, with_records
 
@@ -15,21 +17,20 @@ from tests.mutants.mutations import answers_lost, last, middle, with_answers, wi
 @mutant("departments-served", "3.2.1-emergency-server", exercise=True)
 def department_never_served(run: RunData) -> RunData:
     """In an exercise, one department serves no patient after the fault."""
-    idle = ("served", run.run["exercise"]["departments"][-1])
-    return replace(
-        run, timeline=tuple(mark for mark in run.timeline if (mark.kind, mark.detail.get("department")) != idle)
-    )
+    idle = require(run.run.exercise, "run.json: exercise").departments[-1]
+    served = [mark for mark in run.timeline_entries(Kind.SERVED) if mark.detail.department == idle]
+    return replace(run, timeline=tuple(mark for mark in run.timeline if mark not in served))
 
 
 @mutant("desks-moved", "3.1.2-appservers")
 def desk_told_nothing(run: RunData) -> RunData:
     """One client of the failed server is redirected too late."""
-    notice = last(run.timeline_entries("address_change"))
-    home = f"{notice.detail['desks_of']} "
+    notice = last(run.timeline_entries(Kind.ADDRESS_CHANGE))
+    home = f"{notice.detail.desks_of} "
     client = last([r.desk for r in run.history if r.desk.startswith(home) and r.time > notice.time])
     until = notice.time + run.limits.move_s + 1
     keys = {r.key for r in run.history if r.desk == client and notice.time < r.time < until}
-    old = next(server for server in run.limits.servers if server != notice.detail["to"])
+    old = next(server for server in run.limits.servers if server != notice.detail.to)
     return with_records(run, (replace(r, server=old) if r.key in keys else r for r in run.history))
 
 
@@ -53,7 +54,7 @@ def one_request_failed(run: RunData) -> RunData:
 @mutant("outage")
 def outage_after_the_last_step(run: RunData) -> RunData:
     """Every answer of one server is lost for seconds after the last planned stop."""
-    start = last(run.timeline_entries("planned_stop")).end
+    start = last(run.timeline_entries(Kind.PLANNED_STOP)).end
     return answers_lost(run, start, start + run.limits.undisturbed_s + 2, run.limits.servers[0])
 
 
@@ -83,7 +84,7 @@ def records_not_found(run: RunData) -> RunData:
         run,
         "record",
         lambda read: replace(read, phase=ClientRequestState.FAIL, response=None, error="404"),
-        last(run.timeline_entries("fault")).end,
+        last(run.timeline_entries(Kind.FAULT)).end,
     )
 
 

@@ -6,6 +6,7 @@ from dataclasses import replace
 from decimal import Decimal
 
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from tests.mutants.mutant import mutant
 from tests.mutants.mutations import (
     changed_mark,
@@ -30,25 +31,25 @@ def called_out_of_turn(run: RunData) -> RunData:
 @mutant("level-changes", "3.1.1-array")
 def level_changed_in_nobodys_name(run: RunData) -> RunData:
     """A level change does not record who decided it."""
-    return changed_mark(run, last(mark for mark in run.timeline_entries("phase") if mark.name == "decide"), who="")
+    return changed_mark(run, last(mark for mark in run.timeline_entries(Kind.PHASE) if mark.name == "decide"), who="")
 
 
 @mutant("steps-in-order")
 def nobody_answered(run: RunData) -> RunData:
     """A manual step was not confirmed."""
-    return changed_mark(run, step(run, lambda mark: mark.detail.get("human")), answered_by="")
+    return changed_mark(run, step(run, lambda mark: mark.detail.human), answered_by="")
 
 
 @mutant("declared", "3.3.1-desktop")
 def nobody_declared(run: RunData) -> RunData:
     """Cashiers charge on their PCs without a declaration."""
-    return without_mark(run, last(run.timeline_entries("decision")))
+    return without_mark(run, last(run.timeline_entries(Kind.DECISION)))
 
 
 @mutant("mishaps", "3.2.1-emergency-server")
 def opened_twice(run: RunData) -> RunData:
     """The emergency system let itself be opened a second time."""
-    refused = last(mark for mark in run.timeline_entries("attempt") if mark.detail["wanted"] == "refused")
+    refused = last(mark for mark in run.timeline_entries(Kind.ATTEMPT) if mark.detail.wanted == "refused")
     return changed_mark(run, refused, status=0)
 
 
@@ -81,14 +82,14 @@ def step_failed(run: RunData) -> RunData:
 @mutant("steps-in-order")
 def step_left_out(run: RunData) -> RunData:
     """One lettered step was not performed."""
-    return without_mark(run, step(run, lambda mark: "backup" not in mark.detail))
+    return without_mark(run, step(run, lambda mark: mark.detail.backup is None))
 
 
 @mutant("steps-in-order")
 def step_too_early(run: RunData) -> RunData:
     """One lettered step began before the one ahead of it had ended."""
     early, first = step(run), run.required_steps.procedure[0]
-    begin = next(mark.time for mark in run.timeline_entries("step") if mark.clause == first) - 1
+    begin = next(mark.time for mark in run.timeline_entries(Kind.STEP) if mark.clause == first) - 1
     return with_marks(run, "step", lambda mark: replace(mark, time=begin) if mark is early else mark)
 
 

@@ -6,17 +6,14 @@ from dataclasses import replace
 from typing import Any
 
 from lab.results.failovers import (
-    FAILOVER,
-    NEW_PRIMARY,
-    OLD_PRIMARY,
-    RAISED_SEQUENCES,
     SITE_SAMPLES,
     idempotency_key_for_reentry,
     list_operations_lost_in_failovers,
     list_site_failovers,
 )
 from lab.results.history import LedgerRecord, first_success_per_operation
-from lab.results.run_data import SCHEMA_WITH_NEW_PRIMARY, RunData, TimelineEntry
+from lab.results.run_data import SCHEMA_WITH_NEW_PRIMARY, RunData
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
 from tests.mutants.mutant import mutant
 from tests.mutants.mutations import (
@@ -33,6 +30,7 @@ from tests.mutants.mutations import (
     without_mark,
     without_row,
 )
+from tests.stored_values import make_entry, with_metadata
 
 PROCEDURE = "dr-failover"
 
@@ -83,21 +81,21 @@ def lost_after_the_failover(run: RunData) -> RunData:
 @mutant("failover-losses", PROCEDURE)
 def unlisted_loss(run: RunData) -> RunData:
     """The old primary has an operation that is neither on the standby nor listed as lost."""
-    mark = last(run.timeline_entries(OLD_PRIMARY))
-    return changed_mark(run, mark, extra=[*mark.detail["extra"], "unlisted"])
+    mark = last(run.timeline_entries(Kind.OLD_PRIMARY))
+    return changed_mark(run, mark, extra=[*mark.detail.extra, "unlisted"])
 
 
 @mutant("failover-losses", PROCEDURE)
 def acknowledged_but_never_committed(run: RunData) -> RunData:
     """A charge that counts as lost in the failover is not on the old primary either."""
-    mark = last(run.timeline_entries(OLD_PRIMARY))
-    return changed_mark(run, mark, extra=sorted(set(mark.detail["extra"]) - {_last_lost(run, "charge").key}))
+    mark = last(run.timeline_entries(Kind.OLD_PRIMARY))
+    return changed_mark(run, mark, extra=sorted(set(mark.detail.extra) - {_last_lost(run, "charge").key}))
 
 
 @mutant("failover-losses", PROCEDURE, says=Outcome.UNKNOWN)
 def old_primary_not_read(run: RunData) -> RunData:
     """The list of lost operations was never compared with the old primary."""
-    return without_mark(run, last(run.timeline_entries(OLD_PRIMARY)))
+    return without_mark(run, last(run.timeline_entries(Kind.OLD_PRIMARY)))
 
 
 @mutant("right-data", PROCEDURE)
@@ -111,7 +109,7 @@ def entered_again_with_another_amount(run: RunData) -> RunData:
 @mutant("right-answers", PROCEDURE)
 def new_primary_finds_no_patient(run: RunData) -> RunData:
     """After the failover, a search by card number finds no patient."""
-    since = last(run.timeline_entries(FAILOVER)).time
+    since = last(run.timeline_entries(Kind.SITE_FAILOVER)).time
     return with_answers(run, "search", lambda record: replace(record, response={"json": []}), since)
 
 
@@ -130,7 +128,7 @@ def old_primary_not_sampled(run: RunData) -> RunData:
 
 def with_reading(run: RunData, kind: str, name: str = "", **detail: Any) -> RunData:
     """Add a reading of the new primary to the timeline."""
-    mark = TimelineEntry(last(run.timeline_entries(FAILOVER)).time, kind, name, detail=detail)
+    mark = make_entry(last(run.timeline_entries(Kind.SITE_FAILOVER)).time, kind, name, detail=detail)
     return replace(run, timeline=(*run.timeline, mark))
 
 
@@ -144,17 +142,17 @@ def wards_not_served_at_the_second_site(run: RunData) -> RunData:
 @mutant("new-primary", PROCEDURE)
 def service_refuses_logons(run: RunData) -> RunData:
     """A named service that the simulated clients do not use is not started at the new primary."""
-    return with_reading(run, NEW_PRIMARY, "main", services={"HIS": "", "LIS": "DPY-6001"})
+    return with_reading(run, Kind.NEW_PRIMARY, "main", services={"HIS": "", "LIS": "DPY-6001"})
 
 
 @mutant("new-primary", PROCEDURE)
 def second_schema_not_raised(run: RunData) -> RunData:
     """A second schema's sequence is higher only by its cached numbers."""
-    return with_reading(run, RAISED_SEQUENCES, raised={"LIS.SAMPLES_SEQ": 32}, by_hand=[])
+    return with_reading(run, Kind.RAISED_SEQUENCES, raised={"LIS.SAMPLES_SEQ": 32}, by_hand=[])
 
 
 @mutant("new-primary", PROCEDURE, says=Outcome.UNKNOWN)
 def sequences_not_read(run: RunData) -> RunData:
     """The lab did not read the sequences after the failover."""
-    run = replace(run, run={**run.run, "schema": SCHEMA_WITH_NEW_PRIMARY})
-    return replace(run, timeline=tuple(mark for mark in run.timeline if mark.kind != RAISED_SEQUENCES))
+    run = with_metadata(run, schema=SCHEMA_WITH_NEW_PRIMARY)
+    return replace(run, timeline=tuple(mark for mark in run.timeline if mark.kind != Kind.RAISED_SEQUENCES))

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
 from tests.mutants.mutant import NothingToBreak, mutant
 from tests.mutants.mutations import acknowledged_row, changed_mark, last, with_records, with_rows, with_state
@@ -19,13 +20,13 @@ def data_of_another_run(run: RunData) -> RunData:
 @mutant("faults-proved", says=Outcome.UNKNOWN)
 def fault_without_proof(run: RunData) -> RunData:
     """The fault's command returned, but nothing was observed on the server."""
-    return changed_mark(run, last(run.timeline_entries("fault")), proof={})
+    return changed_mark(run, last(run.timeline_entries(Kind.FAULT)), proof={})
 
 
 @mutant("faults-hit-work", says=Outcome.UNKNOWN)
 def fault_on_an_idle_part(run: RunData) -> RunData:
     """No client used the part that the fault broke."""
-    return changed_mark(run, last(mark for mark in run.faults if mark.detail.get("used_by")), used_by=[])
+    return changed_mark(run, last(mark for mark in run.faults if mark.detail.used_by), used_by=[])
 
 
 @mutant("workload-ran")

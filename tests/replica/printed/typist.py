@@ -11,10 +11,9 @@ import re
 import subprocess
 import sys
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
-from typing import Any
 
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT
@@ -24,6 +23,8 @@ from lab.plan.clause import Clause, Condition
 from lab.plan.procedure import Procedure
 from lab.rehearsal.context import RunContext, Steps
 from lab.replica.docker.status import can_appserver_commit_transaction
+from lab.results.details import BackupFigures, PlannedStopDetail, StepDetail
+from lab.results.timeline import Kind
 
 TIMEOUT_S = 90
 USAGE_ERRORS = (2, 64, 126, 127)
@@ -64,7 +65,7 @@ class Typist:
     facts: dict[str, str]
     on_backup: Callable[[str], None] | None
     _lines_for_staff: dict[str, bool] = field(default_factory=dict)  # of this step: whether each has been typed
-    _detail: dict[str, Any] = field(default_factory=dict)
+    _detail: StepDetail = field(default_factory=StepDetail)
     _last_output: str = ""
     _stop_began: float = 0.0
 
@@ -77,12 +78,12 @@ class Typist:
             if name not in wanted:
                 continue
             began = record.now()
-            self._detail = {"status": "failed", "who": wanted[name].who, "human": False, "repetition": repetition}
+            self._detail = StepDetail(status="failed", who=wanted[name].who, human=False, repetition=repetition)
             try:
                 self._perform_step(wanted[name], blocks)
-                self._detail["status"] = "ok"
+                self._detail = replace(self._detail, status="ok")
             finally:
-                record.add_timeline_entry("step", began, name=name, clause=name, until=record.now(), **self._detail)
+                record.add_timeline_entry(Kind.STEP, began, self._detail, name=name, clause=name, until=record.now())
 
     def take_line(self, word: str, **values: object) -> str:
         """Return this step's line for staff that has a word, filled in. Raises StepFailed if the page has none."""
@@ -135,7 +136,7 @@ class Typist:
 
     def _ask_staff(self, action: str) -> None:
         self.context.asked[action] = self.page.partition(f"### {action}:")[0]  # what they have been told so far
-        self._detail |= {"human": True, "answered_by": "simulated staff", "said": self.staff[action]()}
+        self._detail = replace(self._detail, human=True, answered_by="simulated staff", said=self.staff[action]())
 
     def _holds(self, sentence: str) -> bool:
         """Tell whether the sentence before a code block lets staff type it."""
@@ -154,13 +155,14 @@ class Typist:
         record = self.context.record
         if sentence.startswith(words.PLANNED_STOP["begin"]):
             self._stop_began = record.now()
-            record.add_timeline_entry("planned_stop", self._stop_began, servers=[])
+            record.add_timeline_entry(Kind.PLANNED_STOP, self._stop_began, PlannedStopDetail(servers=[]))
         if "When the application works" in sentence:
             for server in re.findall(r"(\S+) \(`http", sentence) or self.context.clients.used.values():
                 works = partial(can_appserver_commit_transaction, self.context.lab.topology, server)
                 wait_until(works, TIMEOUT_S, f"the application on {server}", interval=0.5)
         if sentence.startswith(words.PLANNED_STOP["end"]):
-            record.add_timeline_entry("planned_stop", self._stop_began, until=record.now(), servers=[])
+            detail = PlannedStopDetail(servers=[])
+            record.add_timeline_entry(Kind.PLANNED_STOP, self._stop_began, detail, until=record.now())
 
     def _type_block(self, block: str, *, only_running: bool) -> None:
         lab = self.context.lab
@@ -172,7 +174,8 @@ class Typist:
             for server in self.facts["failed_server"].split(",") if "SERVER" in line else [""]:
                 self._type_as_often_as_told(fill_in(line, {**values, "SERVER": server}))
             if "rows_restored" in self._last_output and self.on_backup:
-                self._detail["backup"] = json.loads(self._last_output.splitlines()[-1])
+                figures = BackupFigures.from_json(json.loads(self._last_output.splitlines()[-1]))
+                self._detail = replace(self._detail, backup=figures)
                 self.on_backup(host)
 
     def _type_as_often_as_told(self, line: str) -> None:

@@ -11,8 +11,10 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import Limits
 from lab.plan.words import format_procedure_list
 from lab.results.checkers.procedure import check_steps_in_order
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.metadata import parse_metadata
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
+from tests.stored_values import make_entry
 
 
 def test_only_the_standbys_clauses_are_marked_as_the_labs_own() -> None:
@@ -32,10 +34,10 @@ def test_a_site_owes_the_procedures_only_if_it_has_a_standby(tmp_path: Path, set
 @pytest.mark.parametrize("repeated, passes", [("ABC", True), ("AC", False), ("ACB", False), ("ABBC", False)])
 def test_a_repeated_procedure_needs_each_step_once_and_in_order(repeated: str, passes: bool) -> None:
     timeline = tuple(
-        TimelineEntry(
-            time, "step", "", f"dr-switchover-{letter}", time + 1, {"status": "ok", "repetition": int(time > 2)}
-        )
+        make_entry(time, "step", "", f"dr-switchover-{letter}", time + 1, {"status": "ok", "repetition": int(time > 2)})
         for time, letter in enumerate("ABC" + repeated)
     )
-    run = RunData({"owed": {"procedure": [step.clause for step in timeline[:3]]}}, Limits(), timeline=timeline)
+    run = RunData(
+        parse_metadata({"owed": {"procedure": [step.clause for step in timeline[:3]]}}), Limits(), timeline=timeline
+    )
     assert check_steps_in_order(run).verdict is (Outcome.PASS if passes else Outcome.FAIL)

@@ -15,7 +15,6 @@ from lab.core.settings import make_settings
 from lab.rehearsal.scenario import Scenario
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.results.report.phases import FIRST_COMMIT, seconds_from_fault_to_each_event
-from lab.results.run_data import TimelineEntry
 from tests.bench import commands as bench
 from tests.bench import nightly, takeover
 from tests.bench.emergency import Openings
@@ -24,6 +23,7 @@ from tests.bench.figures import store
 from tests.bench.soak import FAULTS as soak_faults
 from tests.bench.soak import drawn
 from tests.bench.takeover import Takeovers, lines, takeover_scenarios
+from tests.stored_values import make_entry
 from tests.unit.results.checkers.sound_run import sound_run
 
 
@@ -65,7 +65,7 @@ def test_the_figures_are_kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -
 def test_each_moment_counts_once_and_from_the_fault() -> None:
     run_data = sound_run()
     fault = run_data.faults[0].time
-    marks = [TimelineEntry(fault + at, "started", detail={"resource": "database"}) for at in (2.5, 3.5)]
+    marks = [make_entry(fault + at, "started", detail={"resource": "database"}) for at in (2.5, 3.5)]
     moments = seconds_from_fault_to_each_event(replace(run_data, timeline=(*run_data.timeline, *marks)))
     assert moments["database started"] == 2.5 and FIRST_COMMIT in moments
 

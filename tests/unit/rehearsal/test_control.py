@@ -18,6 +18,7 @@ from lab.results.checkers.judge import compute_run_verdict
 from lab.results.control import ControlResult, can_be_noise, mark_noise_harmless
 from lab.results.state_diff import WAS_SET, diff_replica_snapshots
 from lab.sample.site import SAMPLE
+from tests.stored_values import with_metadata
 from tests.unit.rehearsal.test_proof import AUTOMATIC, PLAN, claiming
 
 DRIFTING, QUEUE, INDEX = "PARAMETER unheard_of", "QUEUE SYS.KUPC$Q", "INDEX HIS.PATIENTS_NAME"
@@ -131,7 +132,7 @@ def test_exactly_the_noise_is_harmless_unless_the_rehearsal_sets_it(after: dict[
 @pytest.mark.parametrize(("seconds", "restart", "data_pump"), [(20, 30, 30), (1000, 90, 300)])
 def test_allowances_follow_the_times_up_to_the_caps(seconds: int, restart: int, data_pump: int) -> None:
     result = ControlResult(seconds={"restart": seconds, "export": 1, "import": seconds})
-    assert result.as_dict()["allowances"] == {"restart": restart, "data_pump": data_pump}
+    assert result.to_json()["allowances"] == {"restart": restart, "data_pump": data_pump}
 
 
 @pytest.mark.parametrize(
@@ -142,6 +143,6 @@ def test_a_failover_is_proved_only_within_one_measured_restart(procedure: str, r
     run = claiming(AUTOMATIC)
     stored = {"engine": "oracle-xe", "procedure": procedure, "control": {"seconds": {"restart": 20}}}
     limits = run.limits.with_engine_allowance(FREE_EDITION, PLAN.traits(procedure), restart_s)
-    run = replace(run, run={**run.run, **stored}, limits=limits)
+    run = replace(with_metadata(run, **stored), limits=limits)
     assert (not find_unproved_clauses_with_reasons(PLAN, SAMPLE, run)) is proves
     assert "30 s allowed for a restart" in str(compute_run_verdict(run).caveats)

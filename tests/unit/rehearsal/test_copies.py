@@ -19,11 +19,13 @@ from lab.replica.comparison import (
     compare_schema_copy_with_source,
 )
 from lab.results.checkers.judge import CHECKERS, run_checker
-from lab.results.run_data import SCHEMA_WITH_COMPARISONS, RunData, TimelineEntry
+from lab.results.metadata import RunMetadata
+from lab.results.run_data import SCHEMA_WITH_COMPARISONS, RunData
 from lab.results.verdict import Outcome
 from lab.sample.writes import SampleRowChangeRules
 from lab.services.array.metadata import DATA_OFFSET
 from tests.mutants.copies import with_difference
+from tests.stored_values import make_entry
 from tests.unit.results.checkers.sound_run import compared
 
 Rows = list[tuple[Any, ...]]
@@ -109,9 +111,9 @@ def test_one_byte_of_data_on_one_disk_is_a_difference(tmp_path: Path, offset: in
 
 
 def test_a_copy_passes_only_if_it_was_compared_and_is_equal() -> None:
-    run = RunData({"schema": SCHEMA_WITH_COMPARISONS}, Limits(), timeline=(TimelineEntry(1, "night"),))
+    run = RunData(RunMetadata(schema=SCHEMA_WITH_COMPARISONS), Limits(), timeline=(make_entry(1, "night"),))
     equal = compared(run, "night")
-    second_night = replace(equal, timeline=(*equal.timeline, TimelineEntry(2, "night")))
+    second_night = replace(equal, timeline=(*equal.timeline, make_entry(2, "night")))
     different = with_difference(second_night, "night", part="staff", problem="changed", count=9, columns=["name"])
     checker = CHECKERS["copy-contents"]
     findings = [run_checker("", checker, run_data) for run_data in (run, equal, second_night, different)]

@@ -16,14 +16,17 @@ from lab.plan.catalogue import EmergencyPlan, read_base_plan, read_emergency_pla
 from lab.plan.departures import NO_DEPARTMENTS
 from lab.plan.findings import read_plan_findings
 from lab.plan.limits import Limits
-from lab.rehearsal.departures import build_plan_record
+from lab.rehearsal.departures import add_plan_record
 from lab.rehearsal.runner import list_waiting_servers_by_fallback
 from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.suites.overview import write_overview
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict
 from lab.results.departures import LIMITS_BY_CHECKER, PlanComparison, compare_run_with_plan, summarise_comparisons
+from lab.results.metadata import RunMetadata, parse_metadata
 from lab.results.report.page import write_report
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.timeline import TimelineEntry
+from tests.stored_values import make_entry, with_metadata
 from tests.unit.results.checkers.stored_run import write
 from tests.unit.results.checkers.test_outage import OUT, WARDS, down, run
 from tests.unit.training.dossier.conftest import ended, move_to
@@ -35,15 +38,15 @@ REWORDED = """{section: "3.1", procedure: 3.1-both-nodes, level: 3,
 
 
 def step(clause: str = "3.1-both-F", **detail: str) -> TimelineEntry:
-    return TimelineEntry(30, "step", clause=clause, until=42, detail={"status": "ok", **detail})
+    return make_entry(30, "step", clause=clause, until=42, detail={"status": "ok", **detail})
 
 
 def make_run(*entries: TimelineEntry, plan: EmergencyPlan | None = None, **values: Any) -> RunData:
     """Return a run with an outage of 46 s from second 10, and a limit of 300 s."""
     run_data = run(down(OUT, 10, 56) + down(WARDS, 10, 55), *entries, rto_s=300)
-    run_data = replace(run_data, run={**run_data.run, "procedure": PROCEDURE, **values})
-    record = build_plan_record(plan or read_base_plan(), run_data, Scenario(PROCEDURE, "test"), {})
-    return replace(run_data, run={**run_data.run, **json.loads(json.dumps(record))})
+    run_data = with_metadata(run_data, procedure=PROCEDURE, **values)
+    record = add_plan_record(plan or read_base_plan(), run_data, Scenario(PROCEDURE, "test"), {})
+    return replace(run_data, run=parse_metadata(json.loads(json.dumps(record.to_json()))))
 
 
 def compare(run_data: RunData) -> PlanComparison:
@@ -77,7 +80,7 @@ def test_a_wait_while_clients_are_served_lengthens_no_outage() -> None:
         ([step("3.1-both-A"), step(status="skipped")], []),
         ([step("3.1-one-F")], ["wait"]),
         ([step("3.1.1-D")], []),
-        ([step("3.1.1-D"), TimelineEntry(5, "clients_stopped")], ["changed"]),
+        ([step("3.1.1-D"), make_entry(5, "clients_stopped")], ["changed"]),
         ([step("3.1-both-C")], []),
         ([step("3.1-both-C", said="it was restarted but presents no disk")], ["changed"]),
         ([step("3.2.1-J", said=NO_DEPARTMENTS)], ["omitted"]),
@@ -89,7 +92,7 @@ def test_only_what_happened_in_the_run_is_a_departure(entries: list[TimelineEntr
 
 
 def test_an_older_run_and_a_drill_are_not_shown_as_following_the_plan() -> None:
-    older = replace(make_run(step()), run={"procedure": PROCEDURE})
+    older = replace(make_run(step()), run=RunMetadata(procedure=PROCEDURE))
     assert "not recorded" in compare(older).limits[0]
     for run_data in (older, make_run(purpose="drill")):
         assert "Departures from the plan: not compared. Findings about the plan: " in summarise_comparisons(
@@ -134,9 +137,9 @@ def test_an_excluded_clause_has_no_finding_and_makes_no_client_wait(tmp_path: Pa
 def test_a_limit_is_the_plans_or_the_sites_only_if_their_value_applied(tmp_path: Path) -> None:
     own = f"{{id: {PROCEDURE}, order: 2, title: {{en: Both}}, limits: {{wait_s: 50}}}}"
     plan = make_site_plan(tmp_path, {f"procedures/{PROCEDURE}.yml": own, "struck.yml": "3.2.1-C-time: Untimed."})
-    run_data = RunData({"procedure": PROCEDURE}, Limits(rto_s=300, copy_s=5, export_s=7, wait_s=50))
-    record = build_plan_record(plan, run_data, Scenario(PROCEDURE, "test"), {"rto_s": 10, "copy_s": 5})
-    assert record["limit_sources"] == {"night_s": "plan", "copy_s": "site", "wait_s": "site"}
+    run_data = RunData(RunMetadata(procedure=PROCEDURE), Limits(rto_s=300, copy_s=5, export_s=7, wait_s=50))
+    record = add_plan_record(plan, run_data, Scenario(PROCEDURE, "test"), {"rto_s": 10, "copy_s": 5})
+    assert record.limit_sources == {"night_s": "plan", "copy_s": "site", "wait_s": "site"}
     assert LIMITS_BY_CHECKER.keys() <= CHECKERS.keys()
 
 
@@ -154,7 +157,7 @@ def test_report_index_and_dossier_say_the_same(tmp_path: Path, monkeypatch: pyte
     move_to(tmp_path, monkeypatch)
     values = {"trigger": "test", "target": "", "engine": "standin", "started": "2026-12-01T04:00:00+00:00"}
     run_data = make_run(step(), limits={"rto_s": 300}, **values)
-    path = ended(write(replace(run_data, history=(*run_data.history, *run_data.probes))), **run_data.run)
+    path = ended(write(replace(run_data, history=(*run_data.history, *run_data.probes))), **run_data.run.to_json())
     dossier = written(tmp_path / "dossier")
     forms = " ".join(form(dossier, number) for number in ("04", "10", "11"))
     for page in (write_report(path).read_text(), write_overview([("name", [path])])[0].read_text(), forms):

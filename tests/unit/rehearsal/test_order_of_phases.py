@@ -21,6 +21,7 @@ from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica.faults import registry
 from lab.replica.workload.process import ClientsCrashed
 from lab.results.history import ClientRequestState, LedgerRecord
+from lab.results.metadata import RunMetadata
 
 READ = ["repaired", "steady after", "rest", "read"]
 NOTHING_LEFT = ["healed", "afterwards"]
@@ -51,7 +52,7 @@ def stage(done: list[str]) -> Any:
     afterwards.callback(done.append, "afterwards")
     nothing = lambda *_, **__: None  # noqa: E731
     folder = SimpleNamespace(
-        path=Path(), write_final_rows=nothing, update_run_json=nothing, run={"procedure": "3.1-one-node"}
+        path=Path(), write_final_rows=nothing, update_run_json=nothing, run=RunMetadata(procedure="3.1-one-node")
     )
     return SimpleNamespace(
         lab=SimpleNamespace(

@@ -13,6 +13,7 @@ from lab.rehearsal.suites import overview
 from lab.results.report.page import write_report
 from lab.results.store import read_verdict_ignoring_signature
 from lab.results.verdict import Finding, Outcome
+from tests.stored_values import store_metadata
 from tests.unit.results.checkers.stored_run import rehearsed
 from tests.unit.training.dossier.conftest import ended, move_to, recording
 
@@ -28,7 +29,7 @@ def store_run(day: int, failure: str = "", **values: object) -> Path:
     assert verdict
     if failure:
         verdict = replace(verdict, verdict=Outcome.FAIL, findings=(Finding("outage", Outcome.FAIL, failure),))
-    folder.update_run_json(**values)
+    store_metadata(folder, **values)
     folder.save_verdict_and_sign(verdict)
     return folder.path
 

@@ -9,10 +9,13 @@ from lab.rehearsal.proof import LOOSER_LIMITS, NOT_TRIGGERED, find_unproved_clau
 from lab.rehearsal.suites import coverage
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.results.checkers.judge import compute_run_verdict
+from lab.results.details import FaultDetail
+from lab.results.metadata import RequiredSteps
 from lab.results.run_data import RunData
 from lab.results.store import StoredRun
 from lab.results.verdict import Outcome, worst_outcome
 from lab.sample.site import SAMPLE
+from tests.stored_values import make_state
 from tests.unit.results.checkers.sound_run import sound_run
 
 HARDWARE, AUTOMATIC = "3.1-one-trigger-hardware", "3.1-one-automatic"
@@ -23,9 +26,10 @@ def claiming(*clauses: str, fault: str = "power-loss", on: str = "dbserver-a", *
     run = sound_run()
     detail = {"host": on, "role": on, **({"proof": {on: "seen"}} if on else {})}
     timeline = tuple(
-        replace(mark, name=fault, detail=detail) if mark.kind == "fault" else mark for mark in run.timeline
+        replace(mark, name=fault, detail=FaultDetail.from_json(detail)) if mark.kind == "fault" else mark
+        for mark in run.timeline
     )
-    described = {**run.run, "clauses": clauses, "owed": {"procedure": ()}, "plan_hash": PLAN.hash}
+    described = replace(run.run, clauses=clauses, owed=RequiredSteps(), plan_hash=PLAN.hash)
     return replace(run, run=described, timeline=timeline, limits=run.limits.with_overrides(limits))
 
 
@@ -79,6 +83,6 @@ def test_no_rehearsal_of_the_default_suite_loosens_a_limit() -> None:
     ["data-kept", "own-checks", "no-failures", "takeover", "proved-backup", "faults-proved", "speed-restored"],
 )
 def test_a_checker_with_nothing_to_compare_does_not_pass(checker: str) -> None:
-    run_data = replace(claiming(on="", takeover="allowed"), history=(), state={"tables": {}}, final={"questions": ()})
+    run_data = replace(claiming(on="", takeover="allowed"), history=(), state=make_state(), final={"questions": ()})
     (finding,) = compute_run_verdict(run_data, checkers=[checker]).findings
     assert finding.verdict is Outcome.NOT_CHECKED and worst_outcome([finding.verdict]) is not Outcome.PASS

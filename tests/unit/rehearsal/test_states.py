@@ -11,6 +11,7 @@ import pytest
 from lab.rehearsal.states import BeforeAfterSnapshotRecorder, DataAndSettingsSnapshot
 from lab.replica.snapshot import TableSnapshot
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
+from lab.results.metadata import RunMetadata, WorkloadParameters
 from lab.sample.his.audit import rows_for_final_state_file
 
 
@@ -23,7 +24,8 @@ def test_the_final_reads_have_every_operation_that_the_ledger_knows(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, answered: list[str]
 ) -> None:
     record, lab = Mock(now=lambda: 9.0), Mock()
-    record.folder.run, record.folder.ledger_path = {"parameters": {"run": "run"}}, tmp_path / "history.jsonl"
+    record.folder.run = RunMetadata(parameters=WorkloadParameters(run="run"))
+    record.folder.ledger_path = tmp_path / "history.jsonl"
     lab.topology.hosts, lab.hospital.site.application_settings = {}, None
     lab.topology.settings.standby = False
     lab.hospital.final_rows = lambda before, after: rows_for_final_state_file(after, before)

@@ -12,7 +12,8 @@ from lab.core.problems import Code, Problem, format_problem_lines
 from lab.rehearsal import steady_state
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.report.table import list_notes
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from tests.stored_values import make_entry, with_metadata
 from tests.unit.results.checkers.sound_run import sound_run
 
 OFF, NO_FENCING, FAILED = [Code.SERVER_STATE("exited")], [Code.FENCING_OFF()], [Code.UNIT_FAILED("chrony")]
@@ -54,8 +55,8 @@ def test_a_failed_unit_ends_the_first_wait_and_no_wait_is_silent(monkeypatch, er
 
 
 def test_a_run_on_an_unhealthy_replica_reports_only_that() -> None:
-    health = TimelineEntry(1, "steady", detail={"when": "before", "healthy": False, "reasons": ["chrony has failed"]})
-    run = RunData({**sound_run().run, "problem": "no steady state"}, sound_run().limits, timeline=(health,))
+    health = make_entry(1, "steady", detail={"when": "before", "healthy": False, "reasons": ["chrony has failed"]})
+    run = RunData(replace(sound_run().run, problem="no steady state"), sound_run().limits, timeline=(health,))
     cause, advice = list_notes(compute_run_verdict(run))
     assert "chrony has failed" in cause and "no steady state" in advice
 
@@ -63,7 +64,7 @@ def test_a_run_on_an_unhealthy_replica_reports_only_that() -> None:
 def test_a_fault_that_could_not_be_injected_is_the_only_complaint() -> None:
     run = sound_run()
     timeline = tuple(run.timeline_entries("steady", "workload", "sweep"))
-    run = replace(run, run={**run.run, "problem": "no effect"}, timeline=timeline, samples=run.samples[:5])
+    run = replace(with_metadata(run, problem="no effect"), timeline=timeline, samples=run.samples[:5])
     verdict = compute_run_verdict(run)
     assert list_notes(verdict) == ["completed: The rehearsal did not complete: no effect"]
     assert verdict.verdict == "unknown"

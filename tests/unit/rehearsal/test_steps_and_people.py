@@ -16,7 +16,9 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.people import ManualStepResponder
 from lab.rehearsal.record import RunTimelineWriter
 from lab.rehearsal.steps import PlaybookStepRecorder
+from lab.results.metadata import RunMetadata
 from lab.results.store import RunFolderWriter
+from lab.results.timeline import Kind, select_entries
 
 
 def event(kind: str, **data: Any) -> dict[str, Any]:
@@ -25,7 +27,7 @@ def event(kind: str, **data: Any) -> dict[str, Any]:
 
 @pytest.fixture
 def watch(tmp_path: Path) -> PlaybookStepRecorder:
-    record = RunTimelineWriter(RunFolderWriter(tmp_path, {}), lambda text: None)
+    record = RunTimelineWriter(RunFolderWriter(tmp_path, RunMetadata()), lambda text: None)
     people = ManualStepResponder(tmp_path / "desk", lambda asked: "done")
     return PlaybookStepRecorder(record, read_emergency_plan().procedure("3.1-one-node"), people)
 
@@ -36,7 +38,7 @@ def play(watch: PlaybookStepRecorder, name: str) -> None:
 
 
 def steps(watch: PlaybookStepRecorder) -> dict[str, str]:
-    return {mark.clause: mark.detail["status"] for mark in watch.record.folder.timeline if mark.kind == "step"}
+    return {mark.clause: mark.detail.status for mark in select_entries(watch.record.folder.timeline, Kind.STEP)}
 
 
 def test_each_play_is_a_step_with_its_figures(watch: PlaybookStepRecorder) -> None:
@@ -49,7 +51,7 @@ def test_each_play_is_a_step_with_its_figures(watch: PlaybookStepRecorder) -> No
     watch(event("runner_on_skipped"))
     watch(event("playbook_on_stats"))
     assert steps(watch) == {"3.1-one-A": "ok", "3.1-one-B": "ok", "3.1-one-C": "skipped"}
-    assert watch.record.folder.timeline[0].detail["backup"] == figures
+    assert watch.record.folder.timeline[0].detail.to_json()["backup"] == figures
 
 
 def test_a_play_that_was_not_asked_for_is_no_step(watch: PlaybookStepRecorder) -> None:
@@ -81,7 +83,7 @@ def test_a_planned_stop_lasts_until_every_server_that_stopped_serves_again(watch
     assert mark.kind == "planned_stop" and mark.until is None
     planned(watch, "end", "appserver-2")
     (mark,) = watch.record.folder.timeline
-    assert mark.detail["servers"] == ["appserver-1", "appserver-2"]
+    assert mark.as_kind(Kind.PLANNED_STOP).detail.servers == ["appserver-1", "appserver-2"]
     assert mark.until is not None and mark.until >= mark.time
 
 

@@ -22,6 +22,7 @@ from lab.rehearsal.runner import RunResult, required_runbook_steps
 from lab.rehearsal.suites.session import DURATIONS, collect_rehearsals, first_rehearsal_of_procedure
 from lab.replica.provision import Lab
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.results.metadata import RequiredSteps
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
 TWO = ["rehearse", "3.1-one-node", "--trigger", "freeze"]
@@ -99,8 +100,10 @@ def test_claimed_steps_are_required_unless_a_comparison_omits_them() -> None:
         first_rehearsal_of_procedure("3.1-one-node", "power-loss", "active"),
         first_rehearsal_of_procedure("3.1.1-array", "full escalation"),
     )
-    assert required_runbook_steps(one_node) == ([f"3.1-one-{letter}" for letter in "ABCDEFGH"], [], "3.1-one-A")
-    assert required_runbook_steps(one_node.copy_skipping_optional_runbook()) == ([], [], "")
+    assert required_runbook_steps(one_node) == RequiredSteps(
+        [f"3.1-one-{letter}" for letter in "ABCDEFGH"], [], "3.1-one-A"
+    )
+    assert required_runbook_steps(one_node.copy_skipping_optional_runbook()) == RequiredSteps([], [], "")
     assert {"3.2.1-Q", "3.3.1-not-soon"} <= set(
         required_runbook_steps(escalation.copy_skipping_optional_runbook()).inside
     )

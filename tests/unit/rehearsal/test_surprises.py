@@ -18,6 +18,7 @@ from lab.replica.provision import Lab
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
+from tests.stored_values import with_metadata
 from tests.unit.rehearsal.test_suites import apart  # noqa: F401
 from tests.unit.results.checkers.recorded import recorded
 from tests.unit.results.checkers.test_whole_state import fact
@@ -28,7 +29,7 @@ MISSING = "DBA_ROLES: ORA-00942: table or view does not exist"
 
 def surprised_run() -> RunData:
     run, control = recorded("takeover"), {"noise": ["PARAMETER drifting"], "problems": []}
-    return replace(run, run={**run.run, "failed_queries": {"as-before": [MISSING]}, "control": control})
+    return with_metadata(run, failed_queries={"as-before": [MISSING]}, control=control)
 
 
 @pytest.fixture

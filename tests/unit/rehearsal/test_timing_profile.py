@@ -19,6 +19,7 @@ from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome, verdict_from_dict
 from lab.sample.site import SAMPLE
+from tests.stored_values import with_detail, with_metadata
 from tests.unit.rehearsal.test_proof import AUTOMATIC, claiming
 from tests.unit.results.checkers.sound_run import BACK_AT, FAULT_AT, sound_run
 
@@ -34,12 +35,11 @@ def run_with_outage(seconds: float, timing: str, cpu_pressure: float) -> RunData
     run = sound_run()
     workload = run.timeline_entries("workload")[0]
     return replace(
-        run,
-        run={**run.run, "timing": timing, "plan_limits": PLAN_LIMITS.as_dict()},
+        with_metadata(run, timing=timing, plan_limits=PLAN_LIMITS.as_dict()),
         limits=PLAN_LIMITS.for_timing(TimingProfile(timing)),
         history=tuple(replace(record, time=delayed(record.time)) for record in run.history),
         probes=tuple(replace(record, time=delayed(record.time)) for record in run.probes),
-        timeline=(*run.faults, replace(workload, until=delayed(workload.end), detail={"cpu_pressure": cpu_pressure})),
+        timeline=(*run.faults, replace(with_detail(workload, cpu_pressure=cpu_pressure), until=delayed(workload.end))),
     )
 
 
@@ -57,7 +57,7 @@ def test_each_profile_has_its_own_limit(seconds: int, timing: str, expected: Out
 @pytest.mark.parametrize(("timing", "rto_s", "proves"), [("rac", 40, True), ("rac", 60, False), ("default", 40, False)])
 def test_a_clause_is_proved_only_within_the_limit_of_the_profile(timing: str, rto_s: int, proves: bool) -> None:
     run = claiming(AUTOMATIC, rto_s=rto_s)
-    run = replace(run, run={**run.run, "timing": timing})
+    run = with_metadata(run, timing=timing)
     assert (find_unproved_clauses_with_reasons(read_emergency_plan(), SAMPLE, run) == {}) is proves
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import zipfile
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -16,11 +15,14 @@ from lab.results.diagnosis.pools import list_recommended_settings, read_pool_mea
 from lab.results.diagnosis.recovery import MEASURED_FAULTS, diagnose_recovery
 from lab.results.diagnosis.settings import SEARCHED_SUFFIXES, find_pool_names, find_pool_settings
 from lab.results.history import ClientRequestState, LedgerRecord
+from lab.results.metadata import parse_metadata
 from lab.results.report.page import render_report_html
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.timeline import TimelineEntry
 from tests.bench.pools.measurement import PoolClient, Request
 from tests.bench.pools.table import format_tables
 from tests.bench.recording import PAGE
+from tests.stored_values import make_entry, with_metadata
 
 
 def make_run(outage_s: int, connections: dict[str, int] | None, *more: TimelineEntry) -> RunData:
@@ -31,13 +33,15 @@ def make_run(outage_s: int, connections: dict[str, int] | None, *more: TimelineE
         for phase in (ClientRequestState.INVOKE, ClientRequestState.OK)
     )
     timeline = (
-        TimelineEntry(0, "workload", until=100),
-        TimelineEntry(10, "fault", "power-loss"),
-        TimelineEntry(10.2, "database_outage", until=15),
-        TimelineEntry(20, "connections", detail={"servers": {} if connections is None else {"app": connections}}),
+        make_entry(0, "workload", until=100),
+        make_entry(10, "fault", "power-loss"),
+        make_entry(10.2, "database_outage", until=15),
+        make_entry(20, "connections", detail={"servers": {} if connections is None else {"app": connections}}),
     )
     pool = {"names": ["Druid"], "settings": [["borrow", "maxWait=45000 (db.yml)", 45]]}
-    return RunData({"pool": pool, "engine": "standin"}, Limits(servers=("app",)), history, (*timeline, *more))
+    return RunData(
+        parse_metadata({"pool": pool, "engine": "standin"}), Limits(servers=("app",)), history, (*timeline, *more)
+    )
 
 
 @pytest.mark.parametrize(
@@ -62,19 +66,19 @@ def test_only_settings_with_evidence_are_named(outage_s, connections, expected, 
 
 
 def test_the_pool_is_not_blamed_while_a_runbook_holds_the_application_back() -> None:
-    steps = TimelineEntry(12, "step", until=13), TimelineEntry(30, "step", until=39)
+    steps = make_entry(12, "step", until=13), make_entry(30, "step", until=39)
     assert "look at" not in "".join(diagnose_recovery(make_run(30, {}, *steps)))
     assert "look at" not in "".join(diagnose_recovery(make_run(60, {}, *steps)))
-    still_empty = TimelineEntry(50, "connections", detail={"servers": {"app": {}}})
+    still_empty = make_entry(50, "connections", detail={"servers": {"app": {}}})
     assert "look at" in "".join(diagnose_recovery(make_run(60, {}, *steps, still_empty)))
 
 
 @pytest.mark.parametrize(
     "entries",
     [
-        [TimelineEntry(12, "step", until=18), TimelineEntry(39, "runbook_end")],
-        [TimelineEntry(16, "step", until=39)],
-        [TimelineEntry(12, "step", until=39), TimelineEntry(30, "planned_stop", until=39)],
+        [make_entry(12, "step", until=18), make_entry(39, "runbook_end")],
+        [make_entry(16, "step", until=39)],
+        [make_entry(12, "step", until=39), make_entry(30, "planned_stop", until=39)],
     ],
     ids=["the last play is no step", "it begins when the database is back", "a planned stop follows"],
 )
@@ -83,12 +87,12 @@ def test_a_delay_that_ends_with_the_runbook_gets_no_advice(entries: list[Timelin
 
 
 def test_steps_before_the_fault_and_after_the_recovery_do_not_excuse_the_pool() -> None:
-    steps = TimelineEntry(2, "step", until=3), TimelineEntry(80, "step", until=81)
+    steps = make_entry(2, "step", until=3), make_entry(80, "step", until=81)
     assert "look at" in "".join(diagnose_recovery(make_run(30, {}, *steps)))
 
 
 def test_a_restart_by_the_lab_is_no_recovery() -> None:
-    run = make_run(8, {}, TimelineEntry(17, "application_restart"))
+    run = make_run(8, {}, make_entry(17, "application_restart"))
     verdict = compute_run_verdict(run, checkers=["outage"])
     assert (verdict.verdict, verdict.figures["outage_s"]) == ("fail", None)
     assert "the lab then restarted it" in render_report_html(run, verdict)
@@ -153,6 +157,6 @@ def test_the_benchmark_notices_a_lost_row_and_a_pool_that_hangs() -> None:
 
 def test_a_weak_connect_string_is_not_blamed_for_a_hanging_call() -> None:
     run = make_run(60, {"waiting": 2})
-    run = replace(run, run={**run.run, "connect_string_weaknesses": ["connect string [no-retry]"]})  # as in older runs
+    run = with_metadata(run, connect_string_weaknesses=["connect string [no-retry]"])  # as in older runs
     verdict = compute_run_verdict(run, checkers=["outage"])
     assert verdict.verdict == "fail" and "connect string" not in repr(verdict)

@@ -18,9 +18,11 @@ from lab.plan.limits import Limits
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
 from lab.results.measurement import CLIENTS, END, GET, LOGON, PAUSE, SESSION, Measurement
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.metadata import parse_metadata
+from lab.results.run_data import RunData
 from lab.results.store import create_run_folder, stored_runs
 from lab.training.dossier.selection import list_runs_usable_as_evidence
+from tests.stored_values import make_entry, with_metadata
 
 OK, FAIL, INFO = ClientRequestState.OK, ClientRequestState.FAIL, ClientRequestState.INFO
 
@@ -47,19 +49,19 @@ def make_run(*parts, lost=lambda record: False, pause=None, end=60.0, **values) 
     names = {"#1": "HIS_SCAN", "#2": "HIS_DR"}
     run = {"purpose": "measure", "trigger": "with writes", "target": "HIS_SCAN HIS_DR", "engine": "external"}
     run |= {"names": names, "connect_strings": names, "table": "P.T", "timeout_s": 5, "limits": {"rto_s": 15}}
-    run |= {"clock": "2026-12-29T09:00:00+08:00", "machine": "pc", **values}
+    run |= {"clock": "2026-12-29T09:00:00+08:00", "machine": "pc", "user": "P", "key": "k", **values}
     rows = [int(record.key) for record in records if record.key and not lost(record)]
     return RunData(
-        run,
+        parse_metadata(run),
         Limits(),
         (*records, LedgerRecord(end + 0.02, OK, "", END, "", 1, "")),
-        (TimelineEntry(pause[0], PAUSE, until=pause[1]),) if pause else (),
+        (make_entry(pause[0], PAUSE, until=pause[1]),) if pause else (),
         final={"primary": ({"target": "#1", "rows": rows, "clients": []},)},
     )
 
 
 def store(run_data: RunData, runs: Path) -> Path:
-    folder = create_run_folder("measure", runs / "real", **run_data.run)
+    folder = create_run_folder(replace(run_data.run, procedure="measure"), runs / "real")
     ledger = LedgerFileWriter(folder.ledger_path)
     for record in run_data.history:
         ledger.append(record)
@@ -222,7 +224,7 @@ def test_an_error_is_an_outage_of_its_own_client_unless_a_pause_explains_it() ->
 
 def test_a_url_that_answered_only_before_the_run_is_no_standby() -> None:
     run_data = make_run(served(1, 0, 60))
-    (outage,) = Measurement(replace(run_data, run={**run_data.run, "connect_strings": {"#1": "x"}})).outages
+    (outage,) = Measurement(with_metadata(run_data, connect_strings={"#1": "x"})).outages
     assert (outage.kind, outage.ended) == (GET, False)
 
 

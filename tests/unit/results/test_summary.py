@@ -11,14 +11,16 @@ from rich.console import Console
 
 from lab.core.text import Text
 from lab.results.checkers.judge import compute_run_verdict
+from lab.results.metadata import RunMetadata
 from lab.results.report.page import render_report_html
 from lab.results.report.phases import list_recovery_milestones
 from lab.results.report.table import format_verdict_as_table_row, list_notes, print_runs, print_trends, print_verdicts
 from lab.results.report.trend import trends_by_rehearsal
-from lab.results.run_data import RunData, TimelineEntry, load_run_data
+from lab.results.run_data import RunData, load_run_data
 from lab.results.seal.runs import RunSignatureCheckResult
 from lab.results.store import StoredRun
 from lab.results.verdict import Verdict
+from tests.stored_values import make_entry, with_metadata
 from tests.unit.results.checkers.recorded import unpack
 from tests.unit.results.checkers.test_outage import EMERGENCY, OUT, WARDS, down, requests, run, served
 from tests.unit.results.checkers.test_standby_checkers import RECORDING
@@ -42,7 +44,7 @@ def test_the_table_explains_a_loss_that_passes(failover: RunData) -> None:
 
 
 def test_a_loss_is_not_called_staged_allowed_or_entered_without_a_record(failover: RunData) -> None:
-    healed = TimelineEntry(failover.timeline_entries("change")[0].end, "heal", "standby-transport-stopped")
+    healed = make_entry(failover.timeline_entries("change")[0].end, "heal", "standby-transport-stopped")
     other = replace(
         failover,
         timeline=(*failover.timeline, healed),
@@ -66,7 +68,7 @@ def test_a_fallback_says_when_outpatients_could_work_and_that_the_wards_waited()
 
 def test_a_switchover_shows_its_longest_stop_and_no_outage() -> None:
     records = served(OUT, 0, 20) + requests(OUT, 20, 24, ok=False) + served(OUT, 24, 40) + served(OUT, 46)
-    stops = TimelineEntry(19, "planned_stop", until=25), TimelineEntry(39, "planned_stop", until=47)
+    stops = make_entry(19, "planned_stop", until=25), make_entry(39, "planned_stop", until=47)
     row = format_verdict_as_table_row(judge(run(records + served(WARDS), *stops)))
     assert row[3:6] == ("outpatient", "none", "*6.00 / 60")
 
@@ -88,7 +90,10 @@ def test_every_chart_reaches_the_recovery_and_passed_checks_are_folded() -> None
 @pytest.mark.parametrize("width", [80, 120, 250])
 def test_every_table_shows_whole_figures_with_group_and_limit(width: int) -> None:
     verdict = judge(run(down(OUT, 10, 50) + served(WARDS), rto_s=60))
-    runs, console = [StoredRun(Path("3.1-one-node/20260101T000000Z"), {}, verdict)], Console(width=width, record=True)
+    runs, console = (
+        [StoredRun(Path("3.1-one-node/20260101T000000Z"), RunMetadata(), verdict)],
+        Console(width=width, record=True),
+    )
     print_verdicts([verdict], console)
     print_runs(runs, console)
     print_trends(trends_by_rehearsal(runs, with_milestones=False), console)
@@ -101,16 +106,18 @@ def test_the_list_explains_its_rows(
     failover: RunData, monkeypatch: pytest.MonkeyPatch, language: str, words: str
 ) -> None:
     monkeypatch.setenv("LAB_LANG", language)
-    print_runs([StoredRun(Path("a/b"), {}, judge(failover, "lost-operations"))], console := Console(record=True))
+    print_runs(
+        [StoredRun(Path("a/b"), RunMetadata(), judge(failover, "lost-operations"))], console := Console(record=True)
+    )
     assert words in console.export_text()
 
 
 @pytest.mark.parametrize(("stopped_at", "idle"), [(15, True), (25, False)])
 def test_a_restore_says_if_no_client_worked_after_the_backup(stopped_at: float, idle: bool) -> None:
-    entries = TimelineEntry(20, "step", clause="C"), TimelineEntry(30, "loss"), TimelineEntry(40, "restore")
+    entries = make_entry(20, "step", clause="C"), make_entry(30, "loss"), make_entry(40, "restore")
     run_data = run(down(OUT, stopped_at, 50), *entries)
     owed = {"procedure": [], "inside": [], "backup": "C"}
-    text = judge(replace(run_data, run={**run_data.run, "owed": owed})).summary["lost"]
+    text = judge(with_metadata(run_data, owed=owed)).summary["lost"]
     assert "restored from its backup" in text and ("would have been lost" in text) is idle
 
 

@@ -13,6 +13,7 @@ from lab.rehearsal.runner import RunResult
 from lab.results.verdict import Outcome, Verdict
 from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import WITHOUT_FAULT, Measurement, read_measurement
+from tests.stored_values import make_state
 
 
 def stored(folder: Path, charge_s: float, *, errors: int = 0, charges: int = 40) -> RunResult:
@@ -20,7 +21,7 @@ def stored(folder: Path, charge_s: float, *, errors: int = 0, charges: int = 40)
     folder.mkdir(parents=True)
     limits = Limits(operations=("register", "charge"), added_latency_s=1.0, rto_s=10).as_dict()
     (folder / "run.json").write_text(json.dumps({"limits": limits, "purpose": "change"}))
-    (folder / "state.json").write_text(json.dumps({"time": 200, "unix": 1200}))
+    (folder / "state.json").write_text(json.dumps(make_state(time=200, unix=1200).to_json()))
     (folder / "timeline.json").write_text(json.dumps([{"time": 0.0, "until": 90.0, "kind": "fault", "name": "none"}]))
     lines = []
     for operation, usual, count in (("register", 0.02, 40), ("charge", charge_s, charges)):

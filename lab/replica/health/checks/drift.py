@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from lab.core.problems import Code
 from lab.core.text import _
-from lab.core.timing import get_timing_of_run
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.procedure import Procedure
 from lab.replica.health.check import Check, Problems
@@ -28,15 +27,15 @@ def check_unchanged_since_rehearsal(server: HealthCheckTarget, procedure: Proced
     The recovery plan and the server's software versions and time-outs are compared. A procedure
     without a successful rehearsal is also reported.
     """
-    run = server.rehearsed.get(procedure.id, {})
-    if run and run.get("plan_hash") != read_emergency_plan().hash:
+    run = server.rehearsed.get(procedure.id)
+    if run and run.plan_hash != read_emergency_plan().hash:
         yield Code.PLAN_CHANGED()
-    if (rehearsed := run.get("facts", {}).get(server.described.group)) is None:
+    if run is None or (rehearsed := (run.facts or {}).get(server.described.group)) is None:
         yield Code.NOT_REHEARSED()
         return
-    rehearsed = dict.fromkeys(get_inventory_timeouts(server.described), _("the default")) | rehearsed
+    rehearsed = dict.fromkeys(get_inventory_timeouts(server.described), _("the default")) | dict(rehearsed)
     for name, value in read_server_versions_and_timeouts(server).items():
-        if name == "token" and value.isdecimal() and int(value) < get_timing_of_run(run).misscount_s * 1000:
+        if name == "token" and value.isdecimal() and int(value) < run.timing_profile.misscount_s * 1000:
             continue  # the timing profile lengthened it for that rehearsal only
         if rehearsed.get(name, value) != value:
             yield Code.NOT_AS_REHEARSED(name, value, rehearsed[name])

@@ -16,9 +16,12 @@ from lab.results.checkers.checker import (
     has_procedure_or_step_with_prefix,
     is_disk_array_repair_run,
 )
-from lab.results.failovers import NEW_PRIMARY, SECOND_SITE_COPY
+from lab.results.details import AlarmDetail, ComparisonDetail, CopyDifference, NightDetail, NightlyCopy
+from lab.results.failovers import SECOND_SITE_COPY
 from lab.results.history import LOCUST_USER, ClientRequestState
-from lab.results.run_data import SCHEMA_WITH_COMPARISONS, Row, RunData, TimelineEntry
+from lab.results.records import require
+from lab.results.run_data import SCHEMA_WITH_COMPARISONS, RunData
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome
 
 COPY_LABELS = {
@@ -56,8 +59,8 @@ def _has_data_copies_to_check(run_data: RunData) -> bool:
         or run_data.required_steps.backup
         or _count_required_copy_comparisons(run_data).total()
     )
-    recorded = run_data.run.get("schema", 0) >= SCHEMA_WITH_COMPARISONS and get_run_purpose(run_data) != CHANGE
-    return bool(run_data.timeline_entries("comparison") or (recorded and expected))
+    recorded = run_data.run.schema >= SCHEMA_WITH_COMPARISONS and get_run_purpose(run_data) != CHANGE
+    return bool(run_data.timeline_entries(Kind.COMPARISON) or (recorded and expected))
 
 
 @checker(CheckerCategory.DATA, _("Does every copy hold what its source held?"), when=_has_data_copies_to_check)
@@ -66,49 +69,53 @@ def check_copy_contents(run_data: RunData) -> Finding:
 
     The result is "unknown" if the run did not make a required comparison.
     """
-    marks = run_data.timeline_entries("comparison")
+    marks = run_data.timeline_entries(Kind.COMPARISON)
     problems = [
-        describe_copy_source_difference(mark, difference) for mark in marks for difference in mark.detail["differences"]
+        describe_copy_source_difference(mark, difference) for mark in marks for difference in mark.detail.differences
     ]
     lacking = _count_required_copy_comparisons(run_data) - Counter(
-        mark.detail["copy"] for mark in marks if mark.detail["compared"]
+        mark.detail.copy for mark in marks if mark.detail.compared
     )
     if lacking and not problems:
         names = SEMICOLON.join(COPY_LABELS[kind] for kind in lacking)
         raise RunDataIncomplete(_("Not compared with its source: {}").format(names))
     if not marks:
         return Finding("copy-contents", Outcome.NOT_CHECKED, _("no copy was made"))
-    figures = {name: round(sum(mark.detail[name] for mark in marks), 2) for name in ("compared", "in_flux", "seconds")}
+    figures = {
+        "compared": sum(mark.detail.compared for mark in marks),
+        "in_flux": sum(mark.detail.in_flux for mark in marks),
+        "seconds": round(sum(mark.detail.seconds for mark in marks), 2),
+    }
     summary = _(
         "{} comparisons of a copy with its source, {} differences; {} rows were being written and not compared exactly"
     ).format(len(marks), len(problems), figures["in_flux"])
     return Finding("copy-contents", Outcome.FAIL if problems else Outcome.PASS, summary, figures, tuple(problems[:50]))
 
 
-def describe_copy_source_difference(entry: TimelineEntry, difference: Row) -> str:
+def describe_copy_source_difference(entry: TimelineEntry[ComparisonDetail], difference: CopyDifference) -> str:
     """Return one line about a difference that the comparison in this timeline entry has found."""
-    columns = COMMA.join(difference.get("columns", ()))
-    problem = DIFFERENCE_TEXTS[difference["problem"]].format(difference["part"], difference["count"], columns)
-    return labelled(COPY_LABELS[entry.detail["copy"]] + f" {entry.name}", problem)
+    columns = COMMA.join(difference.columns)
+    problem = DIFFERENCE_TEXTS[difference.problem].format(difference.part, difference.count, columns)
+    return labelled(COPY_LABELS[entry.detail.copy] + f" {entry.name}", problem)
 
 
 def _has_only_requests(run_data: RunData) -> bool:
     """Return whether all work came from a locustfile. The lab knows only the keys of its requests, not their rows."""
-    return "locustfile" in run_data.run and not run_data.limits.operations
+    return run_data.run.locustfile is not None and not run_data.limits.operations
 
 
 def _count_required_copy_comparisons(run_data: RunData) -> Counter[str]:
     """Count how often the run must compare each kind of data copy, such as a backup, with its source."""
-    steps = {mark.clause for mark in run_data.timeline_entries("step") if mark.detail.get("status") == "ok"}
+    steps = {mark.clause for mark in run_data.timeline_entries(Kind.STEP) if mark.detail.status == "ok"}
     return Counter(
         {
-            "night": sum(not mark.detail.get("failed") for mark in run_data.timeline_entries("night")),
+            "night": sum(not mark.detail.failed for mark in run_data.timeline_entries(Kind.NIGHT)),
             "opened": "3.2.1-M" in steps,
             "merge": "3.2.1-P" in steps and not _has_only_requests(run_data),
             "backup": run_data.required_steps.backup in steps,
             "mirror": is_disk_array_repair_run(run_data),
-            "base-data": "3.3.1-A" in steps and not run_data.run.get("site"),
-            SECOND_SITE_COPY: sum(mark.name == "dr" for mark in run_data.timeline_entries(NEW_PRIMARY)),
+            "base-data": "3.3.1-A" in steps and not run_data.run.site,
+            SECOND_SITE_COPY: sum(mark.name == "dr" for mark in run_data.timeline_entries(Kind.NEW_PRIMARY)),
         }
     )
 
@@ -120,16 +127,16 @@ def check_copies_equal(run_data: RunData) -> Finding:
     Each scrub (the array's comparison of its disks) must have read data and found nothing to correct.
     The result is "unknown" if no scrub was run.
     """
-    scrubs = [mark.detail for mark in run_data.timeline_entries("scrub")]
+    scrubs = [mark.detail for mark in run_data.timeline_entries(Kind.SCRUB)]
     if not scrubs:
         raise RunDataIncomplete(_("The array's disks were not compared"))
     problems = [
-        _("{} bytes differed or did not match their checksum").format(scrub["corrected"])
+        _("{} bytes differed or did not match their checksum").format(scrub.corrected)
         for scrub in scrubs
-        if scrub["corrected"]
+        if scrub.corrected
     ]
-    problems += [_("nothing was read") for scrub in scrubs if not scrub["read"]]
-    read = sum(scrub["read"] for scrub in scrubs)
+    problems += [_("nothing was read") for scrub in scrubs if not scrub.read]
+    read = sum(scrub.read for scrub in scrubs)
     outcome = Outcome.FAIL if problems else Outcome.PASS
     return Finding("copies-equal", outcome, _("{} bytes compared").format(read), {"compared": read}, tuple(problems))
 
@@ -145,29 +152,31 @@ def check_proved_backup(run_data: RunData) -> Finding:
     if not clause:
         return Finding("proved-backup", Outcome.NOT_CHECKED, _("this rehearsal has no backup"))
     backups = [
-        mark.detail["backup"]
-        for mark in run_data.timeline_entries("step")
-        if mark.clause == clause and "backup" in mark.detail
+        mark.detail.backup
+        for mark in run_data.timeline_entries(Kind.STEP)
+        if mark.clause == clause and mark.detail.backup
     ]
     if not backups:
         raise RunDataIncomplete(_("The step {} recorded no figures of a backup").format(clause))
     backup = backups[-1]
-    problems = [str(text) for text in backup.get("missing", ())]
-    if not backup["tables"] or not backup["rows_exported"] or not backup.get("counted", 1):
+    problems = list(backup.missing)
+    if not backup.tables or not backup.rows_exported or backup.counted == 0:
         problems.append(_("the backup is empty"))
-    if backup["rows_exported"] != backup["rows_restored"]:
-        problems.append(_("{} rows exported, {} restored").format(backup["rows_exported"], backup["rows_restored"]))
-    only_counted = backup["checksums_equal"] is None and "different" in backup
+    if backup.rows_exported != backup.rows_restored:
+        problems.append(_("{} rows exported, {} restored").format(backup.rows_exported, backup.rows_restored))
+    only_counted = backup.checksums_equal is None and backup.different is not None
     if only_counted:
-        problems += backup["different"]
-    elif backup["checksums_equal"] is not True:
+        problems += backup.different or ()
+    elif backup.checksums_equal is not True:
         problems.append(_("the checksums differ"))
     summary = _("{} tables, {} rows restored, {} differences").format(
-        backup["tables"], backup["rows_restored"], len(problems)
+        backup.tables, backup.rows_restored, len(problems)
     )
     if only_counted:
         summary = _("{} (the rows were counted; their contents were not compared)").format(summary)
-    return Finding("proved-backup", Outcome.FAIL if problems else Outcome.PASS, summary, dict(backup), tuple(problems))
+    return Finding(
+        "proved-backup", Outcome.FAIL if problems else Outcome.PASS, summary, backup.to_json(), tuple(problems)
+    )
 
 
 CLOCK_SKEW_S = 10.0  # between the clocks of the lab and of the database
@@ -188,20 +197,20 @@ def check_nightly_copy(run_data: RunData) -> Finding:
     A failed job must raise an alarm and keep the previous copy. A missed job must be reported. The copy
     in use must not be modified. The result is "unknown" if the job never ran.
     """
-    nights = run_data.timeline_entries("night")
+    nights = run_data.timeline_entries(Kind.NIGHT)
     if not nights:
         raise RunDataIncomplete(_("The run has no nightly copy"))
     problems = [labelled(mark.name, text) for mark in nights for text in _nightly_copy_problems(mark, run_data)]
     problems += [
         _("{}: no alert was sent").format(mark.name)
-        for mark in run_data.timeline_entries("missed-night")
+        for mark in run_data.timeline_entries(Kind.MISSED_NIGHT)
         if not _was_copy_problem_reported(mark)
     ]
     problems += [*_describe_modified_nightly_copies(run_data), *_find_schema_changes_missing_in_copy(run_data)]
-    good = [mark for mark in nights if not mark.detail.get("failed")]
+    good = [mark for mark in nights if not mark.detail.failed]
     problems += [] if good else [_("no nightly copy succeeded")]
     longest = max((mark.end - mark.time for mark in good), default=0.0)
-    first = dict(good[0].detail.get("seconds") or {}) if good else {}
+    first = dict(good[0].detail.seconds or {}) if good else {}
     return Finding(
         "nightly-copy",
         Outcome.FAIL if problems else Outcome.PASS,
@@ -213,26 +222,23 @@ def check_nightly_copy(run_data: RunData) -> Finding:
     )
 
 
-def _nightly_copy_problems(entry: TimelineEntry, run_data: RunData) -> list[Text]:
+def _nightly_copy_problems(entry: TimelineEntry[NightDetail], run_data: RunData) -> list[Text]:
     detail = entry.detail
-    if detail.get("failed"):
-        problems = (
-            [] if detail.get("alarm") and _was_copy_problem_reported(entry) else [_("it failed without an alarm")]
-        )
-        same = detail.get("before") == detail.get("after")
+    if detail.failed:
+        problems = [] if detail.alarm and _was_copy_problem_reported(entry) else [_("it failed without an alarm")]
+        same = detail.before == detail.after
         return (
-            problems
-            if same
-            else [*problems, _("it failed and replaced {} by {}").format(detail.get("before"), detail.get("after"))]
+            problems if same else [*problems, _("it failed and replaced {} by {}").format(detail.before, detail.after)]
         )
-    copy, seconds = detail.get("copy") or {}, detail.get("seconds") or {}
+    copy = detail.copy or NightlyCopy()
+    seconds = detail.seconds or {}
     problems = [
         _("the stage {} is missing").format(context) for context in NIGHTLY_COPY_STAGES if context not in seconds
     ]
-    problems += [] if copy.get("rows") and copy.get("tables") else [_("nothing was compared")]
+    problems += [] if copy.rows and copy.tables else [_("nothing was compared")]
     problems += _stale_dump_problems(entry, run_data)
-    problems += [_("it succeeded, and yet there is an alarm")] if detail.get("alarm") else []
-    problems += [_("the old copy is still in use")] if detail.get("before") == detail.get("after") else []
+    problems += [_("it succeeded, and yet there is an alarm")] if detail.alarm else []
+    problems += [_("the old copy is still in use")] if detail.before == detail.after else []
     problems += [_("it succeeded during the fault")] if _is_during_fault(entry, run_data) else []
     limit = run_data.limits.night_s
     problems += (
@@ -250,13 +256,13 @@ def _nightly_copy_problems(entry: TimelineEntry, run_data: RunData) -> list[Text
     return problems if busy else [*problems, _("the main database was idle, which proves nothing about a busy one")]
 
 
-def _stale_dump_problems(entry: TimelineEntry, run_data: RunData) -> list[Text]:
+def _stale_dump_problems(entry: TimelineEntry[NightDetail], run_data: RunData) -> list[Text]:
     """Return an error message if the nightly copy used an outdated dump, or else an empty list.
 
     A dump is outdated if it lacks operations that were committed before the copy job began. The time of a
     locustfile's request is not in the database, so `copy-contents` alone finds those.
     """
-    newest = (entry.detail.get("copy") or {}).get("newest")
+    newest = entry.detail.copy.newest if entry.detail.copy else None
     commit_times = [
         record.time
         for record in run_data.history
@@ -264,7 +270,7 @@ def _stale_dump_problems(entry: TimelineEntry, run_data: RunData) -> list[Text]:
     ]
     if not newest or not commit_times:
         return []
-    last = datetime.fromisoformat(run_data.run["started"]).replace(tzinfo=None) + timedelta(seconds=commit_times[-1])
+    last = datetime.fromisoformat(run_data.run.started).replace(tzinfo=None) + timedelta(seconds=commit_times[-1])
     if datetime.fromisoformat(newest) >= last - timedelta(seconds=CLOCK_SKEW_S):
         return []
     return [
@@ -272,24 +278,24 @@ def _stale_dump_problems(entry: TimelineEntry, run_data: RunData) -> list[Text]:
     ]
 
 
-def _was_copy_problem_reported(entry: TimelineEntry) -> bool:
+def _was_copy_problem_reported(entry: TimelineEntry[AlarmDetail]) -> bool:
     """Return whether a failed or missed nightly copy was reported to the operators.
 
     The status must show the problem. If an alarm was raised, a notification must also have been sent.
     """
-    alarm, notice = entry.detail.get("alarm"), entry.detail.get("notice")
-    return bool(entry.detail["concerns"] and (notice or not alarm))
+    concerns = require(entry.detail.concerns, f"timeline.json: {entry.kind}: concerns")
+    return bool(concerns and (entry.detail.notice or not entry.detail.alarm))
 
 
 def _is_during_fault(entry: TimelineEntry, run_data: RunData) -> bool:
-    faults, heals = run_data.timeline_entries("fault"), run_data.timeline_entries("heal")
+    faults, heals = run_data.timeline_entries(Kind.FAULT), run_data.timeline_entries(Kind.HEAL)
     return any(
         fault.time <= entry.time and not any(fault.end <= heal.time <= entry.time for heal in heals) for fault in faults
     )
 
 
 def _describe_modified_nightly_copies(run_data: RunData) -> list[Text]:
-    snapshots = run_data.timeline_entries("copy")
+    snapshots = run_data.timeline_entries(Kind.COPY)
     return [
         _("the copy {} is no longer what it was").format(now.name)
         for before, now in pairwise(snapshots)
@@ -298,10 +304,10 @@ def _describe_modified_nightly_copies(run_data: RunData) -> list[Text]:
 
 
 def _find_schema_changes_missing_in_copy(run_data: RunData) -> list[Text]:
-    snapshots, problems = run_data.timeline_entries("copy"), []
-    for change in run_data.timeline_entries("change"):
-        before = [mark.detail["columns"] for mark in snapshots if mark.time <= change.time]
-        after = [mark.detail["columns"] for mark in snapshots if mark.time > change.time]
+    snapshots, problems = run_data.timeline_entries(Kind.COPY), []
+    for change in run_data.timeline_entries(Kind.CHANGE):
+        before = [mark.detail.columns for mark in snapshots if mark.time <= change.time]
+        after = [mark.detail.columns for mark in snapshots if mark.time > change.time]
         if not before or not after or after[0] <= before[-1]:
             problems.append(_("{}: the change is not in the copy").format(change.name))
     return problems

@@ -50,7 +50,7 @@ def check_failover_losses(run_data: RunData) -> Finding:
     ]
     notes += [_describe_lost_operation(run_data, answer) for answer in lost]
     summary = _("{} lost operations, {} more that the old primary did not answer, {} problems")
-    if only_listed := "locustfile" in run_data.run:
+    if only_listed := run_data.run.locustfile is not None:
         notes.insert(0, _("lost requests of a locustfile are not entered again; those with a key are listed"))
     return Finding(
         "failover-losses",
@@ -69,16 +69,16 @@ def _find_unanswered_commits(run_data: RunData, failover: SiteFailover) -> set[s
     attempts = attempts_from_ledger(record for record in run_data.history if record.time <= failover.time)
     unknown = {attempt.key for attempt in attempts if attempt.phase is ClientRequestState.INFO}
     unknown -= {attempt.key for attempt in attempts if attempt.phase is ClientRequestState.OK}
-    return unknown.intersection(failover.old_primary.detail["extra"] if failover.old_primary else ())
+    return unknown.intersection(failover.old_primary.detail.extra if failover.old_primary else ())
 
 
 def _find_old_primary_mismatches(failover: SiteFailover, unanswered_keys: set[str]) -> Iterator[str]:
     if failover.old_primary:
-        lost, extra = {answer.key for answer in failover.lost}, set(failover.old_primary.detail["extra"])
+        lost, extra = {answer.key for answer in failover.lost}, set(failover.old_primary.detail.extra)
         for keys, text in (
             (lost - extra, _("{} was acknowledged, but the old primary lacks it too")),
             (extra - lost - unanswered_keys, _("{} is only on the old primary, but is not listed as lost")),
-            (failover.old_primary.detail["missing"], _("{} was on the standby, but the old primary lacks it")),
+            (failover.old_primary.detail.missing, _("{} was on the standby, but the old primary lacks it")),
         ):
             yield from map(text.format, sorted(keys))
 

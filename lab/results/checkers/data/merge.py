@@ -15,6 +15,7 @@ from lab.results.checkers.data.operations import NO_KEYS, NOT_MERGED, is_read_on
 from lab.results.checkers.procedure import EMERGENCY_SERVER
 from lab.results.history import UNKEYED, LedgerRecord, first_success_per_operation
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome
 
 NAME = "emergency-merged"
@@ -50,9 +51,9 @@ def check_emergency_merged(run_data: RunData) -> Finding:
     ]
     problems += [
         describe_copy_source_difference(mark, difference)
-        for mark in run_data.timeline_entries("comparison")
-        if mark.detail["copy"] == "merge"
-        for difference in mark.detail["differences"]
+        for mark in run_data.timeline_entries(Kind.COMPARISON)
+        if mark.detail.copy == "merge"
+        for difference in mark.detail.differences
     ]
     if added := day["merged again"]["new"]:
         problems.append(_("a second merge added {} rows").format(added))

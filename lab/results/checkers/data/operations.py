@@ -32,7 +32,10 @@ from lab.results.history import (
     first_success_per_keyed_operation,
     first_success_per_operation,
 )
+from lab.results.records import require
 from lab.results.run_data import Row, RunData
+from lab.results.run_state import TableCounts
+from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome
 
 IN_DOUBT = _("{in_doubt} requests in doubt: {stored} are stored, {without_key} cannot be looked up")
@@ -46,7 +49,7 @@ def table_name_by_operation(run_data: RunData) -> Mapping[str, str]:
 
     For a user-defined site, every operation name maps to the table `operations`.
     """
-    if run_data.run.get("site"):
+    if run_data.run.site:
         requests = (r.operation for r in run_data.history if LOCUST_USER in r.desk and not r.key.endswith(UNKEYED))
         return dict.fromkeys((*run_data.limits.operations, *requests), "operations")
     return load_plugin(CheckersPlugin).tables
@@ -85,7 +88,7 @@ def check_lost_operations(run_data: RunData) -> Finding:
     figures |= {f"lost {kind}": count for kind, count in kinds.items()}
     if not problems and has_locustfile_without_keys(run_data):
         return Finding("lost-operations", Outcome.NOT_CHECKED, NO_KEYS)
-    if not problems and run_data.run.get("locustfile") and not any(LOCUST_USER in r.desk for r in confirmed):
+    if not problems and run_data.run.locustfile and not any(LOCUST_USER in r.desk for r in confirmed):
         raise RunDataIncomplete(_("site.yml has `kept`, but no request has a key"))
     outcome = Outcome.FAIL if problems or not confirmed else Outcome.PASS
     return Finding("lost-operations", outcome, summary, figures, tuple(problems[:50]))
@@ -184,7 +187,7 @@ def check_refused_stayed_out(run_data: RunData) -> Finding:
     )
     if not problems and has_locustfile_without_keys(run_data):
         finding = Finding("refused-stayed-out", Outcome.NOT_CHECKED, NO_KEYS)
-    return _add_requests_in_doubt(finding, run_data, stored) if "locustfile" in run_data.run else finding
+    return _add_requests_in_doubt(finding, run_data, stored) if run_data.run.locustfile is not None else finding
 
 
 def is_read_only_request(operation: str, key: str) -> bool:
@@ -232,9 +235,7 @@ ROW_CHANGE_TEXTS = {
 @checker(
     CheckerCategory.DATA,
     _("Is everything that no operation touches unchanged?"),
-    when=lambda run: (
-        bool(run.run.get("site")) and should_have_before_after_snapshots(run) and get_run_purpose(run) != CHANGE
-    ),
+    when=lambda run: bool(run.run.site) and should_have_before_after_snapshots(run) and get_run_purpose(run) != CHANGE,
     drills=True,
 )
 def check_data_kept(run_data: RunData) -> Finding:
@@ -243,12 +244,14 @@ def check_data_kept(run_data: RunData) -> Finding:
     The result is "unknown" if the state before and after the run was not recorded. It is "not checked"
     if the lab cannot tell which tables the workload changes. See `lab/replica/site/reach.py`.
     """
-    tables = run_data.states_before_and_after["tables"]
+    tables = run_data.states_before_and_after.tables_as(TableCounts)
     problems = [
-        _("{}: {} rows {}, which no operation explains; it had {}").format(name, table[change], text, table["rows"])
+        _("{}: {} rows {}, which no operation explains; it had {}").format(
+            name, count, ROW_CHANGE_TEXTS[change], table.rows
+        )
         for name, table in tables.items()
-        for change, text in ROW_CHANGE_TEXTS.items()
-        if table[change] and change not in table["explain"]
+        for change, count in (("gone", table.gone), ("new", table.new))
+        if count and change not in table.explain
     ]
     if not tables:
         return Finding(
@@ -266,7 +269,7 @@ def check_data_kept(run_data: RunData) -> Finding:
 @checker(
     CheckerCategory.DATA,
     _("Do the site's own checks find nothing?"),
-    when=lambda run: bool(run.run.get("site")),
+    when=lambda run: bool(run.run.site),
     drills=True,
 )
 def check_own_checks(run_data: RunData) -> Finding:
@@ -305,8 +308,8 @@ def check_forms_entered(run_data: RunData) -> Finding:
 
     The result is "unknown" if no department used paper, or if the tables were not read at the end.
     """
-    timeline = ExerciseTimeline(run_data.timeline, run_data.run.get("exercise", {}))
-    if not timeline.marks_of_kind("served", TO_PAPER):
+    timeline = ExerciseTimeline(run_data.timeline, require(run_data.run.exercise, "run.json: exercise"))
+    if not timeline.marks_of_change(Kind.SERVED, TO_PAPER):
         raise RunDataIncomplete(_("No desk worked on paper"))
     forms = timeline.reconcile_paper_forms({row["op_key"] for row in run_data.final_rows("operations")})
     problems = [_("form {} was not entered").format(number) for number in forms.missing]

@@ -29,6 +29,8 @@ from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.failovers import without_discarded_history
 from lab.results.history import ClientRequestState, first_success_per_operation
 from lab.results.run_data import Row, RunData
+from lab.results.run_state import TableRows
+from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome
 from lab.sample.checkers.books import KEYS, BusinessRuleViolation, Cells, ExpectedRowsContext, InMemoryTables
 from lab.sample.checkers.carried_out import (
@@ -60,10 +62,10 @@ def check_right_data(evidence: RunData) -> Finding:
     only business rows from before the run are compared, because the change may alter the rules.
     The result is unknown if the database was not read both before and after the run.
     """
-    tables = evidence.states_before_and_after["tables"]
-    before, books, stored = (
-        InMemoryTables({name: rows[side] for name, rows in tables.items()}) for side in ("before", "before", "after")
-    )
+    tables = evidence.states_before_and_after.tables_as(TableRows)
+    before = InMemoryTables({name: table.before for name, table in tables.items()})
+    books = InMemoryTables({name: table.before for name, table in tables.items()})
+    stored = InMemoryTables({name: table.after for name, table in tables.items()})
     if get_run_purpose(evidence) == CHANGE:
         problems = list(_changes_to_preexisting_rows(before, stored))
     else:
@@ -81,7 +83,7 @@ def check_right_data(evidence: RunData) -> Finding:
             *_stock_level_problems(before, stored),
         ]
         problems += _compare_state_and_final_json(evidence)
-    rows = sum(len(table["after"]) + table["unchanged"] for table in tables.values())
+    rows = sum(len(table.after) + table.unchanged for table in tables.values())
     return Finding(
         "right-data",
         Outcome.FAIL if problems else Outcome.PASS,
@@ -194,19 +196,19 @@ def _compare_state_and_final_json(run_data: RunData) -> Iterator[str]:
 
     Both files record the database contents at the end of the run, so the two files must agree.
     """
-    for name, table in run_data.states_before_and_after["tables"].items():
+    for name, table in run_data.states_before_and_after.tables_as(TableRows).items():
         if name not in (run_data.final or {}):
             continue
-        if "checksum" in table and table["checksum"] != order_independent_row_checksum(
-            run_data.final_rows(name), excluded_rows=table["after"]
+        if table.checksum is not None and table.checksum != order_independent_row_checksum(
+            run_data.final_rows(name), excluded_rows=table.after
         ):
             yield _("earlier rows in the final reads of {} are not as they were").format(name)
         if name != "daily_charges":  # of which it has only the first lines
             rows = {_primary_key(name, row): row for row in run_data.final_rows(name)}
             # money, and in older runs
-            whole = len(run_data.final_rows(name)) == len(table["after"]) + table["unchanged"]
-            earlier = {_primary_key(name, row): row for row in table["before"]}
-            expected = [row for row in table["after"] if whole or earlier.get(_primary_key(name, row)) != row]
+            whole = len(run_data.final_rows(name)) == len(table.after) + table.unchanged
+            earlier = {_primary_key(name, row): row for row in table.before}
+            expected = [row for row in table.after if whole or earlier.get(_primary_key(name, row)) != row]
             same = whole or len(run_data.final_rows(name)) == len(expected)
             pairs = ((row, rows.get(_primary_key(name, row))) for row in expected)
             if not same or any(
@@ -275,10 +277,9 @@ class ExpectedDataOverTime:
     """A model of the expected data that can tell what a query should return at any time of a run."""
 
     def __init__(self, run_data: RunData) -> None:
-        self._evidence, tables = run_data, run_data.states_before_and_after["tables"]
-        self._books, stored = (
-            InMemoryTables({name: rows[side] for name, rows in tables.items()}) for side in ("before", "after")
-        )
+        self._evidence, tables = run_data, run_data.states_before_and_after.tables_as(TableRows)
+        self._books = InMemoryTables({name: table.before for name, table in tables.items()})
+        stored = InMemoryTables({name: table.after for name, table in tables.items()})
         operations = executed_operations(run_data, self._books, stored)
         for operation in operations:
             with suppress(BusinessRuleViolation):  # `right-data` reports it
@@ -298,7 +299,7 @@ class ExpectedDataOverTime:
         after each such write are allowed. Raises BusinessRuleViolation if the model lacks a required row.
         """
         system, undecided = source_column_for_server(read_attempt.server), set[int]()
-        copies = (night.end for night in self._evidence.timeline_entries("night") if not night.detail.get("failed"))
+        copies = (night.end for night in self._evidence.timeline_entries(Kind.NIGHT) if not night.detail.failed)
         refilled = max((time for time in copies if time < read_attempt.invoked), default=-inf)
 
         def done(last: float, key: str) -> bool:
@@ -334,7 +335,7 @@ class ExpectedDataOverTime:
 
 def _count_reads_repeated_after_fault(run_data: RunData) -> int:
     first = {record.request["path"]: record.time for record in reversed(run_data.reads) if record.request}
-    faults = run_data.timeline_entries("fault")
+    faults = run_data.timeline_entries(Kind.FAULT)
     return sum(
         any(first[request["path"]] < fault.time <= fault.end < read.invoked for fault in faults)
         for read, request in list_finished_read_attempts(run_data)

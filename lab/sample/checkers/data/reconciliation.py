@@ -37,7 +37,7 @@ def check_invoice_numbers(evidence: RunData) -> Finding:
     if the invoices were not read after the run, or if an invoice number does not end in digits.
     """
     rows = evidence.final_rows("invoices")
-    run_prefix = str((evidence.run.get("parameters") or {}).get("run", ""))
+    run_prefix = evidence.run.key_prefix or ""
     problems = [
         *_find_duplicate_invoices(rows),
         *_find_invoice_number_gaps(rows, _discarded_invoice_form_numbers(evidence), run_prefix),

@@ -20,6 +20,7 @@ from lab.replica.snapshot import Snapshot, read_snapshot
 from lab.replica.workload.client_pool import ClientPool, PatientVisitStep, Visit
 from lab.replica.workload.config import RateAndTimeouts
 from lab.results.history import ClientRequestState, LedgerRecord
+from lab.results.metadata import parse_metadata
 from lab.results.run_data import RunData
 from lab.sample.checkers.data.model_comparison import check_right_data
 from lab.sample.emergency.activation import activate_emergency_system
@@ -29,6 +30,7 @@ from lab.sample.operations import PATHS
 from lab.sample.workload.inpatients import InpatientClientPool
 from lab.sample.workload.outpatients import OutpatientClientPool
 from lab.sample.workload.patients import RandomRequestBodyBuilder
+from tests.stored_values import make_state
 
 from .hospital import Hospital, hospital_of_its_own
 
@@ -109,9 +111,13 @@ def judged(hospital: Hospital, before: Snapshot, history: list[LedgerRecord], fo
     if forged:
         min(final[forged], key=lambda row: row["id"])["source"] = "forged"
     zone = round((clock.replace(tzinfo=UTC).timestamp() - now) / 900) * 900
-    state = {"run": "run", "time": now, "unix": now, "zone": zone, "tables": tables}
+    state = make_state(run="run", time=now, unix=now, zone=zone, tables=tables)
     run_data = RunData(
-        {"started": "1970-01-01T00:00:00+00:00", **run}, Limits(), tuple(history), final=final, state=state
+        parse_metadata({"started": "1970-01-01T00:00:00+00:00", **run}),
+        Limits(),
+        tuple(history),
+        final=final,
+        state=state,
     )
     return "\n".join(check_right_data(run_data).details)
 

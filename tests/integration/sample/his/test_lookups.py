@@ -25,6 +25,7 @@ from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import READ, filter_write_request_records, read_ledger
+from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome, Verdict
 from lab.sample.emergency.activation import activate_emergency_system
@@ -37,6 +38,7 @@ from lab.sample.workload.inpatients import InpatientClientPool
 from lab.sample.workload.outpatients import OutpatientClientPool
 from lab.sample.workload.patients import RandomRequestBodyBuilder
 from lab.services.dbclient.refusals import RetryableNotExecutedError
+from tests.stored_values import make_state
 
 from .hospital import Hospital, hospital_of_its_own
 
@@ -163,10 +165,10 @@ def rehearse(
             before, read_snapshot(session), [record.request for record in records]
         )
     zone = round((clock.replace(tzinfo=UTC) - started).total_seconds() / 900) * 900
-    state = {"run": "run", "time": ledger.elapsed_seconds(), "unix": time.time(), "zone": zone, "tables": tables}
+    state = make_state(run="run", time=ledger.elapsed_seconds(), unix=time.time(), zone=zone, tables=tables)
     reads = tuple(record for record in records if record.operation == READ)
     run = RunData(
-        {"started": started.isoformat()},
+        RunMetadata(started=started.isoformat()),
         Limits(),
         tuple(filter_write_request_records(records)),
         state=state,

@@ -101,7 +101,7 @@ def test_the_lab_reads_the_sequences_services_and_rows_of_a_new_primary(
         cursor.execute(ADD_NOTES)
         reader.record_new_primary("main")
         cursor.execute("DROP USER lis CASCADE")
-    sequences, logons, _, comparison = (call.kwargs for call in record.add_timeline_entry.call_args_list)
+    sequences, logons, _, comparison = (call.args[2].to_json() for call in record.add_timeline_entry.call_args_list)
     low = [name for name, increments in sequences["raised"].items() if increments != FAILOVER_SEQUENCE_GAP]
     assert low == sequences["by_hand"] == ["LIS.SHORT_SEQ"] and "LIS.down & out" in sequences["raised"]
     assert [service for service, error in logons["services"].items() if error] == ["STOPPED"]

@@ -20,6 +20,7 @@ from lab.results.checkers.data.operations import (
 from lab.results.checkers.judge import run_checker
 from lab.results.checkers.procedure import EMERGENCY_SERVER, _find_emergency_db_opening_problems
 from lab.results.history import ClientRequestState, LedgerRecord
+from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
 from lab.sample.checkers.data.reconciliation import check_emergency_marks
@@ -74,7 +75,7 @@ class Day:
                 table: tuple(rows) for table, rows in rows_for_final_state_file(read_snapshot(connection), {}).items()
             }
         final |= {"emergency": (again,), MAIN_BEFORE_MERGE: tuple(self.before)}
-        run_data = RunData({}, Limits(), self.history, final=final)
+        run_data = RunData(RunMetadata(), Limits(), self.history, final=final)
         findings = [run_checker(name, check, run_data) for name, check in CHECKS.items()]
         assert all(finding.verdict is not Outcome.UNKNOWN for finding in findings), findings
         return {finding.checker for finding in findings if finding.verdict is Outcome.FAIL}

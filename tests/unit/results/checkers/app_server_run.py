@@ -7,8 +7,9 @@ from dataclasses import replace
 from functools import cache
 
 from lab.results.history import ClientRequestState
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
+from tests.stored_values import make_entry, with_detail
 from tests.unit.results.checkers.sound_run import FAULT_AT, sound_run
 
 Spoil = Callable[[RunData], RunData]
@@ -27,7 +28,7 @@ def told_run() -> RunData:
         for r in run.history
     ]  # fmt: skip
     detail = {"desks_of": "appserver-1", "to": "appserver-2"}
-    notice = TimelineEntry(NOTICE_AT, "address_change", "to appserver-2", detail=detail)
+    notice = make_entry(NOTICE_AT, "address_change", "to appserver-2", detail=detail)
     return replace(run, history=tuple(records), timeline=(*run.timeline, notice))
 
 
@@ -58,7 +59,7 @@ def last_patient(run: RunData) -> RunData:
 def moved_back(run: RunData) -> RunData:
     """Redirect the clients back after ten seconds."""
     back = NOTICE_AT + 10
-    notice = replace(run.timeline[-1], time=back, name="back", detail={"desks_of": "appserver-1", "to": "appserver-1"})
+    notice = replace(with_detail(run.timeline[-1], desks_of="appserver-1", to="appserver-1"), time=back, name="back")
     home = [replace(r, server=r.desk.split()[0] if r.time > back else r.server) for r in run.history]
     return replace(run, history=tuple(home), timeline=(*run.timeline, notice))
 

@@ -7,8 +7,9 @@ from dataclasses import replace
 from functools import cache
 from typing import Any
 
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
+from tests.stored_values import make_entry, with_detail
 from tests.unit.results.checkers.sound_run import END, FAULT_AT, compared, sound_run
 
 Spoil = Callable[[RunData], RunData]
@@ -29,11 +30,11 @@ def sound_array_run() -> RunData:
     """Return the passing run with a disk that failed, was replaced and rebuilt."""
     run = sound_run()
     looks = (
-        TimelineEntry(FAULT_AT - 1, "array", "before", detail=WHOLE),
-        TimelineEntry(FAULT_AT + 3, "array", "failed", detail=NOTICED),
-        TimelineEntry(END - 9, "rebuild", "rebuild", until=END - 4),
-        TimelineEntry(END - 3, "scrub", "scrub", detail={"read": 4096, "corrected": 0}),
-        TimelineEntry(END - 2, "array", "after", detail=WHOLE),
+        make_entry(FAULT_AT - 1, "array", "before", detail=WHOLE),
+        make_entry(FAULT_AT + 3, "array", "failed", detail=NOTICED),
+        make_entry(END - 9, "rebuild", "rebuild", until=END - 4),
+        make_entry(END - 3, "scrub", "scrub", detail={"read": 4096, "corrected": 0}),
+        make_entry(END - 2, "array", "after", detail=WHOLE),
     )
     return replace(run, timeline=(*run.timeline, *looks))
 
@@ -42,13 +43,13 @@ def look(when: str, **changed: Any) -> Spoil:
     """Change one timeline mark."""
     return lambda run: replace(
         run,
-        timeline=tuple(replace(m, detail={**m.detail, **changed}) if m.name == when else m for m in run.timeline),
+        timeline=tuple(with_detail(m, **changed) if m.name == when else m for m in run.timeline),
     )
 
 
 def second_fault(health: str) -> Spoil:
     """Add a second failed part, with the array's state at that time."""
-    mark = TimelineEntry(FAULT_AT + 4, "array", "rebuilding", detail={**NOTICED, "health": health})
+    mark = make_entry(FAULT_AT + 4, "array", "rebuilding", detail={**NOTICED, "health": health})
     return lambda run: replace(run, timeline=(*run.timeline, mark))
 
 

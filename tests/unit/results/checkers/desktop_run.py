@@ -8,7 +8,7 @@ from functools import cache
 from typing import Any
 
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
 from lab.sample.sheets import (
     HandwrittenRecordNumber,
@@ -22,6 +22,7 @@ from lab.sample.sheets import (
     PrescriptionOrExamSheet,
     RequiredStaffNotice,
 )
+from tests.stored_values import make_entry, with_detail
 from tests.unit.results.checkers.sound_run import FAULT_AT, sound_run
 
 Spoil = Callable[[RunData], RunData]
@@ -77,9 +78,7 @@ def sound_desktop_run() -> RunData:
         for charge in CHARGES
         for phase, response in ((ClientRequestState.INVOKE, None), (ClientRequestState.OK, dict(charge)))
     ]
-    decision = TimelineEntry(
-        FAULT_AT + 8, "decision", "use the desktop system", detail={"who": "Zhao", "silent_s": 5.5}
-    )
+    decision = make_entry(FAULT_AT + 8, "decision", "use the desktop system", detail={"who": "Zhao", "silent_s": 5.5})
     final = {
         **(run.final or {}),
         "invoices": tuple({k: v for k, v in charge.items() if k != "lines"} for charge in CHARGES),
@@ -87,7 +86,7 @@ def sound_desktop_run() -> RunData:
         "paper": (asdict(DAY),),
     }
     history = tuple(sorted((*run.history, *records), key=lambda record: record.time))
-    mended = TimelineEntry(DAY.began, "heal", detail={"fault": "power-loss", "host": "dbserver-a"})
+    mended = make_entry(DAY.began, "heal", detail={"fault": "power-loss", "host": "dbserver-a"})
     return replace(run, history=history, timeline=(*run.timeline, decision, mended), final=final)
 
 
@@ -129,11 +128,7 @@ def decision(**values: Any) -> Spoil:
         kept = [mark for mark in run.timeline if mark.kind != "decision"]
         (decision,) = (mark for mark in run.timeline if mark.kind == "decision")
         time = values.pop("time", decision.time)
-        changed = (
-            [replace(decision, time=time, detail={**decision.detail, **values})]
-            if values or time != decision.time
-            else []
-        )
+        changed = [replace(with_detail(decision, **values), time=time)] if values or time != decision.time else []
         return replace(run, timeline=(*kept, *changed))
 
     return spoil

@@ -18,8 +18,10 @@ from lab.results.checkers.procedure import (
     REQUIRED_MISHAPS,
 )
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.timeline import TimelineEntry
 from lab.results.verdict import Outcome
+from tests.stored_values import make_entry, with_detail
 from tests.unit.results.checkers.books_of_the_day import reckoned_takings, taken
 from tests.unit.results.checkers.sound_run import FAULT_AT, RUN, limits, sound_run, visit
 
@@ -81,7 +83,7 @@ def _attempted(name: str, time: int) -> TimelineEntry:
         wanted, status = LISTED, 1
     if "killed" in name or "broken off" in name:
         wanted, status = BROKEN_OFF, 137
-    return TimelineEntry(
+    return make_entry(
         DECIDED_AT + time / 10,
         "attempt",
         name,
@@ -122,8 +124,8 @@ def sound_emergency_run() -> RunData:
     decision = {"who": "Zhao", "silent_s": 5.5, "copy_age_s": 30.0}
     timeline = (
         *run.timeline,
-        TimelineEntry(1.0, "night", "the last one", until=4.0, detail=GOOD),
-        TimelineEntry(DECIDED_AT, "decision", "use the emergency system", detail=decision),
+        make_entry(1.0, "night", "the last one", until=4.0, detail=GOOD),
+        make_entry(DECIDED_AT, "decision", "use the emergency system", detail=decision),
         *(_attempted(name, time) for name, times in REQUIRED_MISHAPS.items() for time in range(times)),
     )
     return replace(run, history=(*run.history, *own), final=final, timeline=timeline)
@@ -188,7 +190,7 @@ def decision(time: float | None = DECIDED_AT, **detail: Any) -> Spoil:
     def spoil(run: RunData) -> RunData:
         others = [mark for mark in run.timeline if mark.kind != "decision"]
         old = run.timeline_entries("decision")[0]
-        new = [] if time is None else [replace(old, time=time, detail={**old.detail, **detail})]
+        new = [] if time is None else [replace(with_detail(old, **detail), time=time)]
         return replace(run, timeline=(*others, *new))
 
     return spoil
@@ -201,10 +203,10 @@ def nights(*marks: TimelineEntry) -> Spoil:
 
 def night(time: float = 1.0, *, until: float | None = None, **changed: Any) -> TimelineEntry:
     """Build a nightly copy's entry, successful by default."""
-    return TimelineEntry(time, "night", "one", until=time + 3 if until is None else until, detail={**GOOD, **changed})
+    return make_entry(time, "night", "one", until=time + 3 if until is None else until, detail={**GOOD, **changed})
 
 
-CHANGE = TimelineEntry(6.0, "change", "schema-changed", until=6.5)
+CHANGE = make_entry(6.0, "change", "schema-changed", until=6.5)
 
 
 def also(*marks: TimelineEntry) -> Spoil:
@@ -214,12 +216,12 @@ def also(*marks: TimelineEntry) -> Spoil:
 
 def look(time: float, name: str = "COPY1", **changed: int) -> TimelineEntry:
     """Build a check of the copy in use."""
-    return TimelineEntry(time, "copy", name, detail={**HELD, **changed})
+    return make_entry(time, "copy", name, detail={**HELD, **changed})
 
 
 def bad_night(time: float = 1.0, **changed: Any) -> TimelineEntry:
     """Build a nightly copy that failed as expected."""
-    return TimelineEntry(time, "night", "disturbed", until=time + 3, detail={**BAD, **changed})
+    return make_entry(time, "night", "disturbed", until=time + 3, detail={**BAD, **changed})
 
 
 def second_charge(run: RunData) -> RunData:
@@ -237,7 +239,7 @@ def attempt(name: str, *, gone: bool = False, **changed: Any) -> Spoil:
     def spoil(run: RunData) -> RunData:
         others = [mark for mark in run.timeline if mark.kind != "attempt" or not mark.name.startswith(name)]
         mine = [mark for mark in run.timeline_entries("attempt") if mark.name.startswith(name) and not gone]
-        return replace(run, timeline=(*others, *(replace(m, detail={**m.detail, **changed}) for m in mine)))
+        return replace(run, timeline=(*others, *(with_detail(m, **changed) for m in mine)))
 
     return spoil
 

@@ -8,8 +8,10 @@ from functools import cache
 from typing import Any
 
 from lab.results.checkers.procedure import SIGNED_PHASES, phase_names_for_level_change
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Outcome
+from tests.stored_values import make_entry
 from tests.unit.results.checkers.sound_run import FAULT_AT, limits, owing, sound_run
 
 Spoil = Callable[[RunData], RunData]
@@ -25,12 +27,12 @@ def sound_escalation() -> RunData:
     for change in CHANGES:
         for name in phase_names_for_level_change(change):
             decisions = {"who": "Zhao", "evidence": "silence"} if name in SIGNED_PHASES else {}
-            marks.append(TimelineEntry(time, "phase", name, until=time + 1, detail={"change": change, **decisions}))
+            marks.append(make_entry(time, "phase", name, until=time + 1, detail={"change": change, **decisions}))
             time += 1
     # 3.3.1 begins while a step of 3.2.1 is still under way
     times = {"3.2.1-F": (20.0, 21.0), "3.2.1-G": (21.0, 30.0), "3.3.1-A": (22.0, 23.0), "3.3.1-B": (23.0, 24.0)}
     marks += [
-        TimelineEntry(a, "step", clause=clause, until=b, detail={"status": "ok"}) for clause, (a, b) in times.items()
+        make_entry(a, "step", clause=clause, until=b, detail={"status": "ok"}) for clause, (a, b) in times.items()
     ]
     run = sound_run()
     owed = replace(run.limits, level_changes=CHANGES)
@@ -42,12 +44,12 @@ def phase(change: str, name: str, **values: Any) -> Spoil:
 
     def spoil(run: RunData) -> RunData:
         def changed(mark: TimelineEntry) -> TimelineEntry | None:
-            if mark.kind != "phase" or mark.name != name or mark.detail["change"] != change:
+            if mark.kind != "phase" or mark.name != name or mark.as_kind(Kind.PHASE).detail.change != change:
                 return mark
             if not values:
                 return None
             until = values.get("until", mark.until)
-            detail = {**mark.detail, **{key: value for key, value in values.items() if key != "until"}}
+            detail = replace(mark.detail, **{key: value for key, value in values.items() if key != "until"})
             return replace(mark, until=until, detail=detail)
 
         return replace(run, timeline=tuple(mark for entry in run.timeline if (mark := changed(entry))))

@@ -6,20 +6,23 @@ from dataclasses import replace
 from functools import cache
 
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.metadata import ExerciseSetting
+from lab.results.run_data import RunData
+from lab.results.timeline import TimelineEntry
 from lab.results.verdict import Outcome
+from tests.stored_values import make_entry
 from tests.unit.results.checkers.escalation_run import Spoil
 from tests.unit.results.checkers.sound_run import limits, sound_run
 
 PASS, FAIL, UNKNOWN = Outcome.PASS, Outcome.FAIL, Outcome.UNKNOWN
 CHANGES = ("3 to 2", "2 to 1", "1 to 3")
-SETTING: dict = {"departments": ["cashier", "inpatient"], "inpatient": ["inpatient"], "trial": False, "level": 1}
+SETTING = ExerciseSetting(departments=["cashier", "inpatient"], inpatient=["inpatient"], trial=False, level=1)
 DECIDED = {"who": "王院长", "said": "修不好"}
 
 
 def mark(time: float, kind: str, department: str = "", change: str = "", **detail: object) -> TimelineEntry:
     named = {name: value for name, value in (("department", department), ("change", change)) if value}
-    return TimelineEntry(time, kind, department and f"{department}-1", detail={**named, **detail})
+    return make_entry(time, kind, department and f"{department}-1", detail={**named, **detail})
 
 
 def marks(key: str = "entry", pace: float = 1.0) -> list[TimelineEntry]:
@@ -28,7 +31,7 @@ def marks(key: str = "entry", pace: float = 1.0) -> list[TimelineEntry]:
     key: of the operation that enters the form. pace: how long a second of the story takes.
     """
     told = [
-        *(mark(0, "joined", name) for name in SETTING["departments"]),
+        *(mark(0, "joined", name) for name in SETTING.departments),
         mark(1, "signed", "cashier", who="李收费"),
         mark(10, "outage", change="3 to 2"),
         mark(13, "reported", "cashier", "3 to 2"),
@@ -41,11 +44,11 @@ def marks(key: str = "entry", pace: float = 1.0) -> list[TimelineEntry]:
         mark(40, "outage", change="2 to 1"),
         mark(44, "declared", "command", "2 to 1", **DECIDED),
         mark(44.1, "switched", change="2 to 1"),
-        *(mark(45, kind, name, "2 to 1") for kind in ("confirmed", "served") for name in SETTING["departments"]),
+        *(mark(45, kind, name, "2 to 1") for kind in ("confirmed", "served") for name in SETTING.departments),
         mark(45, "written", "cashier", form="H03000001"),
         mark(50, "declared", "command", "1 to 3", **DECIDED),
         mark(55, "switched", change="1 to 3"),
-        *(mark(56, kind, name, "1 to 3") for kind in ("confirmed", "served") for name in SETTING["departments"]),
+        *(mark(56, kind, name, "1 to 3") for kind in ("confirmed", "served") for name in SETTING.departments),
         *(mark(57, kind, "cashier", form="H03000001", key=key) for kind in ("entering", "entered")),
     ]
     return [replace(notice, time=notice.time * pace) for notice in told]
@@ -55,8 +58,7 @@ def phase_marks(told: list[TimelineEntry]) -> list[TimelineEntry]:
     afternoon, detail = ExerciseTimeline(told, SETTING), {"who": "王院长", "evidence": "修不好"}
     spans = ((change, span) for change in CHANGES for span in afternoon.phases(change))
     return [
-        TimelineEntry(span.begin, "phase", span.name, "", span.end, {"change": change, **detail})
-        for change, span in spans
+        make_entry(span.begin, "phase", span.name, "", span.end, {"change": change, **detail}) for change, span in spans
     ]
 
 
@@ -66,7 +68,7 @@ def sound_exercise() -> RunData:
     told = marks(run.final_rows("operations")[0]["op_key"])
     return replace(
         run,
-        run={**run.run, "purpose": "exercise", "exercise": SETTING},
+        run=replace(run.run, purpose="exercise", exercise=SETTING),
         limits=replace(run.limits, rto_s=60.0, level_changes=CHANGES),
         timeline=tuple(sorted((*run.timeline, *told, *phase_marks(told)), key=lambda entry: entry.time)),
     )

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from lab.results.run_data import TimelineEntry
 from lab.results.verdict import Outcome
+from tests.stored_values import make_entry
 from tests.unit.results.checkers.emergency_run import (
     CHANGE,
     COPY,
@@ -42,7 +42,7 @@ NIGHT_CASES: list[tuple[str, Outcome, str, Spoil]] = [
         "nightly-copy",
         FAIL,
         "a missed night nobody is told of",
-        also(TimelineEntry(8.0, "missed-night", "m", detail={"concerns": []})),
+        also(make_entry(8.0, "missed-night", "m", detail={"concerns": []})),
     ),
     ("nightly-copy", FAIL, "a bad night without a notice", nights(night(), bad_night(5.0, notice=""))),
     (
@@ -50,9 +50,7 @@ NIGHT_CASES: list[tuple[str, Outcome, str, Spoil]] = [
         FAIL,
         "a night that never began and sent no notice",
         also(
-            TimelineEntry(
-                8.0, "missed-night", "m", detail={"concerns": ["x"], "alarm": {"stage": "watch"}, "notice": ""}
-            )
+            make_entry(8.0, "missed-night", "m", detail={"concerns": ["x"], "alarm": {"stage": "watch"}, "notice": ""})
         ),
     ),
     ("nightly-copy", FAIL, "yesterday's copy was touched", also(look(5.0), look(9.0, operations=499))),

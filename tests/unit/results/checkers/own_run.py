@@ -10,6 +10,7 @@ from functools import cache
 from lab.replica.site.site import DATABASE
 from lab.results.history import first_success_per_operation
 from lab.results.run_data import Row, RunData
+from lab.results.run_state import RunState
 from lab.results.verdict import Outcome
 from tests.mutants.mutations import with_state
 from tests.unit.results.checkers.sound_run import END, RUN, sound_run
@@ -33,16 +34,24 @@ def sound_own_run() -> RunData:
         {"op_key": record.key, "kind": record.operation} for record in first_success_per_operation(history)
     )
     questions = ({"check": "half-done.sql", "rows": 0, "first": ""},)
-    known = {**run.run, "site": "clinic", "limits": limits.as_dict()}
+    known = replace(run.run, site="clinic", limits=limits.as_dict())
     final = {"operations": operations, "questions": questions}
     state = {
         "run": RUN,
         "time": END,
-        "unix": datetime.fromisoformat(known["started"]).timestamp() + END,
+        "unix": datetime.fromisoformat(known.started).timestamp() + END,
         "tables": {"employees": {"rows": 200, "gone": 0, "new": 108, "explain": ["new"]}},
         "servers": {when: {"dbserver-a": {"time zone": "+0800"}, "dbserver-b": {}} for when in ("before", "after")},
     }
-    return replace(run, state=state, run=known, limits=limits, history=history, final=final, written=len(history))
+    return replace(
+        run,
+        state=RunState.from_json(state),
+        run=known,
+        limits=limits,
+        history=history,
+        final=final,
+        written=len(history),
+    )
 
 
 def table(name: str, change: Callable[[tuple[Row, ...]], tuple[Row, ...]]) -> Spoil:

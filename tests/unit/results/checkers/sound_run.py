@@ -10,8 +10,11 @@ from typing import Any
 
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.run_data import NodeStateSample, RunData, TimelineEntry
+from lab.results.metadata import parse_metadata
+from lab.results.run_data import NodeStateSample, RunData
+from lab.results.timeline import TimelineEntry
 from lab.sample.operations import OPERATION_TABLES
+from tests.stored_values import make_entry, with_metadata
 
 LINES = ("prescription_lines", "charges", "dispensing_lines", "return_lines", "stock_movements")
 SERVERS = ("appserver-1", "appserver-2")
@@ -162,9 +165,9 @@ def samples() -> tuple[NodeStateSample, ...]:
 def timeline() -> tuple[TimelineEntry, ...]:
     """Build a timeline: a failover, then steps A to H of three seconds each."""
     marks = [
-        TimelineEntry(0.5, "steady", detail={"when": "before", "healthy": True, "active": "dbserver-a"}),
-        TimelineEntry(1.0, "workload", until=END - 1),
-        TimelineEntry(
+        make_entry(0.5, "steady", detail={"when": "before", "healthy": True, "active": "dbserver-a"}),
+        make_entry(1.0, "workload", until=END - 1),
+        make_entry(
             FAULT_AT,
             "fault",
             "power-loss",
@@ -176,13 +179,13 @@ def timeline() -> tuple[TimelineEntry, ...]:
                 "used_by": list(SERVERS),
             },
         ),
-        TimelineEntry(11.2, "detected"),
-        TimelineEntry(12.0, "fenced", detail={"host": "dbserver-a"}),
-        TimelineEntry(13.9, "takeover", detail={"from": "dbserver-a", "to": "dbserver-b"}),
-        TimelineEntry(24.0, "planned_stop", until=29.0, detail={"servers": list(SERVERS)}),
-        TimelineEntry(46.0, "heal", detail={"fault": "power-loss", "host": "dbserver-a"}),
-        TimelineEntry(END - 0.8, "sweep", detail={"left": []}),
-        TimelineEntry(END - 0.5, "steady", detail={"when": "after", "healthy": True, "active": "dbserver-b"}),
+        make_entry(11.2, "detected"),
+        make_entry(12.0, "fenced", detail={"host": "dbserver-a"}),
+        make_entry(13.9, "takeover", detail={"from": "dbserver-a", "to": "dbserver-b"}),
+        make_entry(24.0, "planned_stop", until=29.0, detail={"servers": list(SERVERS)}),
+        make_entry(46.0, "heal", detail={"fault": "power-loss", "host": "dbserver-a"}),
+        make_entry(END - 0.8, "sweep", detail={"left": []}),
+        make_entry(END - 0.5, "steady", detail={"when": "after", "healthy": True, "active": "dbserver-b"}),
     ]
     for number, clause in enumerate(STEPS):
         detail: dict[str, Any] = {"status": "ok", "who": "system-administrator", "human": clause in PERSONS}
@@ -190,7 +193,7 @@ def timeline() -> tuple[TimelineEntry, ...]:
             detail["answered_by"] = "simulated engineer"
         if clause == REQUIRED_STEPS["backup"]:
             detail["backup"] = WHOLE_BACKUP
-        marks.append(TimelineEntry(20.0 + 4 * number, "step", f"Step {clause[-1]}", clause, 23.0 + 4 * number, detail))
+        marks.append(make_entry(20.0 + 4 * number, "step", f"Step {clause[-1]}", clause, 23.0 + 4 * number, detail))
     return tuple(sorted(marks, key=lambda mark: mark.time))
 
 
@@ -220,7 +223,7 @@ def sound_run() -> RunData:
         "owed": REQUIRED_STEPS,
     }
     records = tuple(sorted((*good, *down), key=lambda record: record.time))
-    return RunData(run, LIMITS, records, timeline(), samples(), final(good), len(records))
+    return RunData(parse_metadata(run), LIMITS, records, timeline(), samples(), final(good), len(records))
 
 
 def limits(**values: Any) -> Callable[[RunData], RunData]:
@@ -230,11 +233,11 @@ def limits(**values: Any) -> Callable[[RunData], RunData]:
 
 def owing(**steps: Any) -> Callable[[RunData], RunData]:
     """Return a function that gives a run other required steps."""
-    return lambda run: replace(run, run={**run.run, "owed": {**run.required_steps._asdict(), **steps}})
+    return lambda run: with_metadata(run, owed={**run.required_steps.to_json(), **steps})
 
 
 def compared(run: RunData, *kinds: str) -> RunData:
     """Add comparisons that found copies of these kinds equal to their sources."""
     detail = {"compared": 100, "in_flux": 0, "seconds": 0.1, "differences": []}
-    marks = (TimelineEntry(1.0, "comparison", kind, detail={"copy": kind, **detail}) for kind in kinds)
+    marks = (make_entry(1.0, "comparison", kind, detail={"copy": kind, **detail}) for kind in kinds)
     return replace(run, timeline=(*run.timeline, *marks))

@@ -7,14 +7,17 @@ from dataclasses import replace
 from lab.results import store
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import LedgerFileWriter
+from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
+from tests.stored_values import store_metadata
 from tests.unit.results.checkers.sound_run import sound_run
 
 
 def write(run_data: RunData) -> store.RunFolderWriter:
     """Write an unjudged run under LAB_RUNS and return its folder."""
-    folder = store.create_run_folder(**{name: value for name, value in run_data.run.items() if name in KEPT})
-    folder.update_run_json(started=run_data.run["started"])
+    kept = {name: value for name, value in run_data.run.to_json().items() if name in KEPT}
+    folder = store.create_run_folder(RunMetadata(procedure=run_data.run.procedure))
+    store_metadata(folder, started=run_data.run.started, **kept)
     ledger = LedgerFileWriter(folder.ledger_path)
     for record in run_data.history:
         ledger.append(record)
@@ -25,7 +28,7 @@ def write(run_data: RunData) -> store.RunFolderWriter:
         folder.append_node_sample(sample)
     folder.write_final_rows(run_data.final or {})
     if run_data.state:
-        folder.write_json("state.json", run_data.state)
+        folder.write_json("state.json", run_data.state.to_json())
     return folder
 
 
@@ -47,7 +50,7 @@ KEPT = (
 def rehearsed(started: str, outage: float, commit: str = "67ba61a4b0") -> store.RunFolderWriter:
     """Store a finished passing run with this start time and longest outage in seconds."""
     folder = write(sound_run())
-    folder.update_run_json(started=started, git={"commit": commit, "changed": False}, machine="2 processors, 24 GiB")
+    store_metadata(folder, started=started, git={"commit": commit, "changed": False}, machine="2 processors, 24 GiB")
     verdict = compute_run_verdict(sound_run())
     folder.save_verdict_and_sign(replace(verdict, figures={**verdict.figures, "outage_s": outage}))
     return folder

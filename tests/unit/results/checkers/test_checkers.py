@@ -11,8 +11,10 @@ import pytest
 from lab.plan.limits import FailoverExpectation
 from lab.results.checkers.judge import CHECKERS, run_checker
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.run_data import NodeStateSample, RunData, TimelineEntry
+from lab.results.run_data import NodeStateSample, RunData
+from lab.results.timeline import TimelineEntry
 from lab.results.verdict import Outcome
+from tests.stored_values import with_detail, with_metadata
 from tests.unit.results.checkers.app_server_run import APP_SERVER_CASES
 from tests.unit.results.checkers.array_run import ARRAY_CASES
 from tests.unit.results.checkers.desktop_run import DESKTOP_CASES
@@ -57,12 +59,12 @@ def without(kind: str, clause: str = "") -> Spoil:
 
 
 def fault(**values: Any) -> Spoil:
-    return marks(lambda mark: replace(mark, detail={**mark.detail, **values}) if mark.kind == "fault" else mark)
+    return marks(lambda mark: with_detail(mark, **values) if mark.kind == "fault" else mark)
 
 
 def step(clause: str, **values: Any) -> Spoil:
     def change(mark: TimelineEntry) -> TimelineEntry:
-        return replace(mark, detail={**mark.detail, **values}) if mark.clause == clause else mark
+        return with_detail(mark, **values) if mark.clause == clause else mark
 
     return marks(change)
 
@@ -144,7 +146,7 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
         "a record is missing",
         records(lambda f: f[1:]),
     ),
-    ("whole-ledger", UNKNOWN, "keys of no run", lambda run: replace(run, run={**run.run, "parameters": {}})),
+    ("whole-ledger", UNKNOWN, "keys of no run", lambda run: with_metadata(run, parameters={})),
     ("lost-operations", FAIL, "a registration is gone", rows("registrations", lambda f: f[1:])),
     ("lost-operations", FAIL, "an invoice is gone", rows("invoices", lambda f: f[:-1])),
     ("lost-operations", UNKNOWN, "no final reads", no_final),
@@ -241,14 +243,14 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
         "steady-state",
         FAIL,
         "sick afterwards",
-        marks(lambda m: replace(m, detail={**m.detail, "healthy": False}) if m.time == END - 0.5 else m),
+        marks(lambda m: with_detail(m, healthy=False) if m.time == END - 0.5 else m),
     ),
     ("steady-state", UNKNOWN, "nobody looked afterwards", marks(lambda m: None if m.time == END - 0.5 else m)),
     (
         "forgotten-faults",
         FAIL,
         "left behind",
-        marks(lambda m: replace(m, detail={"left": ["x"]}) if m.kind == "sweep" else m),
+        marks(lambda m: with_detail(m, left=["x"]) if m.kind == "sweep" else m),
     ),
     ("faults-hit-work", UNKNOWN, "an idle part", fault(used_by=[])),
     ("faults-hit-work", UNKNOWN, "its clients got no answer", fault(used_by=["appserver-3"])),
@@ -312,9 +314,11 @@ def test_an_operation_of_unknown_outcome_is_neither_lost_nor_kept() -> None:
     assert run_checker("refused-stayed-out", CHECKERS["refused-stayed-out"], run).verdict is PASS
 
 
-@pytest.mark.parametrize(("workload", "expected"), [({}, UNKNOWN), ({"locustfile": {}}, Outcome.NOT_CHECKED)])
+@pytest.mark.parametrize(
+    ("workload", "expected"), [({}, UNKNOWN), ({"locustfile": {"has_keys": True}}, Outcome.NOT_CHECKED)]
+)
 def test_a_ledger_that_was_compared_with_no_row_is_no_pass(workload: dict, expected: Outcome) -> None:
-    run = replace(sound_run(), run={**sound_run().run, "parameters": {"run": "other"}, **workload})
+    run = with_metadata(sound_run(), parameters={"run": "other"}, **workload)
     assert CHECKERS["whole-ledger"](run).verdict is expected
 
 

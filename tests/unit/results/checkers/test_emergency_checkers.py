@@ -7,8 +7,8 @@ from dataclasses import replace
 import pytest
 
 from lab.results.checkers.judge import CHECKERS, run_checker
-from lab.results.run_data import TimelineEntry
 from lab.results.verdict import Outcome
+from tests.stored_values import make_entry
 from tests.unit.results.checkers.emergency_run import (
     CHANGE,
     EMERGENCY_CASES,
@@ -56,7 +56,7 @@ def test_a_modified_run_gets_the_expected_finding(checker: str, expected: Outcom
 
 
 def test_a_kept_copy_a_reported_missed_night_and_a_copied_change_pass() -> None:
-    missed = TimelineEntry(8.0, "missed-night", "stale", detail={"concerns": ["the copy is 72.0 hours old"]})
+    missed = make_entry(8.0, "missed-night", "stale", detail={"concerns": ["the copy is 72.0 hours old"]})
     run = also(look(4.0), look(5.0), missed, CHANGE, look(9.0, "COPY2", columns=183))(sound_emergency_run())
     assert run_checker("nightly-copy", CHECKERS["nightly-copy"], run).verdict is Outcome.PASS
 

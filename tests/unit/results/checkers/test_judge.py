@@ -10,9 +10,11 @@ from lab.core.errors import BadInput
 from lab.results.checkers import judge as judging
 from lab.results.checkers.judge import compute_run_verdict, list_applicable_checkers
 from lab.results.history import ClientRequestState
+from lab.results.metadata import RunMetadata, parse_metadata
 from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, verdict_from_dict, worst_outcome
 from tests.mutants.mutations import changed_mark, with_rows, with_samples
+from tests.stored_values import with_metadata
 from tests.unit.results.checkers.app_server_run import told_run, unserved_for_too_long
 from tests.unit.results.checkers.sound_run import BACK_AT, LIMITS, failed, sound_run
 
@@ -28,7 +30,7 @@ def test_a_valid_run_passes_every_checker() -> None:
 
 
 def test_a_run_in_which_nothing_happened_fails() -> None:
-    assert compute_run_verdict(RunData({"procedure": "3.1-one-node"}, LIMITS)).verdict is Outcome.FAIL
+    assert compute_run_verdict(RunData(RunMetadata(procedure="3.1-one-node"), LIMITS)).verdict is Outcome.FAIL
 
 
 def test_a_run_that_no_checker_looked_at_fails() -> None:
@@ -62,9 +64,7 @@ def test_an_unknown_checker_is_bad_input() -> None:
 
 def test_a_list_in_the_run_switches_no_checker_off() -> None:
     run = sound_run()
-    assert list_applicable_checkers(replace(run, run={**run.run, "checkers": ["outage"]})) == list_applicable_checkers(
-        run
-    )
+    assert list_applicable_checkers(with_metadata(run, checkers=["outage"])) == list_applicable_checkers(run)
 
 
 @pytest.mark.parametrize(
@@ -84,7 +84,7 @@ def test_a_list_in_the_run_switches_no_checker_off() -> None:
 def test_checkers_apply_by_what_was_intended_even_without_evidence(
     run: dict[str, str], asked: str, spared: str
 ) -> None:
-    assert {asked, spared} & set(list_applicable_checkers(RunData(run, LIMITS))) == {asked}
+    assert {asked, spared} & set(list_applicable_checkers(RunData(parse_metadata(run), LIMITS))) == {asked}
 
 
 @pytest.mark.parametrize(
@@ -154,13 +154,13 @@ def test_an_overloaded_machine_excuses_a_client_that_was_moved_back_within_twice
 
 def test_a_sites_own_limits_count_as_its_plans() -> None:
     own = replace(LIMITS, rto_s=90.0)
-    run = replace(sound_run(), run={**sound_run().run, "plan_limits": LIMITS.as_dict(), "site_limits": own.as_dict()})
+    run = with_metadata(sound_run(), plan_limits=LIMITS.as_dict(), site_limits=own.as_dict())
     assert "looser" not in str(compute_run_verdict(replace(run, limits=own)).caveats)
     assert "(plan: 90.0)" in compute_run_verdict(replace(run, limits=replace(own, rto_s=91.0))).caveats[0]
 
 
 def test_limits_that_differ_from_the_plans_are_reported() -> None:
-    run = replace(sound_run(), run={**sound_run().run, "plan_limits": LIMITS.as_dict()})
+    run = with_metadata(sound_run(), plan_limits=LIMITS.as_dict())
     assert (
         compute_run_verdict(replace(run, limits=replace(LIMITS, rto_s=1000.0)))
         .caveats[0]
@@ -185,12 +185,14 @@ def test_a_failover_without_a_fault_fails_unless_the_machine_was_overloaded(
     def node_at(time: float) -> str:
         return "dbserver-" + nodes_from[max(start for start in nodes_from if start <= time)]
 
-    run = changed_mark(sound_run(), sound_run().timeline_entries("workload")[0], cpu_pressure=pressure)
+    run = sound_run()
+    if pressure is not None:
+        run = changed_mark(run, run.timeline_entries("workload")[0], cpu_pressure=pressure)
     run = with_samples(run, lambda sample: replace(sample, open=(node_at(sample.time),)))
     verdict = compute_run_verdict(replace(run, limits=LIMITS.with_overrides({"takeover": takeover})), ["takeover"])
     assert verdict.verdict is expected and "without a fault" in verdict.findings[0].summary
 
 
 def test_what_is_left_out_of_the_schema_is_named() -> None:
-    run = replace(sound_run(), run={**sound_run().run, "left_out": ["TABLE OLD_SCANS"]})
+    run = with_metadata(sound_run(), left_out=["TABLE OLD_SCANS"])
     assert "TABLE OLD_SCANS" in str(compute_run_verdict(run).caveats)

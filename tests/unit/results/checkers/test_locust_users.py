@@ -10,6 +10,7 @@ import pytest
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
 from lab.results.history import LOCUST_USER, UNKEYED, ClientRequestState, LedgerRecord
+from lab.results.metadata import parse_metadata
 from lab.results.run_data import RunData
 from lab.results.verdict import Finding
 
@@ -33,7 +34,7 @@ def simulate(answer_payment: Behaviour, *, has_keys: bool = True) -> RunData:
                 records += [sent, replace(sent, time=now, phase=phase, error=None if phase is OK else "HTTP 401")]
     stored = [{"op_key": r.key} for r in records if r.phase in (OK, INFO) and not r.key.endswith(UNKEYED)]
     return RunData(
-        {"site": "clinic", "locustfile": {"has_keys": has_keys}},
+        parse_metadata({"site": "clinic", "locustfile": {"has_keys": has_keys}}),
         Limits(operations=(), servers=("server",), takeover=FailoverExpectation.REQUIRED),
         history=tuple(sorted(records, key=lambda record: record.time)),
         timeline=tuple(entry for entry in sound_run().timeline if entry.kind in ("fault", "workload")),

@@ -9,6 +9,7 @@ from lab.results.checkers.data.operations import NOT_MERGED
 from lab.results.checkers.judge import CHECKERS, run_checker
 from lab.results.history import LOCUST_USER, ClientRequestState, LedgerRecord
 from lab.results.verdict import Finding, Outcome
+from tests.stored_values import with_metadata
 from tests.unit.results.checkers.own_run import sound_own_run
 
 SERVERS = {"a": "appserver-1", "b": "emergency-server", "c": "emergency-server"}  # by the request's key
@@ -25,7 +26,7 @@ def judge(in_main: str, *day: dict[str, Any]) -> tuple[Finding, ...]:
         "operations": [{"op_key": key} for key in in_main],
         "emergency": [{"record": "merged again", "new": 0}, *day],
     }
-    run = replace(run, run={**run.run, "locustfile": {"has_keys": True}}, history=history, final=final)
+    run = replace(with_metadata(run, locustfile={"has_keys": True}), history=history, final=final)
     return tuple(run_checker(name, CHECKERS[name], run) for name in ("emergency-merged", "lost-operations"))
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -13,6 +12,7 @@ from lab.results.checkers.validity import SCHEMA_WITH_USED_BY
 from lab.results.run_data import RunData, load_run_data
 from tests.mutants.catalogue import read_mutants
 from tests.mutants.stored_runner import Result, judge_mutants, only_killers, passed_runs
+from tests.stored_values import with_metadata
 from tests.unit.results.checkers.app_server_run import told_run
 from tests.unit.results.checkers.array_run import sound_array_run
 from tests.unit.results.checkers.desktop_run import sound_desktop_run
@@ -27,7 +27,7 @@ from tests.unit.results.checkers.stored_run import write
 
 def of(procedure: str, run: RunData, *checkers: str) -> RunData:
     """Return the run as one of this procedure, judged by these checkers."""
-    return replace(run, run={**run.run, "procedure": procedure, "limits": run.limits.as_dict(), "checkers": checkers})
+    return with_metadata(run, procedure=procedure, limits=run.limits.as_dict(), checkers=checkers)
 
 
 def stories() -> Sequence[RunData]:
@@ -36,7 +36,7 @@ def stories() -> Sequence[RunData]:
     return (
         of(
             "3.1-one-node",
-            replace(sound_run(), run={**sound_run().run, "schema": SCHEMA_WITH_USED_BY}),
+            with_metadata(sound_run(), schema=SCHEMA_WITH_USED_BY),
             "faults-hit-work",
         ),
         sound_run(),
@@ -70,7 +70,7 @@ def results(tmp_path_factory: pytest.TempPathFactory) -> list[Result]:
         for story in stories():
             folder = write(story)
             folder.save_verdict_and_sign(
-                compute_run_verdict(load_run_data(folder.path), checkers=story.run.get("checkers"))
+                compute_run_verdict(load_run_data(folder.path), checkers=story.run.other_keys.get("checkers"))
             )
         recordings = [unpack(name, tmp_path_factory.mktemp(name)) for name in ("takeover", "reads", "site-failover")]
         return judge_mutants([*passed_runs(), *recordings])

@@ -13,10 +13,13 @@ from lab.results.checkers.availability import AvailabilityState, compute_availab
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.checkers.outage import check_no_failures, check_outage_within_limits
 from lab.results.history import PROBE, ClientRequestState, LedgerRecord, filter_write_request_records
+from lab.results.metadata import RunMetadata, parse_metadata
 from lab.results.report.phases import list_recovery_milestones
 from lab.results.report.table import list_notes
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.timeline import TimelineEntry
 from lab.results.verdict import Outcome
+from tests.stored_values import make_entry
 
 OUT, WARDS, EMERGENCY = "appserver-1", "appserver-2", "emergency-server"
 about = partial(pytest.approx, abs=0.15)
@@ -56,10 +59,10 @@ def down(home: str, start: float, end: float, then: str = "") -> list[LedgerReco
 def run(records: list[LedgerRecord], *marks: TimelineEntry, **limits: float) -> RunData:
     ledger = sorted(records, key=lambda record: record.time)
     run_data = RunData(
-        {"parameters": {"groups": {OUT: "outpatient", WARDS: "inpatient"}}},
+        parse_metadata({"parameters": {"groups": {OUT: "outpatient", WARDS: "inpatient"}}}),
         Limits(**limits),
         tuple(filter_write_request_records(ledger)),
-        (TimelineEntry(0, "workload", until=60), TimelineEntry(10, "fault"), *marks),
+        (make_entry(0, "workload", until=60), make_entry(10, "fault"), *marks),
         probes=tuple(record for record in ledger if record.operation == PROBE),
     )
     assert [
@@ -102,16 +105,16 @@ def test_a_group_that_is_not_served_at_the_end_fails_without_a_figure(wards: lis
 @pytest.mark.parametrize(
     ("since", "mark", "outage", "planned"),
     [
-        (20, TimelineEntry(30, "step", until=31, detail={"status": "ok"}), 0, 28),
-        (20, TimelineEntry(40, "loss"), 28, 0),
-        (20, TimelineEntry(30, "step", until=31, detail={"status": "failed"}), 28, 0),
-        (12, TimelineEntry(30, "step", until=31, detail={"status": "ok"}), 36, 0),
+        (20, make_entry(30, "step", until=31, detail={"status": "ok"}), 0, 28),
+        (20, make_entry(40, "loss"), 28, 0),
+        (20, make_entry(30, "step", until=31, detail={"status": "failed"}), 28, 0),
+        (12, make_entry(30, "step", until=31, detail={"status": "ok"}), 36, 0),
     ],
     ids=["as planned", "a loss in it", "a failed step in it", "the outage was under way"],
 )
 def test_a_planned_stop_is_an_outage_if_something_has_failed(since, mark, outage, planned) -> None:
     figures = check_outage_within_limits(
-        run(down(OUT, since, 48) + served(WARDS), TimelineEntry(19.5, "planned_stop", until=49), mark)
+        run(down(OUT, since, 48) + served(WARDS), make_entry(19.5, "planned_stop", until=49), mark)
     ).figures
     assert (figures["outage_s"], figures["planned_s"]) == about((outage, planned))
     assert figures["simulated"] == (outage > 0 and mark.kind == "step")
@@ -166,14 +169,14 @@ def test_a_cashiers_pc_that_fails_is_no_fallback() -> None:
 
 
 def test_two_stops_in_a_row_are_both_planned() -> None:
-    stops = TimelineEntry(20, "planned_stop", until=30), TimelineEntry(31, "planned_stop", until=45)
+    stops = make_entry(20, "planned_stop", until=30), make_entry(31, "planned_stop", until=45)
     figures = check_outage_within_limits(run(down(OUT, 20, 45) + served(WARDS), *stops)).figures
     assert (figures["outage_s"], figures["planned_s"]) == about((1, 24))
 
 
 @pytest.mark.parametrize("limits, outcome", [({}, Outcome.NOT_CHECKED), ({"failed_attempts": 0}, Outcome.PASS)])
 def test_attempts_that_fail_after_a_planned_stop_began_are_reported(limits, outcome) -> None:
-    entries = TimelineEntry(20, "planned_stop", until=50), TimelineEntry(30, "loss")
+    entries = make_entry(20, "planned_stop", until=50), make_entry(30, "loss")
     finding = check_no_failures(run(down(OUT, 30, 32.4) + served(WARDS), *entries, **limits))
     assert finding.summary.startswith("12 attempts failed")
     assert finding.verdict is outcome
@@ -181,7 +184,7 @@ def test_attempts_that_fail_after_a_planned_stop_began_are_reported(limits, outc
 
 @pytest.mark.parametrize("healed_at, is_said", [(16, True), (30, False)])
 def test_an_outage_that_ends_with_the_tests_repair_says_so(healed_at: float, is_said: bool) -> None:
-    run_data = run(down(OUT, 10, 18) + served(WARDS), TimelineEntry(healed_at, "heal"))
+    run_data = run(down(OUT, 10, 18) + served(WARDS), make_entry(healed_at, "heal"))
     notes = " ".join(list_notes(compute_run_verdict(run_data, checkers=["outage"])))
     assert ("the test removed the fault" in notes) == is_said
 
@@ -190,5 +193,5 @@ def test_an_outage_that_ends_with_the_tests_repair_says_so(healed_at: float, is_
 def test_wards_that_must_wait_get_no_credit_for_a_fallback_with_the_same_operations(server, fallback) -> None:
     records = down(OUT, 10, 50) + down(WARDS, 10, 50) + served(server, 18, 50)
     run_data = run([replace(r, operation="register") if r.operation == "admit" else r for r in records])
-    outpatients, wards = compute_availability(replace(run_data, run={"must_wait": {fallback: [WARDS]}}))
+    outpatients, wards = compute_availability(replace(run_data, run=RunMetadata(must_wait={fallback: [WARDS]})))
     assert (outpatients.longest_outage.seconds, wards.longest_outage.seconds) == about((8, 40))

@@ -10,6 +10,7 @@ import pytest
 
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
 from lab.results.history import READ, ClientRequestState, LedgerRecord
+from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData, load_run_data
 from lab.results.verdict import Outcome
 from lab.training.dossier.pseudonyms import (
@@ -59,14 +60,19 @@ READ_CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("right-answers", Outcome.FAIL, "must not be shown", shifted(-500)),
     ("right-answers", Outcome.PASS, " 0 wrong", in_doubt),
     ("right-answers", Outcome.UNKNOWN, "no record", lambda run: replace(run, state=None)),
-    ("right-answers", Outcome.NOT_CHECKED, "change", lambda run: replace(run, run={"purpose": "change"})),
+    ("right-answers", Outcome.NOT_CHECKED, "change", lambda run: replace(run, run=RunMetadata(purpose="change"))),
     ("reads-answered", Outcome.FAIL, "500", failing("500", 1)),
     ("reads-answered", Outcome.FAIL, "timeout", failing("timeout", 3)),
     ("reads-answered", Outcome.FAIL, "404", failing("404", 1, outage=True)),
     ("reads-answered", Outcome.PASS, " 0 failed", failing("503", 2)),
     ("reads-answered", Outcome.PASS, " 0 failed", failing("503", 9, outage=True)),
-    ("reads-answered", Outcome.UNKNOWN, "no record", lambda run: replace(run, run={"reads": True}, reads=())),
-    ("reads-answered", Outcome.NOT_CHECKED, "no record", lambda run: replace(run, run={"site": "clinic"}, reads=())),
+    ("reads-answered", Outcome.UNKNOWN, "no record", lambda run: replace(run, run=RunMetadata(reads=True), reads=())),
+    (
+        "reads-answered",
+        Outcome.NOT_CHECKED,
+        "no record",
+        lambda run: replace(run, run=RunMetadata(site="clinic"), reads=()),
+    ),
 ]
 
 

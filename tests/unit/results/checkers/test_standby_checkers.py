@@ -12,11 +12,7 @@ from lab.rehearsal.scenario import Scenario
 from lab.results.checkers.availability import AvailabilityState, compute_availability
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
 from lab.results.failovers import (
-    FAILOVER,
     LAG_SAMPLES,
-    NEW_PRIMARY,
-    OLD_PRIMARY,
-    RAISED_SEQUENCES,
     SITE_SAMPLES,
     idempotency_key_for_reentry,
     list_operations_lost_in_failovers,
@@ -24,9 +20,10 @@ from lab.results.failovers import (
 from lab.results.history import ClientRequestState, LedgerRecord, first_success_per_operation
 from lab.results.report.page import render_report_html
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
 from tests.mutants.mutant import Plant
-from tests.mutants.mutations import changed_mark, with_marks, with_records, with_rows
+from tests.mutants.mutations import changed_mark, with_marks, with_records, with_rows, with_state
 from tests.mutants.stored import standby as mutants
 from tests.replica.recount import recount
 from tests.unit.results.checkers.recorded import recorded, unpack
@@ -37,11 +34,11 @@ PASS, FAIL, UNKNOWN = Outcome.PASS, Outcome.FAIL, Outcome.UNKNOWN
 
 def with_listed_key(run: RunData, kind: str, field: str, key: str) -> RunData:
     (mark,) = run.timeline_entries(kind)
-    return changed_mark(run, mark, **{field: [*mark.detail[field], key]})
+    return changed_mark(run, mark, **{field: [*getattr(mark.detail, field), key]})
 
 
 def lose_the_first_operation(run: RunData) -> RunData:
-    run = with_listed_key(run, FAILOVER, "lost", first_success_per_operation(run.history)[0].key)
+    run = with_listed_key(run, Kind.SITE_FAILOVER, "lost", first_success_per_operation(run.history)[0].key)
     return replace(run, limits=replace(run.limits, rpo_s=3600))
 
 
@@ -53,7 +50,7 @@ def skip_one_reentry(run: RunData) -> RunData:
 def commit_on_old_primary(run: RunData, told: ClientRequestState) -> RunData:
     sent = LedgerRecord(run.faults[0].time, ClientRequestState.INVOKE, "desk", "charge", "unanswered", 1, "appserver-1")
     run = with_records(run, (*run.history, sent, replace(sent, phase=told)))
-    return with_listed_key(run, OLD_PRIMARY, "extra", sent.key)
+    return with_listed_key(run, Kind.OLD_PRIMARY, "extra", sent.key)
 
 
 def never_see_the_standby_open(run: RunData) -> RunData:
@@ -68,18 +65,22 @@ def sample_another_site(run: RunData) -> RunData:
 
 def without_prices(run: RunData) -> RunData:
     """Remove the prices, which state.json lacks if every row that refers to them is lost."""
-    state, empty = run.states_before_and_after, {"before": [], "after": [], "unchanged": 0}
-    return replace(run, state={**state, "tables": {**state["tables"], "price_list": empty}})
+    return with_state(run, ("tables", "price_list"), {"before": [], "after": [], "unchanged": 0})
 
 
 CASES: list[tuple[str, Outcome, str, Plant]] = [
     ("lost-operations", FAIL, "the default limit", lambda run: replace(run, limits=Limits())),
-    ("lost-operations", FAIL, "no failover", lambda run: with_marks(run, FAILOVER, lambda mark: None)),
+    ("lost-operations", FAIL, "no failover", lambda run: with_marks(run, Kind.SITE_FAILOVER, lambda mark: None)),
     ("lost-operations", FAIL, "not the last ones", lose_the_first_operation),
     ("right-data", FAIL, "listed as lost, but stored", lose_the_first_operation),
-    ("failover-losses", UNKNOWN, "no failover", lambda run: with_marks(run, FAILOVER, lambda mark: None)),
+    ("failover-losses", UNKNOWN, "no failover", lambda run: with_marks(run, Kind.SITE_FAILOVER, lambda mark: None)),
     ("failover-losses", FAIL, "not entered again", skip_one_reentry),
-    ("failover-losses", FAIL, "only on the standby", lambda run: with_listed_key(run, OLD_PRIMARY, "missing", "key")),
+    (
+        "failover-losses",
+        FAIL,
+        "only on the standby",
+        lambda run: with_listed_key(run, Kind.OLD_PRIMARY, "missing", "key"),
+    ),
     ("failover-losses", PASS, "unknown outcome", lambda run: commit_on_old_primary(run, ClientRequestState.INFO)),
     (
         "failover-losses",
@@ -132,15 +133,16 @@ def test_lifting_the_time_limits_allows_no_loss() -> None:
 
 
 def test_a_second_site_that_was_not_compared_is_unknown() -> None:
-    run = mutants.with_reading(recorded(RECORDING), NEW_PRIMARY, "dr", services={})
+    run = mutants.with_reading(recorded(RECORDING), Kind.NEW_PRIMARY, "dr", services={})
     assert CHECKERS["copy-contents"].applies(run)
     assert run_checker("copy-contents", CHECKERS["copy-contents"], run).verdict is UNKNOWN
 
 
 def test_declared_sequences_and_modified_servers_are_caveats() -> None:
-    run = mutants.with_reading(recorded(RECORDING), RAISED_SEQUENCES, raised={"LIS.SHORT": 0}, by_hand=["LIS.SHORT"])
-    state = run.states_before_and_after
-    run = replace(run, state={**state, "servers": {**state["servers"], "modified": {"dbserver-a": ["/etc/fstab"]}}})
+    run = mutants.with_reading(
+        recorded(RECORDING), Kind.RAISED_SEQUENCES, raised={"LIS.SHORT": 0}, by_hand=["LIS.SHORT"]
+    )
+    run = with_state(run, ("servers", "modified"), {"dbserver-a": ["/etc/fstab"]})
     verdict = compute_run_verdict(run, checkers=["new-primary"])
     assert verdict.verdict is PASS
     assert "LIS.SHORT" in str(verdict.caveats) and "dbserver-a differed from its image" in str(verdict.caveats)

@@ -14,10 +14,11 @@ import pytest
 
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.run_data import FILES, Row, RunData, TimelineEntry, load_run_data
+from lab.results.run_data import FILES, Row, RunData, load_run_data
 from lab.results.verdict import Outcome
 from tests.mutants.generated import random_changes
 from tests.mutants.mutations import acknowledged_state_row, changed_data, data, with_data, with_records, with_state
+from tests.stored_values import make_entry
 from tests.unit.results.checkers.recorded import recorded, unpack
 
 Spoil = Callable[[RunData], RunData]
@@ -35,7 +36,7 @@ def column(table: str, name: str, change: Callable[[Any], Any], *sides: str) -> 
 
 def fact(server: str, part_of_its_name: str, value: str | None) -> Spoil:
     def spoil(run: RunData) -> RunData:
-        name = min(name for name in run.states_before_and_after["servers"]["after"][server] if part_of_its_name in name)
+        name = min(name for name in run.states_before_and_after.servers.after[server] if part_of_its_name in name)
         return with_state(run, ("servers", "after", server, name), value)
 
     return spoil
@@ -79,7 +80,7 @@ def no_state(run: RunData) -> RunData:
 def old_spare(run: RunData) -> RunData:
     for when in ("before", "after"):
         run = with_state(run, ("servers", when, "appserver-3", "release"), "old")
-    move = TimelineEntry(9.0, "address_change", detail={"desks_of": "appserver-1", "to": "appserver-3"})
+    move = make_entry(9.0, "address_change", detail={"desks_of": "appserver-1", "to": "appserver-3"})
     return replace(run, timeline=(*run.timeline, move))
 
 
@@ -164,7 +165,7 @@ STATE_CASES: list[tuple[str, Outcome, str, Spoil]] = [
         "own-evidence",
         UNKNOWN,
         "wall clock",
-        lambda run: with_state(run, ("unix",), run.states_before_and_after["unix"] + 42),
+        lambda run: with_state(run, ("unix",), run.states_before_and_after.unix + 42),
     ),
 ]
 
@@ -216,7 +217,8 @@ def test_a_file_of_another_run_is_reported(name: str, tmp_path: Path) -> None:
     "forged", [{"limits": {"rto_s": 1000}}, {"purpose": "drill"}, {"schema": 2}, {"digests": {}}], ids=str
 )
 def test_no_value_can_be_written_into_a_finished_run(forged: Row, tmp_path: Path) -> None:
-    (unpack("takeover", tmp_path) / "run.json").write_text(json.dumps({**recorded().run, **forged}))
+    path = unpack("takeover", tmp_path) / "run.json"
+    path.write_text(json.dumps({**json.loads(path.read_bytes()), **forged}))
     finding = compute_run_verdict(load_run_data(tmp_path)).finding_of_checker("own-evidence")
     assert finding and finding.verdict is FAIL
 

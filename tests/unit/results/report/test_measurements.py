@@ -13,6 +13,7 @@ from lab.results import store
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.report.measurements import format_measured_times
 from lab.results.run_data import RunData
+from tests.stored_values import with_metadata
 from tests.unit.results.checkers.sound_run import PERSONS, sound_run
 from tests.unit.results.checkers.stored_run import write
 
@@ -54,7 +55,7 @@ def test_a_run_that_failed_gives_no_times() -> None:
 def test_engines_are_not_mixed() -> None:
     story = sound_run()
     _stored(story)
-    _stored(replace(story, run={**story.run, "engine": "oracle-xe", "trigger": "freeze"}))
+    _stored(with_metadata(story, engine="oracle-xe", trigger="freeze"))
     with pytest.raises(BadInput, match="several database engines"):
         _times()
 

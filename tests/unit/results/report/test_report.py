@@ -16,10 +16,12 @@ from lab.cli import main
 from lab.cli.commands import report
 from lab.results import store
 from lab.results.checkers.judge import compute_run_verdict
+from lab.results.metadata import RunMetadata
 from lab.results.report.page import render_report_html
 from lab.results.report.table import format_verdict_as_table_row, print_verdicts
-from lab.results.run_data import RunData, TimelineEntry, load_run_data
+from lab.results.run_data import RunData, load_run_data
 from lab.results.verdict import Verdict
+from tests.stored_values import make_entry, with_detail, with_metadata
 from tests.unit.results.checkers.sound_run import sound_run
 from tests.unit.results.checkers.stored_run import write
 
@@ -94,16 +96,16 @@ def test_the_page_needs_no_network_and_shows_every_step_checker_and_figure() -> 
 def test_the_page_names_the_image_that_the_verdict_is_about() -> None:
     run = sound_run()
     assert "oracle@sha256:1" in render_report_html(
-        replace(run, run={**run.run, "image": "oracle@sha256:1"}), compute_run_verdict(run)
+        with_metadata(run, image="oracle@sha256:1"), compute_run_verdict(run)
     )
 
 
 def test_a_hostile_name_is_escaped_everywhere() -> None:
     run = sound_run()
-    mark = TimelineEntry(21.0, "fault", HOSTILE, detail={"fault": HOSTILE, "host": HOSTILE})
-    step = TimelineEntry(55.0, "step", HOSTILE, HOSTILE, 56.0, {"status": HOSTILE, "answered_by": HOSTILE})
+    mark = make_entry(21.0, "fault", HOSTILE, detail={"fault": HOSTILE, "host": HOSTILE})
+    step = make_entry(55.0, "step", HOSTILE, HOSTILE, 56.0, {"status": HOSTILE, "answered_by": HOSTILE})
     history = tuple(replace(r, server=HOSTILE, error=HOSTILE) if r.time > 40 else r for r in run.history)
-    bad = replace(run, timeline=(*run.timeline, mark, step), history=history, run={**run.run, "engine": HOSTILE})
+    bad = replace(with_metadata(run, engine=HOSTILE), timeline=(*run.timeline, mark, step), history=history)
     page = render_report_html(bad, compute_run_verdict(bad))
     assert "<script" not in page
     assert "<b x=" not in page
@@ -111,7 +113,7 @@ def test_a_hostile_name_is_escaped_everywhere() -> None:
 
 
 def test_a_nearly_empty_run_still_gets_a_report() -> None:
-    run = RunData({"procedure": "gone", "engine": "none"}, sound_run().limits)
+    run = RunData(RunMetadata(procedure="gone", engine="none"), sound_run().limits)
     page = render_report_html(run, compute_run_verdict(run))
     assert "Why it did not pass" in page
 
@@ -125,10 +127,7 @@ def test_the_table_says_what_was_not_measured() -> None:
 
 def test_load_sensitive_failures_show_the_machine_load() -> None:
     run = sound_run()
-    busy = tuple(
-        replace(mark, detail={**mark.detail, "cpu_pressure": 0.67}) if mark.kind == "workload" else mark
-        for mark in run.timeline
-    )
+    busy = tuple(with_detail(mark, cpu_pressure=0.67) if mark.kind == "workload" else mark for mark in run.timeline)
     passed = compute_run_verdict(replace(run, timeline=busy))
     lost = compute_run_verdict(replace(run, timeline=busy, final={**(run.final or {}), "registrations": ()}))
     slow = compute_run_verdict(replace(run, timeline=busy, limits=run.limits.with_overrides({"rto_s": 0.001})))
@@ -155,7 +154,7 @@ def test_each_finding_is_listed_once_under_six_headings(
 ) -> None:
     monkeypatch.setenv("LAB_LANG", language)
     run = sound_run()
-    verdict = compute_run_verdict(replace(run, run={**run.run, "assertion": "wrong node", "problem": "interrupted"}))
+    verdict = compute_run_verdict(with_metadata(run, assertion="wrong node", problem="interrupted"))
     groups = re.findall(r'scope="rowgroup"[^>]*>(.*?)</th>(.*?)</tbody>', render_report_html(run, verdict), re.DOTALL)
     listed: dict[str, list[str]] = {}
     for heading, rows in groups:

@@ -16,6 +16,7 @@ from lab.results.report.merge import import_runs_and_pick_per_rehearsal
 from lab.results.report.page import write_report
 from lab.results.report.trend import compare_outage_with_previous_run, trends_by_rehearsal
 from lab.results.verdict import Finding, Outcome
+from tests.stored_values import store_metadata
 from tests.unit.results.checkers.stored_run import rehearsed
 
 
@@ -61,7 +62,7 @@ def part(runs: Path, number: int, trigger: str, red: str = "", hour: int = 4, **
         verdict = replace(verdict, verdict=Outcome.FAIL, findings=(Finding(red, Outcome.FAIL, "no"),))
     if red in ("starved", "unknown"):
         verdict = replace(verdict, verdict=Outcome.UNKNOWN, findings=(), starved=red == "starved")
-    folder.update_run_json(trigger=trigger, wanted=WANTED, **run)
+    store_metadata(folder, trigger=trigger, wanted=WANTED, **run)
     if "state" in run:  # it was killed
         for name in ("verdict.json", "seal.json"):
             (folder.path / name).unlink()
@@ -76,7 +77,7 @@ def test_shards_merge_into_one_table_in_suite_order(runs: Path) -> None:
     for _ in range(2):  # the second time, there is nothing to copy
         assert main(["report", "--merge", *parts]) == 0
         assert len(store.stored_runs()) == 2
-    assert [run.run["trigger"] for run in import_runs_and_pick_per_rehearsal([*map(Path, parts)])[0]] == [
+    assert [run.run.trigger for run in import_runs_and_pick_per_rehearsal([*map(Path, parts)])[0]] == [
         "kill-database",
         "freeze",
     ]

@@ -1,5 +1,6 @@
 import json
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -9,8 +10,10 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.replica.configuration import hash_configuration_parts
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import LedgerFileWriter, read_ledger
+from lab.results.metadata import parse_metadata
 from lab.results.run_data import load_run_data
 from lab.results.store import RunFolderWriter
+from tests.stored_values import store_metadata
 from tests.unit.results.checkers.recorded import unpack
 
 
@@ -34,20 +37,19 @@ def recording(name: str = "takeover") -> RunFolderWriter:
     with closing(LedgerFileWriter(path / "history.jsonl")) as ledger:  # adds the hash chain, which recordings may lack
         for record in records:
             ledger.append(record)
-    run = json.loads((path / "run.json").read_bytes())
-    return RunFolderWriter(
-        path, {key: run[key] for key in run if key not in ("digests", "finished")} | {"state": "running"}
-    )
+    run = parse_metadata(json.loads((path / "run.json").read_bytes()))
+    return RunFolderWriter(path, replace(run, digests=None, finished="", state="running"))
 
 
 def ended(folder: RunFolderWriter, plan=None, **values) -> Path:
     """Judge and seal a run, by default with the current plan and configuration."""
-    folder.update_run_json(
+    store_metadata(
+        folder,
         **{
             "plan_hash": read_emergency_plan().hash,
             "configuration": hash_configuration_parts(make_settings()),
             **values,
-        }
+        },
     )
     folder.write_json("plan.json", read_emergency_plan().clause_texts_by_id() | (plan or {}))
     folder.save_verdict_and_sign(compute_run_verdict(load_run_data(folder.path)))

@@ -83,7 +83,7 @@ def test_chinese_forms_have_no_english_and_no_patient(original: Path) -> None:
     assert english <= {"Oracle", "PostgreSQL", "SQL", "Data", "Pump", "ISO", "HIPAA"}
     assert "2026年12月25日 11:36:42" in text
     patients, everything = (
-        recorded().states_before_and_after["tables"]["patients"]["after"],
+        recorded().states_before_and_after.tables["patients"].after,
         text + records(original / "run"),
     )
     personal = {row[name] for row in patients for name in ("name", "id_number", "phone", "address") if row[name]}
@@ -214,7 +214,7 @@ def test_a_day_keeps_its_failure_with_the_action_the_retest_and_the_revision(tmp
 
 def test_a_drill_has_its_trainee_and_commands_without_passwords(tmp_path: Path) -> None:
     run = ended(write(sound_run()), purpose="drill")
-    at = datetime.fromisoformat(sound_run().run["started"]).timestamp() + 20
+    at = datetime.fromisoformat(sound_run().run.started).timestamp() + 20
     events = [[at, "typed", "dbserver-a", "\x1b sqlplus his/tiger@db"]] * 70  # more than a page in one cell
     mark = {"solved": True, "passed": False, "points": 55, "hints": 2, "missed": ["3.1-one-A"], "early": []}
     entry = {"who": "Ann Lee", "drill": "asleep", "run": str(run), "events": events, "standstill_s": 9, **mark}

@@ -14,11 +14,13 @@ import pytest
 from lab.core.settings import PROJECT
 from lab.core.text import Language, local
 from lab.results.checkers.judge import compute_run_verdict
-from lab.results.run_data import RunData, TimelineEntry
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from lab.training.dossier.events import NOT_LOGGED, describe_timeline_entry
 from lab.training.dossier.run_summary import RunSummary
 from lab.training.dossier.wording import WORDING
 from lab.training.drills.words import EVENTS
+from tests.stored_values import make_entry
 from tests.unit.results.checkers.sound_run import sound_run
 
 parse = cache(ast.parse)
@@ -63,6 +65,10 @@ class KindFinder:
             return [node.value]
         if isinstance(node, ast.IfExp):
             return self.values_of(node.body, function) + self.values_of(node.orelse, function)
+        if isinstance(node, ast.Attribute) and ast.unparse(node.value) == "Kind":
+            return [getattr(Kind, node.attr)]
+        if isinstance(node, ast.Call) and ast.unparse(node.func) == "EntryKind":
+            return self.values_of(node.args[0], function)
         if ast.unparse(node) == "event.kind":  # copied from a line of a log
             parsed = {"record_cluster_events": "ClusterEvent"}.get(function.name, "DrillTimelineEvent")
             return list(self.passed_to(parsed))
@@ -137,13 +143,15 @@ def test_entries_are_described_by_what_they_record() -> None:
         ("change", "standby-transport-stopped", {"host": "standby-server"}, "stops the redo transport"),
         ("step", "", {"status": "ok"}, "run by the lab"),
     ]:
-        assert text in describe_timeline_entry(summary, TimelineEntry(1, kind, name, detail=detail))
+        assert text in describe_timeline_entry(summary, make_entry(1, kind, name, detail=detail))
 
 
 def test_every_text_can_be_filled_in() -> None:
     summary, detail = summarise(sound_run()), {"to": "dr", "desks_of": "appserver-1", "change": "3 to 2"}
+    detail |= {"lost": [], "services": {}, "wanted": "refused", "said": "no"}
     for key in (key for key in WORDING if key.startswith("mark.")):
-        text = describe_timeline_entry(summary, TimelineEntry(1, *key.split(".")[1:], detail=detail))
+        status = 2 if key == "mark.attempt" else "ok"
+        text = describe_timeline_entry(summary, make_entry(1, *key.split(".")[1:], detail={**detail, "status": status}))
         assert local(text, Language.ZH) != text and "recorded as" not in text
 
 

@@ -60,7 +60,7 @@ def test_a_run_ends_unsealed_where_the_key_is_unusable(capsys: pytest.CaptureFix
     signing_key()
     signing_key_path().write_text("damaged")
     finished(STORY)
-    assert "signing key" in store.stored_runs()[0].run["unsealed"] and signing_key_path().read_text() == "damaged"
+    assert "signing key" in store.stored_runs()[0].run.unsealed and signing_key_path().read_text() == "damaged"
     assert main(["check"]) == 2 and "NOT SEALED" in capsys.readouterr().out
 
 

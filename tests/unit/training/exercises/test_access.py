@@ -14,6 +14,7 @@ import httpx
 import pytest
 
 from lab.core.errors import MachineNotReady
+from lab.results.timeline import Kind
 from lab.training.exercises.coordinator import ExerciseCoordinator
 from lab.training.exercises.folder import ExerciseFolder
 from lab.training.exercises.server import bind_web_server_socket, serve_exercise_pages
@@ -50,7 +51,7 @@ def test_a_second_scan_is_the_same_seat_and_its_cookie_is_guarded(room: Exercise
         room.browser.get(url).headers["set-cookie"] for url in (address, address[:-4] + address[-4:].upper())
     )
     assert first == second and all(word in first for word in ("Secure", "HttpOnly", "SameSite=lax", "Max-Age"))
-    assert len(room.exercise.timeline.marks_of_kind("joined")) == 1
+    assert len(room.exercise.timeline.marks_of_kind(Kind.JOINED)) == 1
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,8 @@ from lab.cli import main
 from lab.core.settings import runs_root_folder
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
 from lab.results.checkers.judge import compute_run_verdict
-from lab.results.run_data import TimelineEntry, load_run_data
+from lab.results.run_data import load_run_data
+from lab.results.timeline import TimelineEntry
 from lab.training.dossier.exercise_results import build_result_tables
 from lab.training.exercises.folder import ExerciseFolder
 from tests.unit.results.checkers.exercise_run import (
@@ -68,8 +69,8 @@ def held(year: int, pace: float, *more: TimelineEntry) -> Path:
     folder.path = folder.path.rename(_place(year))
     folder.timeline = list(load_run_data(folder.path).timeline)
     folder.add_to_timeline(*told, *phase_marks(told), *more)
-    setting = {**SETTING, "hospital": "仁和医院", "place": "第一会议室"}
-    limits = {**folder.run["limits"], "rto_s": 900, "level_changes": CHANGES}
+    setting = {**SETTING.to_json(), "hospital": "仁和医院", "place": "第一会议室"}
+    limits = {**folder.run.limits, "rto_s": 900, "level_changes": CHANGES}
     return ended(folder, purpose="exercise", exercise=setting, limits=limits, started=f"{year}-03-05T06:00:00+00:00")
 
 

@@ -12,7 +12,9 @@ import pytest
 from lab.core.wait import deliberate_sleep_async, wait_until
 from lab.plan.limits import Limits
 from lab.results.checkers.validity import check_whole_ledger
+from lab.results.metadata import parse_metadata
 from lab.results.run_data import RunData
+from lab.results.timeline import Kind
 from lab.training.exercises.coordinator import ExerciseCoordinator
 from lab.training.exercises.players import SimulatedParticipants
 from lab.training.exercises.state import ExerciseStage, SystemInUse
@@ -26,7 +28,9 @@ def staff(room: ExerciseDriver) -> list[tuple[str, int]]:
 
 def assert_whole(room: ExerciseDriver) -> None:
     rows = tuple({"op_key": key} for system in room.systems.values() for key in system.rows)
-    run = RunData({"parameters": {"run": RUN[:8]}}, Limits(), tuple(room.ledger), final={"operations": rows})
+    run = RunData(
+        parse_metadata({"parameters": {"run": RUN[:8]}}), Limits(), tuple(room.ledger), final={"operations": rows}
+    )
     assert check_whole_ledger(run).verdict == "pass"
 
 
@@ -94,10 +98,10 @@ def test_levels_are_declared_by_name_and_in_the_order_of_the_plan(room: Exercise
 def test_a_patient_counts_as_served_again_only_after_the_switch(room: ExerciseDriver) -> None:
     room.inject()
     room.serve("records-1")
-    assert room.exercise.timeline.marks_of_kind("served") == []
+    assert room.exercise.timeline.marks_of_kind(Kind.SERVED) == []
     assert room.declare(2) == room.do("information-centre-1", "tell") == ""
     room.serve("records-1")
-    assert [entry.name for entry in room.exercise.timeline.marks_of_kind("served", "3 to 2")] == ["records-1"]
+    assert [entry.name for entry in room.exercise.timeline.marks_of_change(Kind.SERVED, "3 to 2")] == ["records-1"]
 
 
 def test_missing_or_duplicate_paper_forms_are_shown(room: ExerciseDriver) -> None:
@@ -126,12 +130,12 @@ def test_injects_ticks_and_feedback_reach_their_readers_as_text(room: ExerciseDr
     room.do("nurse-1", "handle", number=0, said="不归我管")
     room.do("cashier-2", "handle", number=0, said="对账后退费")
     assert "两次" not in room.page("cashier-1") and [
-        entry.name for entry in room.exercise.timeline.marks_of_kind("handled")
+        entry.name for entry in room.exercise.timeline.marks_of_kind(Kind.HANDLED)
     ] == ["cashier-2"]
     assert room.do("observer-1", "tick", about="cashier", item="serve"), "the other observer has the cashiers"
     for kept in ("yes", "no"):
         assert room.do("observer-2", "tick", about="cashier", item="serve", kept=kept) == ""
-    assert [tick.detail["kept"] for tick in room.exercise.timeline.latest_checklist_ticks()] == [False]
+    assert [tick.detail.kept for tick in room.exercise.timeline.latest_checklist_ticks()] == [False]
     assert room.page("observer-2").count('aria-pressed="true"') == 1
 
 
