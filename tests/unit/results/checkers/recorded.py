@@ -20,6 +20,7 @@ def unpack(name: str, folder: Path) -> Path:
     name: `failover` (3.1-one-node, the database killed), `desktop` (3.3.1-desktop), or `reads` (part of a failover on
     an overloaded machine, without probes and with a reconstructed state: only for the checkers of lookups).
     `site-failover` is dr-failover after 30 seconds without transport; its ledger's hash chain was removed for size.
+    `version-2.1` is a failover as that version stored it, with its verdict and seal. Never record it again.
     """
     with tarfile.open(Path(__file__).with_name(f"{name}.tar.xz")) as archive:
         archive.extraction_filter = getattr(tarfile, "data_filter", None)  # Debian 12's Python has none
