@@ -127,7 +127,7 @@ def test_a_broken_program_is_timed_by_the_probe_that_waited_for_it(tmp_path: Pat
     run = stored(tmp_path / "run", 0.03)
     (run.path / "run.json").write_text("{}")
     (run.path / "timeline.json").write_text(json.dumps([{"time": 50.0, "kind": "fault", "name": fault}]))
-    record = {"desk": "a probe", "operation": "probe", "server": "a", "attempt": 1, "request": {}}
+    record = {"desk": "a probe", "operation": "(probe)", "server": "a", "attempt": 1, "request": {}}
     record |= {"response": None, "error": None}
     with (run.path / "history.jsonl").open("a") as ledger:
         for key, begin, end in (("hung", 50.1, 52.4), ("much later", 80.0, 89.0)):
