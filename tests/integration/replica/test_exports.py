@@ -288,8 +288,9 @@ def test_commands_of_sqlplus_are_named_without_their_passwords(make_site: MakeSi
 
 
 @pytest.mark.thorough
-def test_a_check_cannot_pass_for_lack_of_rows(make_site: MakeSite) -> None:
-    database = make_site({"a.sql": TABLE + "INSERT INTO t VALUES ('x', -1);"})
+@pytest.mark.parametrize("frame", ["{}", "BEGIN {} END;"])
+def test_a_check_cannot_pass_for_lack_of_rows(make_site: MakeSite, frame: str) -> None:
+    database = make_site({"a.sql": TABLE + frame.format("INSERT INTO t VALUES ('x', -1);")})
     database.ensure_schema(recreate_outdated=False)
     (problem,) = database.site.find_unmet_needs(database.read_left_out(), {"check": "SELECT n FROM t WHERE m < 0"})
-    assert "lacks INSERT T" in problem
+    assert "it may use T, which lacks" in problem
