@@ -217,7 +217,6 @@ def _kill_container(container: Container) -> None:
 
 
 def _remove_container(container: Container) -> None:
-    logger.info("removing %s", container.name)
     with suppress(NotFound):
         container.remove(force=True, v=True)
 

@@ -58,7 +58,7 @@ def test_a_leaking_program_does_its_work_and_grows(tmp_path: Path) -> None:
 
 
 def fill(place: Path) -> subprocess.CompletedProcess[str]:
-    return subprocess.run(["bash", "-c", FILL, "fill", FILLER, str(place)], capture_output=True, text=True, timeout=60)
+    return subprocess.run(FILL.argv(FILLER, place), capture_output=True, text=True, timeout=60)
 
 
 def test_the_machines_own_disk_is_never_filled(tmp_path: Path) -> None:
