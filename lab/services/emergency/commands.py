@@ -10,6 +10,7 @@ import shutil
 import subprocess
 import time
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -26,6 +27,8 @@ from lab.services.emergency.settings import EmergencySettings, MainServerSetting
 
 NO_SUCH_USER = "ORA-01918"
 CHUNK = 1 << 20
+# A dump is flushed and deleted in such steps. Gigabytes at once hold up all commits on the same disk for seconds.
+STEP_BYTES = 16 * CHUNK
 SSH = ("-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes", "-o", "ConnectTimeout=10", "-o", "LogLevel=ERROR")
 SSH_KEEPALIVE = ("-o", "ServerAliveInterval=5", "-o", "ServerAliveCountMax=6")
 
@@ -123,7 +126,7 @@ class MainServerDumpClient:
 
     def remove(self, name: str) -> None:
         """Delete a dump on the main server."""
-        run_program(self._build_ssh_command("remove", name), 30, "The dump could not be removed at its source")
+        run_program(self._build_ssh_command("remove", name), 300, "The dump could not be removed at its source")
 
     def _download_and_hash(self, dump: DataPumpDumpFile, partial_file: Path) -> tuple[DataPumpDumpFile, str]:
         """Download a dump file from the main server into the temporary file `partial_file`.
@@ -142,6 +145,8 @@ class MainServerDumpClient:
                 while piece := process.stdout.read(CHUNK):
                     file.write(piece)
                     digest.update(piece)
+                    if file.tell() % STEP_BYTES == 0:
+                        os.fdatasync(file)
             output = process.stderr.read().decode(errors="replace").strip()
         last_line = (output.splitlines() or [f"ssh exited with status {process.returncode}"])[-1]
         if process.returncode:
@@ -158,6 +163,15 @@ class MainServerDumpClient:
             f"UserKnownHostsFile={self.source.known_hosts}",
         ]
         return ["ssh", *SSH, *SSH_KEEPALIVE, *options, f"{self.source.user}@{self.source.host}", *arguments]
+
+
+def delete_in_steps(dump: Path) -> None:
+    """Delete a large file, if it exists."""
+    with suppress(OSError), open(os.open(dump, os.O_WRONLY | os.O_NOFOLLOW), "wb") as file:
+        for size in range(dump.stat().st_size - STEP_BYTES, 0, -STEP_BYTES):
+            file.truncate(size)
+            os.fsync(file)
+    dump.unlink(missing_ok=True)
 
 
 def _parse_dump_reply(name: str, line: str) -> DataPumpDumpFile:

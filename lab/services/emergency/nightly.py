@@ -18,7 +18,13 @@ import oracledb
 from lab.core.errors import BadInput, LabBusy, LabError, StepFailed
 from lab.core.text import Say
 from lab.services.emergency.checksums import with_current_checksums
-from lab.services.emergency.commands import Deadline, LocalDatabase, MainServerDumpClient, require_free_space
+from lab.services.emergency.commands import (
+    Deadline,
+    LocalDatabase,
+    MainServerDumpClient,
+    delete_in_steps,
+    require_free_space,
+)
 from lab.services.emergency.copies import (
     DatabaseCopy,
     DatabaseCopyCatalog,
@@ -90,7 +96,7 @@ class NightlyCopyJob:
                 self._require_disk_space_for_dump(source, previous)
             moment = utc_now()
             with self._record_stage_progress_and_time("export"):
-                stack.callback(dump_file.unlink, missing_ok=True)
+                stack.callback(delete_in_steps, dump_file)
                 if settings.way == "straight":
                     dump = source.export_to_local_folder(DUMP, empty, settings.dumps, settings.dump_owner)
                 else:

@@ -30,6 +30,7 @@ MAGIC, ENCRYPTED, END = b"STANDIN-DUMP-3\n", b"STANDIN-DUMP-3E\n", b"STANDIN-DUM
 HEAD, TAIL = struct.Struct(">III"), struct.Struct(">QQ32s")
 NAME = 8  # bytes of the cipher's name
 _LARGEST_BLOCK = 64 << 20  # much more than Writer puts into one
+_SYNC_BYTES = 16 << 20  # gigabytes in one flush would hold up the commits on the same disk for seconds
 _OTHER_VERSION = re.compile(rb"STANDIN-DUMP-(?!3E?\n)\d+E?\n")
 
 
@@ -83,6 +84,8 @@ class DumpWriter:
         with self._lock:
             offset, self._end = self._end, self._end + HEAD.size + length
         self._write(offset, HEAD.pack(number, length, checksum), *parts)
+        if offset // _SYNC_BYTES != (offset + HEAD.size + length) // _SYNC_BYTES:
+            os.fdatasync(self._file.fileno())
         return offset
 
     def finish(self, manifest: Manifest) -> None:
