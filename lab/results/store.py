@@ -170,6 +170,14 @@ def ensure_private_runs_folder() -> Path:
     return root
 
 
+def write_suite_file(name: str, text: str) -> Path:
+    """Write a file beside the stored runs, and return its path. It is private even if that folder is shared."""
+    path = ensure_private_runs_folder() / name
+    write_atomically(path, text, 0o600)
+    give_to_sudo_user(path)
+    return path
+
+
 def stored_runs(procedure: str | None = None) -> list[StoredRun]:
     """Return the stored runs, oldest first. Folders without a run are skipped."""
     return list_runs_in_folder(runs_root_folder(), procedure or "*")
@@ -238,9 +246,10 @@ def replace_verdict(path: Path, verdict: Verdict) -> None:
     )
 
 
-def write_atomically(path: Path, text: str) -> None:
+def write_atomically(path: Path, text: str, mode: int = 0o666) -> None:
     """Replace a file at once: a reader sees the old text or the new one, never half of it."""
     part = path.with_name(f".{path.name}.{os.getpid()}.part")  # two labs may write the same file
+    part.touch(mode)
     part.write_bytes(text.encode())  # Windows must not change the line ends of what is signed
     try:
         os.replace(part, path)

@@ -8,6 +8,7 @@ from collections.abc import Iterable
 from contextlib import ExitStack, suppress
 from dataclasses import replace
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import click
 
@@ -15,7 +16,6 @@ from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
-from lab.core.settings import runs_root_folder
 from lab.core.text import NEWLINE, SEMICOLON, Text, _, local
 from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
@@ -28,7 +28,7 @@ from lab.replica.docker.lock import lab_lock
 from lab.replica.faults.catalogue import fault_title
 from lab.replica.provision import Lab
 from lab.replica.workload.config import RateAndTimeouts
-from lab.results.store import ensure_private_runs_folder
+from lab.results.store import ensure_private_runs_folder, write_suite_file
 from lab.results.verdict import EXIT_STATUS
 
 
@@ -138,13 +138,14 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
 
     A summary is printed at the end, even if the user interrupts the run.
     """
-    ensure_private_runs_folder()  # or pytest would create it, if the replica does not start
-    with lab_lock(suite.lab.settings), ExitStack() as progress_line:
+    ensure_private_runs_folder()  # fail before the replica is built
+    with lab_lock(suite.lab.settings), TemporaryDirectory() as private_folder, ExitStack() as progress_line:
         suite.say = progress_line.enter_context(progress(quiet=as_json))
-        reporter, junit = ResultTableReporter(suite, quiet=as_json), f"--junitxml={runs_root_folder() / 'junit.xml'}"
+        reporter = ResultTableReporter(suite, quiet=as_json)
+        junit = Path(private_folder, "junit.xml")
         try:
-            output = run_pytest(suite, *pytest_args, junit, "--tb=short", plugins=[reporter])
-            (runs_root_folder() / "pytest.log").write_text(output, encoding="utf-8")
+            output = run_pytest(suite, *pytest_args, f"--junitxml={junit}", "--tb=short", plugins=[reporter])
+            write_suite_file("pytest.log", output)
         finally:
             progress_line.close()  # on a terminal, the summary would continue that line
             if suite.runs or suite.failed_steps or not suite.error:
@@ -152,7 +153,9 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
                 echo(summary := NEWLINE.join(reporter.summary()), err=as_json)
                 echo(reporter.write_overview_and_name_it(), err=as_json)
                 with suppress(OSError):  # the overview's line has reported a folder that cannot be written
-                    (runs_root_folder() / "summary.txt").write_text(f"{summary}\n", encoding="utf-8")
+                    write_suite_file("summary.txt", f"{summary}\n")
+            with suppress(OSError):  # the same, or pytest has ended before it wrote the file
+                write_suite_file(junit.name, junit.read_text(encoding="utf-8"))
     if as_json:
         rows = [
             {"run": str(run.path), "report": str(run.report), **run.verdict.as_dict()}

@@ -11,7 +11,6 @@ from typing import Any
 from urllib.parse import quote
 
 from lab.core.errors import BadInput, LabError
-from lab.core.ownership import give_to_sudo_user
 from lab.core.settings import runs_root_folder
 from lab.core.text import _
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
@@ -41,7 +40,7 @@ from lab.results.report.trend import (
 from lab.results.run_data import load_run_data
 from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import SEAL_DISCLAIMER
-from lab.results.store import FINISHED, StoredRun, ensure_private_runs_folder, read_stored_run, write_atomically
+from lab.results.store import FINISHED, StoredRun, read_stored_run, write_suite_file
 from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Outcome, worst_outcome
 
@@ -144,8 +143,7 @@ def write_overview(
         **_describe_conditions([run for run in runs if run.verdict and not run.seal.changes]),
     )
     try:
-        write_atomically(path := ensure_private_runs_folder() / "index.html", page)
-        give_to_sudo_user(path)
+        path = write_suite_file("index.html", page)
     except OSError as error:
         todo = _("Make the folder writable, then run `lab report --index`")
         raise BadInput(_("The overview cannot be written"), where=str(error), todo=todo) from None

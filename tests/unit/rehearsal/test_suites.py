@@ -156,6 +156,8 @@ def test_only_a_starved_run_is_repeated(attempts, performed: int, status: int, f
     assert main(TWO) == status
     assert findings["done"].count("freeze, active") == performed and findings["done"].count("reset") == len(attempts)
     assert f"{1 if status else 2} of 2 passed" in capsys.readouterr().out
+    for name in ("index.html", "junit.xml", "pytest.log", "summary.txt"):
+        assert (tmp_path / "runs" / name).stat().st_mode & 0o077 == 0, name  # $LAB_RUNS may be a shared folder
     junit = ElementTree.parse(tmp_path / "runs" / "junit.xml")
     assert len(junit.findall(".//failure")) == bool(status) and junit.find(".//property[@name='engine']") is not None
     if status:
