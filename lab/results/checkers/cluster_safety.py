@@ -193,8 +193,11 @@ def _violates_failover_rule(expectation: FailoverExpectation, node_before: str, 
 
 
 def _active_node_before_and_after_fault(run_data: RunData, period: PeriodAfterFault) -> tuple[str, str]:
-    steps = [mark.time for mark in run_data.timeline_entries(Kind.STEP) if mark.time > period.start]
-    end = min([period.end, *steps])
+    end = period.end
+    # A required failover must need no runbook. A forbidden one stays forbidden during it, up to a planned stop.
+    if run_data.limits.takeover is FailoverExpectation.REQUIRED:
+        steps = [mark.time for mark in run_data.timeline_entries(Kind.STEP) if mark.time > period.start]
+        end = min([end, *steps])
     before = [sample.open for sample in run_data.samples if sample.time < period.start and sample.open]
     after = [sample.open for sample in run_data.samples if period.start <= sample.time <= end and sample.open]
     if not before or not after:

@@ -193,6 +193,30 @@ def test_a_failover_without_a_fault_fails_unless_the_machine_was_overloaded(
     assert verdict.verdict is expected and "without a fault" in verdict.findings[0].summary
 
 
+@pytest.mark.parametrize("first_step_s", [10.01, 20.0])
+@pytest.mark.parametrize(
+    ("moved_s", "expected"),
+    [
+        pytest.param(22, Outcome.FAIL, id="during a step"),
+        pytest.param(26, Outcome.PASS, id="in the planned stop"),
+        pytest.param(1000, Outcome.PASS, id="never"),
+    ],
+)
+def test_a_failover_stays_forbidden_until_the_planned_stop(
+    first_step_s: float, moved_s: int, expected: Outcome
+) -> None:
+    run = sound_run()
+    step = run.timeline_entries("step")[0]
+    timeline = tuple(replace(mark, time=first_step_s) if mark is step else mark for mark in run.timeline)
+    samples = []
+    for sample in run.samples:
+        node = "dbserver-a" if sample.time < moved_s else "dbserver-b"
+        samples.append(replace(sample, time=sample.time + 0.05, open=(node,)))  # none at the moment of the fault
+    limits = LIMITS.with_overrides({"takeover": "forbidden"})
+    run = replace(run, timeline=timeline, samples=tuple(samples), limits=limits)
+    assert compute_run_verdict(run, ["takeover"]).findings[0].verdict is expected
+
+
 def test_what_is_left_out_of_the_schema_is_named() -> None:
     run = with_metadata(sound_run(), left_out=["TABLE OLD_SCANS"])
     assert "TABLE OLD_SCANS" in str(compute_run_verdict(run).caveats)
