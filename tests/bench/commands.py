@@ -136,7 +136,10 @@ def nightly(options: Options, gigabytes: tuple[float, ...], record: bool) -> int
     click.echo(f"figures: {stored}", err=True)
     if record:
         record_output(nightly_bench.lines(figures), lab.settings.engine)
-    return 0 if figures["within_budget"] else 1
+    if not figures["within_budget"]:
+        click.echo(nightly_bench.OVER_BUDGET, err=True)
+        return 1
+    return 0
 
 
 @command.command(epilog="Example: lab bench emergency --runs 3")

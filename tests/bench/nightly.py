@@ -41,6 +41,7 @@ JOBS = 2  # as many as the night's own (roles dump_source and emergency_server)
 TIMEOUT_S = 3 * 3600.0
 LEAST_RATIO = 0.8
 FLAT = 1.2  # times the memory of the smallest size, for the largest
+OVER_BUDGET = f"over budget: the ratio to plain must be at least {LEAST_RATIO}, and that of the memory at most {FLAT}"
 ROUNDS, QUICK = 3, 60.0  # a night that takes no more than so many seconds is measured so often
 PLAIN, ENCRYPTED, PASSWORD = "plain", "encrypted", "by-hand"
 ROOM = 4.0  # bytes of the array for each byte of data: tables, their index, the log, and what a failed load left

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
 import subprocess
@@ -15,6 +16,7 @@ import pytest
 
 from lab.core.wait import wait_until
 from lab.replica.provision import Lab
+from tests.bench.nightly import LEAST_RATIO
 from tests.unit.results.checkers.recorded import unpack
 
 pytestmark = [pytest.mark.lab, pytest.mark.timeout(3600)]
@@ -88,7 +90,6 @@ STORED_RUN = "lab rehearse 3.1-one-node --trigger kill-database\n"
 BENCHMARKS = {
     "stored runs": STORED_RUN + "lab bench rehearsals\nlab bench mutants",
     "takeover": "lab bench takeover --trigger freeze --runs 1",
-    "nightly": "lab bench nightly --gigabytes 0.05",
     "emergency": "lab bench emergency --runs 1",
     "pools": "lab bench pools --only crash",
     "incidents": "lab bench incidents --pairs 1",
@@ -152,11 +153,26 @@ def test_a_bundle_is_written_and_read(run: Run) -> None:
 
 
 @pytest.mark.thorough
-@pytest.mark.catalogue
+@pytest.mark.catalogue("benchmark")
 @pytest.mark.usefixtures("lab")
 @pytest.mark.parametrize("name", BENCHMARKS)
 def test_a_benchmark_runs(run: Run, name: str) -> None:
     run(BENCHMARKS[name])
+
+
+@pytest.mark.thorough
+@pytest.mark.catalogue("benchmark")
+@pytest.mark.usefixtures("lab", "run")
+def test_the_nightly_benchmark_gives_every_figure_and_exits_with_its_verdict() -> None:
+    """Its budget is an aim, which docs/measurements.md reports. So small a copy misses it."""
+    result = subprocess.run("lab bench nightly --gigabytes 0.05 --json", shell=True, stdout=subprocess.PIPE)
+    figures = json.loads(result.stdout)
+    (size,) = figures["sizes"]
+    assert size["bytes"] >= 50_000_000 and size["memory_mib"] > 0
+    assert all(size["seconds"][stage] > 0 for stage in ("export", "copy", "import", "verify"))
+    assert size["ratio"].keys() == {"plain", "encrypted"}
+    assert size["urgent_s"].keys() == {"status", "declaration"}
+    assert result.returncode == (0 if size["ratio"]["plain"] >= LEAST_RATIO else 1)
 
 
 @pytest.mark.thorough
