@@ -11,7 +11,8 @@ from enum import StrEnum
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.privacy import mask_data_in_error
-from lab.core.text import Language, Text, _, local
+from lab.core.problems import Code
+from lab.core.text import SEMICOLON, Language, Text, _, local
 from lab.rehearsal.runner import RunResult
 from lab.replica.docker.pressure import CpuPressureHistory, is_machine_busy
 from lab.replica.faults.application_programs import ApplicationInstanceFault
@@ -186,7 +187,10 @@ def _list_failures(verdict: Verdict, data: RunData) -> Iterator[tuple[str, tuple
         del causes[HEALTH]
     error = ORACLE_ERROR.search("\n".join(text for texts in reversed(causes.values()) for text in texts))
     for name, texts in causes.items():
-        yield name, (kinds[name], mask_data_in_error(error[0].strip() if error else _remove_label(texts[0])))
+        cause = error[0].strip() if error else _remove_label(texts[0])
+        if name == HEALTH and ABORT in causes and cause.endswith(Code.COMMIT_FAILS.message):
+            cause = SEMICOLON.join((cause, _remove_label(causes[ABORT][0])))  # this names the failing operations
+        yield name, (kinds[name], mask_data_in_error(cause))
     for kind in FailureKind:
         for name in (name for name in failed if kinds[name] is kind and name not in causes):
             yield name, (kind, failure_reasons(replace(verdict, findings=(failed[name],)))[0])

@@ -10,7 +10,7 @@ import pytest
 
 from lab.plan.limits import Limits
 from lab.rehearsal.runner import RunResult
-from lab.results.verdict import Outcome, Verdict
+from lab.results.verdict import Finding, Outcome, Verdict
 from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import WITHOUT_FAULT, Measurement, read_measurement
 from tests.stored_values import make_state
@@ -97,6 +97,14 @@ def test_the_longest_wait_is_counted_from_the_first_attempt(tmp_path: Path) -> N
     result = read_measurement(run, lambda *period: 0.9 if period == (1110, 1125) else 0.1)
     assert result.outage_s == 15 and result.reason.startswith("a client waited 15.0 s for `dispense`")
     assert result.overloaded, "the load during that wait counts"
+
+
+def test_a_failed_test_transaction_is_followed_by_the_failing_operations(tmp_path: Path) -> None:
+    run = stored(tmp_path / "run", 0.03)
+    health = Finding("steady-state", Outcome.FAIL, "not healthy", {}, ("after: a: the test transaction failed",))
+    abort = Finding("completed", Outcome.UNKNOWN, "The rehearsal did not complete: Waited (still not: charge at a)")
+    result = read(replace(run, verdict=replace(run.verdict, findings=(health, abort))))
+    assert result.reason == "a: the test transaction failed; Waited (still not: charge at a)"
 
 
 def test_an_operation_that_the_change_removes_is_named(tmp_path: Path) -> None:
