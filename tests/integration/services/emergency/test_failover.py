@@ -85,6 +85,7 @@ def test_the_lab_reads_the_sequences_services_and_rows_of_a_new_primary(
     lab.hospital = SampleDatabase(MagicMock(owner="his"), sample.settings.dsn, "secret", {}, {})
     lab.topology.group.return_value = [MagicMock(addresses={"lan": "127.0.0.1"}, vars={readings.SERVICES: ["STOPPED"]})]
     lab.topology.service_addresses = {"db_vip": "127.0.0.1"}
+    lab.settings.data_allowance_s = 0
     monkeypatch.setattr(readings, "find_dsn_of_site", lambda lab, site: sample.settings.dsn)
     monkeypatch.setattr(readings, "LOGON_TIMEOUT_S", 0)
     reader = readings.NewPrimaryReader(DatabaseCopyVerifier(lab, record))
