@@ -160,6 +160,7 @@ def _describe(folder: Path, addresses: list[str], bmc: str) -> None:
     del groups["standby"]
     own = {"cluster_resources": ["hisdb"], "database": None, "db_cluster_timing_overrides": {"token": 10000}}
     groups["dbservers"]["vars"] |= own | {"ansible_python_interpreter": "/usr/bin/python3"}
+    groups["dbservers"]["vars"]["units"] = ["pacemaker"]  # this pair has no quorum device
     groups["dbservers"]["hosts"] = {name: {} for name in NAMES[:2]}
     groups["appservers"]["hosts"] = {f"web{number}": {} for number in range(1, 5)}
     groups["appservers"]["vars"]["accounts"] = {"root": "admin"}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import fnmatch
 import json
+import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -42,6 +43,11 @@ BLOCKING = {
     "program-forbidden:*expdp": ("ora1", f"chown root {EXPDP}", f"chown oracle {EXPDP}"),
     "program-forbidden:sudo systemctl": ("other", "mv /etc/sudoers.d/admin /root", "mv /root/admin /etc/sudoers.d"),
     "unit-not-loaded:his": ("other", "systemctl mask his", "systemctl unmask his"),
+    "unit-not-loaded:absent": (
+        "here",
+        "sed -i '/- pacemaker/{p;s/pacemaker/absent/}' hosts.yml",
+        "sed -i '/- absent/d' hosts.yml",
+    ),
     "expired:*oracle": ("ora1", "chage -E 2020-01-01 oracle", "chage -E -1 oracle"),
     "no-room:/backup": ("ora2", "fallocate -l 14M /backup/old", "rm /backup/old"),
     "job-empty": ("ora1", "touch /backup/new.dmp", "rm /backup/new.dmp"),
@@ -90,7 +96,12 @@ def test_all_is_ready_and_asking_changes_nothing(hospital: Hospital) -> None:
     with unchanged(hospital):
         status, output = ready(hospital)
     print(output)
-    assert status == 0 and output.count(" ready ") == 7 and "the database is on: ora" in output
+    assert status == 0 and "the database is on: ora" in output
+    assert re.findall(r"(\S+) +ready ", output) == ["3.1.2-appservers", "3.2.1-emergency-server", "3.3.1-desktop"]
+    # The pair's procedures need a database, which these servers do not have. Nothing else may be missing.
+    unchecked = re.findall(r"^not checked: .*?: (.*)", output, re.MULTILINE)
+    assert unchecked == ["not described: database", "no rehearsal to compare with"]
+    assert "warning" not in output
     assert Bmc.methods == ["GET"] * 8  # one for each server
 
 
