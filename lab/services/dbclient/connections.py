@@ -44,6 +44,8 @@ class ConnectionPool:
         self._logon_lock = asyncio.Lock()
         self._stopping = asyncio.Event()
         self._connected = False
+        self._overloaded = False  # from a timeout until no request waits
+        self._returned_connections = 0
         self._generation = 0
         self._connect_task: asyncio.Task[None] | None = None
         self._check_task: asyncio.Task[None] | None = None
@@ -138,21 +140,30 @@ class ConnectionPool:
     ) -> None:
         if error is not None:
             self._close_in_background(connection)
-            if generation == self._generation and not isinstance(error, asyncio.CancelledError):
-                self._reset_pool_and_reconnect(error) if classify_connection_loss(
-                    error
-                ) is ConnectionLossScope.DATABASE else self._start_database_check(error)
+            if generation != self._generation or isinstance(error, asyncio.CancelledError):
+                return
+            if classify_connection_loss(error) is ConnectionLossScope.DATABASE:
+                self._reset_pool_and_reconnect(error)
+            else:
+                self._overloaded = True
+                self._start_database_check(error)
         elif generation != self._generation:
             self._close_in_background(connection)
         else:
+            self._returned_connections += 1
             self._give_to_waiter_or_pool(connection)
 
     def _give_to_waiter_or_pool(self, connection: oracledb.AsyncConnection) -> None:
-        """Give a connection to the caller that has waited longest, or keep it in the pool."""
+        """Give a connection to the caller that has waited longest, or keep it in the pool.
+
+        In an overload the newest caller gets it. The oldest has too little time left, and its timeout would close the
+        connection again, so the pool would never fill.
+        """
         while self._waiting:
-            waiter = self._waiting.popleft()
+            waiter = self._waiting.pop() if self._overloaded else self._waiting.popleft()
             if not waiter.done():
                 return waiter.set_result((connection, self._generation))
+        self._overloaded = False
         if len(self._idle) < self._settings.pool_size:
             self._idle.append(connection)
         else:
@@ -190,6 +201,7 @@ class ConnectionPool:
         The test pings an idle connection, or opens a new connection if no connection is idle.
         """
         generation = self._generation
+        returned_before = self._returned_connections
         connection = self._idle.pop() if self._idle else None
         try:
             if connection is None:
@@ -200,6 +212,8 @@ class ConnectionPool:
         except FAILURES as error:
             if connection is not None:
                 self._close_in_background(connection)
+            elif self._returned_connections > returned_before:
+                return  # other requests were answered during the logon, so the database is only busy
             if generation == self._generation:
                 self._reset_pool_and_reconnect(error)
             return

@@ -26,8 +26,8 @@ def now() -> float:
 
 
 @asynccontextmanager
-async def opened(database: FakeDatabase) -> AsyncIterator[ConnectionPool]:
-    connections = ConnectionPool(SETTINGS, database)
+async def opened(database: FakeDatabase, settings: HisSettings = SETTINGS) -> AsyncIterator[ConnectionPool]:
+    connections = ConnectionPool(settings, database)
     await connections.start()
     try:
         yield connections
@@ -197,3 +197,58 @@ async def test_close_waits_for_the_drivers_own_timeout() -> None:
         async with asyncio.timeout(kept.closing_takes + 2):
             while not kept.closed:
                 await asyncio.sleep(0.05)
+
+
+@in_loop
+async def test_a_slow_logon_does_not_cost_the_connections_that_still_answer() -> None:
+    database = FakeDatabase()
+    async with opened(database) as connections:
+        await asyncio.gather(*(use(connections, 0.1) for _ in range(2)))
+        database.seconds = 0.7
+        working = asyncio.ensure_future(use(connections, 0.3))
+        with pytest.raises(TimeoutError):
+            await use(connections, 0.1, TimeoutError())
+        await asyncio.sleep(2)
+        assert not (await working).closed
+
+
+@in_loop
+async def test_requests_are_served_in_their_order_again_after_an_overload() -> None:
+    database = FakeDatabase(seconds=0.1)
+    order = []
+
+    async def request(number: int) -> None:
+        await use(connections, 0.001)
+        order.append(number)
+
+    async with opened(database) as connections:
+        with pytest.raises(TimeoutError):
+            await use(connections, error=TimeoutError())
+        await asyncio.sleep(1)
+        await asyncio.gather(*map(request, range(5)))
+    assert order == [0, 1, 2, 3, 4]
+
+
+@pytest.mark.parametrize(("clients", "logon_s", "work_s"), [(14, 0.7, 0.6), (30, 0.25, 0.6), (30, 0.7, 0.3)])
+def test_the_pool_recovers_from_a_backlog_on_a_slow_database(clients: int, logon_s: float, work_s: float) -> None:
+    """As after a switchover: the pool is empty, and all clients have work. A full pool can serve them all in time."""
+    failed_after_s = []
+
+    async def send_requests(connections: ConnectionPool, delay: float) -> None:
+        began = now()
+        await asyncio.sleep(delay)
+        while now() - began < 60:
+            deadline = now() + 2
+            try:
+                async with connections.acquire(deadline), asyncio.timeout_at(deadline):
+                    await asyncio.sleep(work_s * (10 if now() - began < 3 else 1))
+            except (TimeoutError, RetryableNotExecutedError):
+                failed_after_s.append(now() - began)
+                await asyncio.sleep(0.2)
+
+    async def run() -> None:
+        async with opened(FakeDatabase(logon_s), HisSettings("nowhere", "his", Path("none"))) as connections:
+            await asyncio.gather(*(send_requests(connections, 2 * number / clients) for number in range(clients)))
+
+    jumping_clock.run(run())
+    assert max(failed_after_s) < 40
