@@ -182,7 +182,7 @@ class WorkloadProcess:
         not counted, because pages that need no database may be answered before any user notices a fault.
         """
         counts: dict[tuple[str, str], int] = {}
-        attempts = attempts_from_ledger(record for record in self._read_records() if LOCUST_USER in record.desk)
+        attempts = attempts_from_ledger(record for record in self.read_records() if LOCUST_USER in record.desk)
         for home, server in self.used.items():
             own = [attempt for attempt in attempts if attempt.desk.startswith(home + LOCUST_USER)]
             start = inf if any(end == inf for _start, end in find_user_outages(own)) else since + HANGING_S
@@ -198,15 +198,16 @@ class WorkloadProcess:
 
         While users of a locustfile cannot work, the pages that they still get do not count.
         """
-        attempts = attempts_from_ledger(record for record in self._read_records() if LOCUST_USER in record.desk)
+        attempts = attempts_from_ledger(record for record in self.read_records() if LOCUST_USER in record.desk)
         stopped = min((start for start, end in find_user_outages(attempts) if end == inf), default=inf)
         answers = (record for record in self._read_successful_request_records() if record.server != ignored_server)
         return max((r.time for r in answers if r.time < stopped or LOCUST_USER not in r.desk), default=0.0)
 
     def _read_successful_request_records(self) -> Iterator[LedgerRecord]:
-        return (record for record in self._read_records() if record.phase is ClientRequestState.OK)
+        return (record for record in self.read_records() if record.phase is ClientRequestState.OK)
 
-    def _read_records(self) -> list[LedgerRecord]:
+    def read_records(self) -> list[LedgerRecord]:
+        """Return the ledger so far. Raises StepFailed or ClientsCrashed if the process has exited."""
         self.raise_if_exited()
         if self._ledger is None or self._ledger.path != Path(self.config.history):
             self._ledger = IncrementalLedgerReader(Path(self.config.history))
