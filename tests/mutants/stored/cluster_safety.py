@@ -40,7 +40,9 @@ def database_on_the_wrong_node(run: RunData) -> RunData:
 @mutant("takeover")
 def failover_without_a_fault(run: RunData) -> RunData:
     """Before the fault, the database was on the other node for a moment."""
-    chosen = middle([sample for sample in run.samples if sample.open and sample.time < run.faults[0].time])
+    # A fault that only prepares the rehearsed one is recorded as a change.
+    disturbed = min(mark.time for mark in run.timeline if mark.kind in (Kind.FAULT, Kind.CHANGE, Kind.LOSS, Kind.STEP))
+    chosen = middle([sample for sample in run.samples if sample.open and sample.time < disturbed])
     run = changed_mark(run, run.timeline_entries(Kind.WORKLOAD)[0], cpu_pressure=0.1)
     return with_samples(run, lambda sample: replace(sample, open=("dbserver-z",)) if sample is chosen else sample)
 
