@@ -13,7 +13,6 @@ from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.checkers.user_outages import HANGING_S
 
-NIGHT_STEP = "3.1-one-F"
 QUIET_S = 2.0
 TIMEOUT_S = 30.0
 

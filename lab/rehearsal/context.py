@@ -24,7 +24,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import ManualStepSimulation
 from lab.plan.commands import playbook_tags_of_non_excluded_steps
 from lab.plan.procedure import Procedure
-from lab.rehearsal.backlog import NIGHT_STEP, wait_for_backlog_to_clear
+from lab.rehearsal.backlog import wait_for_backlog_to_clear
 from lab.rehearsal.broken_part import BrokenPart
 from lab.rehearsal.copies.audit import DatabaseCopyVerifier
 from lab.rehearsal.copies.backup import BackupRestoreVerifier
@@ -469,8 +469,10 @@ class RunContext:
             ManualStepSimulation.CONFIRM: lambda: "done",
         }
         of_plan = {clause.id: simulated[clause.person] for clause in procedure.clauses if clause.person}
-        if of_plan.get(NIGHT_STEP) is simulated[ManualStepSimulation.CONFIRM]:
-            of_plan[NIGHT_STEP] = lambda: wait_for_backlog_to_clear(self.clients)
+        plan = read_emergency_plan()
+        for clause in procedure.clauses:
+            if clause.person is ManualStepSimulation.CONFIRM and plan.traits(clause.id).waits_for_backlog:
+                of_plan[clause.id] = lambda: wait_for_backlog_to_clear(self.clients)
         return {**of_plan, **(steps or {})}
 
     def _prepare_backup_audit(self, procedure: Procedure) -> Callable[[str], None] | None:
