@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import ssl
 from contextlib import AsyncExitStack
 from random import Random
 from typing import Any
@@ -16,6 +15,7 @@ from lab.replica.workload.client_pool import ClientPool
 from lab.replica.workload.config import WorkloadConfig
 from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import ClientRequestLogWriter
+from lab.replica.workload.transport import ExclusiveConnectionTransport
 from lab.sample.workload.inpatients import InpatientClientPool
 from lab.sample.workload.lookups import LookupClient
 from lab.sample.workload.outpatients import OutpatientClientPool
@@ -52,10 +52,11 @@ async def _create_pool(
     config: WorkloadConfig, server_name: str, ledger: ClientRequestLogWriter, stack: AsyncExitStack
 ) -> ClientPool:
     url, pace = config.servers[server_name], config.pace
-    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)  # unused; each client would otherwise load all CA certificates
     clients = [
         await stack.enter_async_context(
-            httpx.AsyncClient(base_url=url, timeout=pace.request_timeout, trust_env=False, verify=tls)
+            httpx.AsyncClient(
+                base_url=url, timeout=pace.request_timeout, trust_env=False, transport=ExclusiveConnectionTransport()
+            )
         )
         for _ in range(pace.windows)
     ]
