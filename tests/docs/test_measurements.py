@@ -16,7 +16,7 @@ from lab.results.verdict import verdict_from_dict
 from tests.bench import commands, recording, takeover
 from tests.bench.rehearsals import format_newest_runs
 
-NOT_MEASURED = ("alarms", "verify")  # for this release; every other benchmark must have a section
+NOT_MEASURED = ("verify",)  # for this release; every other benchmark must have a section
 OTHER_SECTION = "<!-- lab bench soak -->\nkept\n<!-- end -->\n"
 
 
