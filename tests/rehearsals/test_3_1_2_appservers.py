@@ -72,6 +72,7 @@ def test_clients_move_to_the_spare_when_both_servers_fail(hospital: Hospital):
 @rehearses(label="all three fail, appservers")
 def test_clients_wait_for_the_repair_when_the_spare_fails_too(hospital: Hospital):
     spare = move_to_the_spare(hospital)
+    hospital.hold_fault(15)  # the clients get their whole time for the move (move_s), or it cannot be judged
     spare.inject("power-loss", kind="loss")
     hospital.wait_for_outage()
     end_database_sessions(hospital, spare)

@@ -282,7 +282,7 @@ def check_desks_moved(run_data: RunData) -> Finding:
     """Check that each redirected client was served by its new server within the time limit `move_s`.
 
     Idle clients are ignored. The result is "unknown" if no client was redirected, or if a client that was
-    still waiting was redirected again before the time limit ended.
+    still waiting was redirected again, or its new server got a fault, before the time limit ended.
     """
     notices = run_data.timeline_entries(Kind.ADDRESS_CHANGE)
     if not notices:
@@ -295,7 +295,7 @@ def check_desks_moved(run_data: RunData) -> Finding:
     }
     late = {move for move, seconds in moved.items() if seconds is None or seconds > limit}
     cut_short = {
-        (notice.name, desk) for notice in notices for desk in _clients_redirected_again_too_soon(run_data, notice)
+        (notice.name, desk) for notice in notices for desk in _clients_whose_move_was_cut_short(run_data, notice)
     }
     durations = [seconds for seconds in moved.values() if seconds is not None]
     last = round(max(durations), 2) if durations else None
@@ -344,13 +344,17 @@ def _seconds_until_served_after_redirect(
     return {client: first.get(client) for client in clients if client in first or client not in finished}
 
 
-def _clients_redirected_again_too_soon(run_data: RunData, redirect: TimelineEntry[RedirectDetail]) -> set[str]:
-    """Return the clients that tried their new server but were redirected again too soon.
+def _clients_whose_move_was_cut_short(run_data: RunData, redirect: TimelineEntry[RedirectDetail]) -> set[str]:
+    """Return the clients that tried their new server, but did not get the whole time for a move (`move_s`).
 
-    `redirect` is the first redirect. Too soon means before the time limit for a move (`move_s`) ended.
+    That time ends early with their next redirect, or with a fault of the new server.
     """
     until = _next_redirect_time(run_data, redirect)
-    if until - redirect.time >= run_data.limits.move_s:
+    ends = [until]
+    for fault in run_data.timeline_entries(Kind.FAULT, Kind.LOSS):
+        if fault.time > redirect.time and redirect.detail.to in (fault.detail.host or "").split(", "):
+            ends.append(fault.time)
+    if min(ends) - redirect.time >= run_data.limits.move_s:
         return set()
     return {r.desk for r in run_data.history if r.server == redirect.detail.to and redirect.time < r.time < until}
 

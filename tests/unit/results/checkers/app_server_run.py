@@ -89,6 +89,17 @@ def unserved_for_too_long(run: RunData) -> RunData:
     return replace(unserved_until_moved_back(run), limits=replace(run.limits, move_s=8.0))
 
 
+def with_loss(spoil: Spoil, host: str, after_s: float) -> Spoil:
+    """Also cut a server's power, so many seconds after the redirection."""
+    loss = make_entry(NOTICE_AT + after_s, "loss", "power-loss", detail={"host": host})
+
+    def spoil_and_lose(run: RunData) -> RunData:
+        spoiled = spoil(run)
+        return replace(spoiled, timeline=(*spoiled.timeline, loss))
+
+    return spoil_and_lose
+
+
 def no_notice(run: RunData) -> RunData:
     return replace(run, timeline=tuple(mark for mark in run.timeline if mark.kind != "address_change"))
 
@@ -127,6 +138,11 @@ APP_SERVER_CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("desks-moved", FAIL, "a desk that never heard, though it was moved back", lambda run: moved_back(deaf_desk(run))),
     ("desks-moved", FAIL, "a desk that asked in vain until its time was up", unserved_for_too_long),
     ("desks-moved", UNKNOWN, "one that was moved back before that", unserved_until_moved_back),
+    ("desks-moved", UNKNOWN, "its new server was lost before that", with_loss(unserved_for_too_long, "appserver-2", 4)),
+    ("desks-moved", FAIL, "its new server was lost after that", with_loss(unserved_for_too_long, "appserver-2", 9)),
+    ("desks-moved", FAIL, "it was sent to a lost server", with_loss(unserved_for_too_long, "appserver-2", -1)),
+    ("desks-moved", FAIL, "another server was lost", with_loss(unserved_for_too_long, "appserver-3", 4)),
+    ("desks-moved", FAIL, "a desk that never heard of a server that was lost", with_loss(deaf_desk, "appserver-2", 4)),
     ("desks-moved", UNKNOWN, "no notice", no_notice),
     ("desks-moved", UNKNOWN, "no desks", no_desks),
     ("added-latency", FAIL, "everybody waits two seconds more", slow),
