@@ -19,6 +19,7 @@ from lab.core.wait import wait_until
 from lab.rehearsal.application_recovery import ApplicationRecoveryRecorder
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.hospital import StopTestBeforeRunbook
+from lab.rehearsal.sampler import postpone_full_garbage_collections
 from lab.rehearsal.standby.sampler import OpenModeAndLagSampler, wait_until_standby_has_earlier_work
 from lab.replica.cluster_timing import apply_timing_profile, confirm_timing_profile, restore_default_timing
 from lab.replica.docker.containers import RUNNING
@@ -45,6 +46,7 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
     with context.cleanups, recovery.recording(), _keep_application_logs(context), ExitStack() as stack:
         stack.callback(_restore_replica_after_rehearsal, context)
         _prepare_replica(context)
+        stack.enter_context(postpone_full_garbage_collections())
         stack.enter_context(context.sampler)
         stack.enter_context(_sample_open_modes_and_lag(context))
         stack.enter_context(context.workload)

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import gc
 import os
 import threading
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from types import TracebackType
 
@@ -17,6 +19,22 @@ from lab.results.run_data import NodeStateSample
 
 PERIOD = 0.2
 LOCK_PERIOD = 5.0
+UNREACHABLE_GC_THRESHOLD = 2**31 - 1
+
+
+@contextmanager
+def postpone_full_garbage_collections() -> Iterator[None]:
+    """Collect only young objects in this block.
+
+    A full collection stops the samplers' threads too. Late in a suite, on a busy machine, it leaves a gap in their
+    samples, and a long gap makes the verdict "unknown".
+    """
+    young, middle, old = gc.get_threshold()
+    gc.set_threshold(young, middle, UNREACHABLE_GC_THRESHOLD)
+    try:
+        yield
+    finally:
+        gc.set_threshold(young, middle, old)
 
 
 class DatabaseProcessScanner:
