@@ -23,6 +23,7 @@ from lab.services.dbclient.settings import BadSetting, HisSettings
 log = logging.getLogger("his.connections")
 CLOSE_TIMEOUT = 2.0  # s, beyond what the driver itself waits for
 CHECK_TIMEOUT = 0.5  # s, for the ping or the logon that tells a busy database from a lost one
+IDLE_RECONNECT_PAUSE = 1.0  # s, added to reconnect_every while no request waits
 # Fractions of connect_timeout for successive attempts. A frozen server accepts but never replies, so most attempts
 # are short, to end soon after a failover. Some are longer, for a server that is only slow.
 CONNECT_TIMEOUT_FRACTIONS = (0.2, 0.2, 0.4, 0.2, 0.2, 0.4, 1.0)
@@ -43,6 +44,7 @@ class ConnectionPool:
         self._slots = asyncio.Semaphore(settings.pool_size)
         self._logon_lock = asyncio.Lock()
         self._stopping = asyncio.Event()
+        self._request_arrived = asyncio.Event()
         self._connected = False
         self._overloaded = False  # from a timeout until no request waits
         self._returned_connections = 0
@@ -123,6 +125,7 @@ class ConnectionPool:
             return self._idle.pop(), self._generation
         waiter: asyncio.Future[PooledConnection] = asyncio.get_running_loop().create_future()
         self._waiting.append(waiter)
+        self._request_arrived.set()
         self._start_connecting()
         try:
             async with asyncio.timeout_at(latest):
@@ -253,10 +256,19 @@ class ConnectionPool:
             except FAILURES as error:
                 failures += 1
                 self._log_failed_logon(error)
-                await self._sleep_unless_stopping(self._settings.reconnect_every)
+                await self._pause_before_next_logon()
             else:
                 failures = 0
                 self._add_new_connection_to_pool(connection)
+
+    async def _pause_before_next_logon(self) -> None:
+        """Pause longer until a request waits. In the standby's site, every logon fails until the next role change."""
+        await self._sleep_unless_stopping(self._settings.reconnect_every)
+        if not self._has_waiters():
+            self._request_arrived.clear()
+            with suppress(TimeoutError):
+                async with asyncio.timeout(IDLE_RECONNECT_PAUSE):
+                    await self._request_arrived.wait()
 
     def _connect_timeout(self, failures: int) -> float:
         share = 1.0 if self._connected else CONNECT_TIMEOUT_FRACTIONS[failures % len(CONNECT_TIMEOUT_FRACTIONS)]

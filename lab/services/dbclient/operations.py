@@ -70,6 +70,8 @@ class IdempotentOperationRunner:
         self._settings = settings
         self._failures = RejectedOperationTracker(settings.memory and settings.memory.with_name("failures.json"))
         self._check_lock = asyncio.Lock()
+        self._checks_received = 0
+        self._checks_proven = 0  # the checks up to this number came before a write that has committed
         self._begin, self._finish, self._stored = (
             text.format(table=table) for text in (BEGIN, FINISH, SELECT_STORED_ANSWER)
         )
@@ -149,7 +151,8 @@ class IdempotentOperationRunner:
         """Commit one small write as a health check. Retry once if the database connection was lost.
 
         It also retries if another server has inserted the same row just now, which happens on a new database.
-        Health checks run one at a time, so that they cannot use all connections of the pool.
+        One write runs at a time, so that checks cannot use all connections of the pool. It answers all checks that
+        were waiting when it began. Otherwise frequent checks would queue until they time out and close connections.
         The write uses autocommit, so that no row stays locked if this server loses power.
 
         Args:
@@ -160,14 +163,22 @@ class IdempotentOperationRunner:
             RetryableNotExecutedError: Nothing was committed in time.
         """
         deadline = asyncio.get_running_loop().time() + self._settings.request_timeout
+        self._checks_received += 1
+        number = self._checks_received
         async with self._check_lock:  # its holder has an earlier deadline
-            for last in (False, True):
-                try:
-                    return await self._execute_until_a_row_changes(key, statements, deadline)
-                except (oracledb.Error, OSError) as error:
-                    is_lost = classify_connection_loss(error) is ConnectionLossScope.DATABASE
-                    if last or not (is_lost or isinstance(error, oracledb.IntegrityError)):
-                        raise RetryableNotExecutedError(describe_error(error)) from error
+            if number > self._checks_proven:
+                received_before_write = self._checks_received
+                await self._write_with_one_retry(key, statements, deadline)
+                self._checks_proven = received_before_write
+
+    async def _write_with_one_retry(self, key: str, statements: tuple[str, ...], deadline: float) -> None:
+        for last in (False, True):
+            try:
+                return await self._execute_until_a_row_changes(key, statements, deadline)
+            except (oracledb.Error, OSError) as error:
+                is_lost = classify_connection_loss(error) is ConnectionLossScope.DATABASE
+                if last or not (is_lost or isinstance(error, oracledb.IntegrityError)):
+                    raise RetryableNotExecutedError(describe_error(error)) from error
 
     async def _execute_until_a_row_changes(self, key: str, statements: tuple[str, ...], deadline: float) -> None:
         async with self._connections.acquire(deadline) as connection, asyncio.timeout_at(deadline):

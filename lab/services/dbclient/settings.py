@@ -22,7 +22,7 @@ class HisSettings:
         connect_timeout: Limit for connecting and logging on at one address.
         call_timeout: Limit for one database call.
         request_timeout: Limit for a whole request, including its wait for a connection and its one retry.
-        reconnect_every: Pause after a failed attempt to connect.
+        reconnect_every: Pause after a failed attempt to connect, while a request waits.
         logon_every: Interval between test logons.
         failures: The program exits after this many internal errors in a row.
         memory: The file in which it records such an exit for the next process.

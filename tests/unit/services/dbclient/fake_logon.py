@@ -43,6 +43,8 @@ class FakeConnection:
     async def execute(self, _: str, *positional: object, **values: object) -> None:
         if self.dead:
             raise ConnectionResetError
+        if self._database.statement_s:
+            await asyncio.sleep(self._database.statement_s)
         self._database.executed.append(values)
         self._database.commits += getattr(self, "autocommit", False)
 
@@ -66,12 +68,15 @@ class FakeDatabase(ConnectionFactory):
         self.made: list[FakeConnection] = []
         self.executed: list[dict[str, object]] = []
         self.commits = 0
+        self.refusals = 0
+        self.statement_s = 0.0
 
     async def answer(self) -> None:
         await self.answers.wait()
 
     async def connect(self, timeout: float) -> Any:
         if self.refuses:
+            self.refusals += 1
             raise ConnectionRefusedError("refused")
         self.logons += 1
         self.at_once += 1

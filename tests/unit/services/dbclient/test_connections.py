@@ -252,3 +252,63 @@ def test_the_pool_recovers_from_a_backlog_on_a_slow_database(clients: int, logon
 
     jumping_clock.run(run())
     assert max(failed_after_s) < 40
+
+
+@in_loop
+async def test_a_program_without_requests_rarely_tries_a_closed_database() -> None:
+    database = FakeDatabase()
+    database.refuses = True
+    async with opened(database):
+        await asyncio.sleep(10)
+        assert database.refusals <= 11
+        database.refuses = False
+        await asyncio.sleep(2)
+        assert database.logons == 1
+
+
+@pytest.mark.parametrize("idle_s", [0.01, 0.1, 0.5, 5.3])
+def test_the_first_request_of_an_idle_program_does_not_wait_for_its_next_try(idle_s: float) -> None:
+    async def run() -> None:
+        database = FakeDatabase()
+        database.refuses = True
+        async with opened(database) as connections:
+            await asyncio.sleep(idle_s)
+            database.refuses = False
+            async with asyncio.timeout(0.1):
+                await use(connections)
+
+    jumping_clock.run(run())
+
+
+async def check_health(runner: IdempotentOperationRunner, delay: float) -> None:
+    await asyncio.sleep(delay)
+    await runner.commit_test_write("CE00", "UPDATE health_checks SET checked_at = NULL WHERE instance = :1")
+
+
+@pytest.mark.parametrize("commit_s", [0.1, 0.3, 0.9])
+def test_health_checks_that_come_faster_than_commits_neither_fail_nor_cost_connections(commit_s: float) -> None:
+    """As in the second site, where one server gets the probes of all client groups."""
+
+    async def run() -> None:
+        database = FakeDatabase()
+        database.statement_s = commit_s
+        async with opened(database) as connections:
+            runner = IdempotentOperationRunner(connections, SETTINGS)
+            await asyncio.gather(*(check_health(runner, 0.06 * number) for number in range(100)))
+            assert database.logons == 1
+
+    jumping_clock.run(run())
+
+
+@in_loop
+async def test_a_health_check_does_not_rely_on_an_earlier_or_a_failed_write() -> None:
+    database = FakeDatabase()
+    database.statement_s = 0.5
+    async with opened(database) as connections:
+        runner = IdempotentOperationRunner(connections, SETTINGS)
+        checks = asyncio.gather(*(check_health(runner, delay) for delay in (0, 0.2, 0.3)), return_exceptions=True)
+        await asyncio.sleep(0.1)
+        database.statement_s = 60
+        first, *later = await checks
+    assert first is None
+    assert all(isinstance(outcome, RetryableNotExecutedError) for outcome in later)
