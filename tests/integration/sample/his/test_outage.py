@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from dataclasses import replace
+from functools import partial
 from uuid import uuid4
 
 import oracledb
@@ -67,15 +68,29 @@ def healths(client: TestClient, count: int) -> list[int]:
         return [response.status_code for response in pool.map(lambda _: client.get("/health"), range(count))]
 
 
+def register(client: TestClient, hospital: Hospital, number: int) -> int:
+    """Register the patient with this number, a little after the one before. Return the HTTP status."""
+    time.sleep(number * 0.01)
+    desks = hospital.desks
+    body = {
+        "schedule_id": desks["schedules"][0]["id"],
+        "registrar_id": desks["registrars"][0],
+        "patient_id": desks["patients"][number],
+    }
+    return client.post("/api/registrations", json=body, headers={"Idempotency-Key": uuid4().hex}).status_code
+
+
 @pytest.mark.thorough
 def test_timeouts_on_a_slow_database_do_not_become_an_outage(
-    program: TestClient, valve: Valve, caplog: pytest.LogCaptureFixture
+    program: TestClient, valve: Valve, hospital: Hospital, caplog: pytest.LogCaptureFixture
 ) -> None:
     with busy_processor(4), caplog.at_level(logging.INFO, "his.connections"):
         valve.slow(0.4)
-        assert 503 in healths(program, 12)
+        with ThreadPoolExecutor(12) as pool:
+            assert 503 in list(pool.map(partial(register, program, hospital), range(12)))
         valve.slow(0.0)
         wait_until(lambda: healths(program, 12) == [200] * 12, LONG, "everybody to be served again")
+    assert "connection given up" in caplog.text
     assert caplog.text.count("database lost") <= 1
 
 
@@ -104,25 +119,16 @@ def test_a_stall_in_mid_transaction_leaves_no_lock_behind(
 ) -> None:
     """The database stands still for longer than the driver waits for its rollback, and then goes on as if nothing had
     been."""
-    desks = hospital.desks
-    body = {"schedule_id": desks["schedules"][0]["id"], "registrar_id": desks["registrars"][0]}
-
-    def register(number: int) -> int:
-        time.sleep(number * 0.01)
-        patient = {"patient_id": desks["patients"][number]}
-        return program.post(
-            "/api/registrations", json={**body, **patient}, headers={"Idempotency-Key": uuid4().hex}
-        ).status_code
-
+    schedule = int(hospital.desks["schedules"][0]["id"])
     with ThreadPoolExecutor(8) as pool:
-        under_way = [pool.submit(register, number) for number in range(8)]
+        under_way = [pool.submit(register, program, hospital, number) for number in range(8)]
         time.sleep(0.06)
         valve.freeze()
         assert {future.result() for future in under_way} & {503, 504}
         time.sleep(4.0)
         valve.thaw()
-    wait_until(lambda: not locked(hospital, int(body["schedule_id"])), LONG, "the locks to be gone")
-    wait_until(lambda: register(0) == 201, LONG, "a registration")
+    wait_until(lambda: not locked(hospital, schedule), LONG, "the locks to be gone")
+    wait_until(lambda: register(program, hospital, 0) == 201, LONG, "a registration")
 
 
 def locked(hospital: Hospital, schedule: int) -> bool:
