@@ -15,6 +15,9 @@ def count_full_collections_while_the_heap_doubles() -> int:
 
 
 def test_full_collections_wait_for_the_end_of_the_sampling(request: pytest.FixtureRequest) -> None:
+    if not gc.isenabled():  # the tests with a real driver leave it off
+        gc.enable()
+        request.addfinalizer(gc.disable)
     request.addfinalizer(partial(gc.set_threshold, *gc.get_threshold()))
     gc.set_threshold(100, 1, 1)
     gc.collect()
