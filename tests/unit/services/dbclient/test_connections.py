@@ -258,7 +258,10 @@ def test_the_pool_recovers_from_a_backlog_on_a_slow_database(clients: int, logon
 async def test_a_program_without_requests_rarely_tries_a_closed_database() -> None:
     database = FakeDatabase()
     database.refuses = True
-    async with opened(database):
+    async with opened(database) as connections:
+        with pytest.raises(RetryableNotExecutedError):
+            await use(connections)  # the last request before the clients leave for the other site
+        database.refusals = 0
         await asyncio.sleep(10)
         assert database.refusals <= 11
         database.refuses = False
