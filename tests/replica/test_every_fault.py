@@ -16,6 +16,7 @@ from lab.core.topology import LAN
 from lab.core.wait import wait_until
 from lab.rehearsal.emergency.server import UNIT
 from lab.rehearsal.steady_state import clear_cluster_failures, wait_for_steady_state
+from lab.replica.docker.array import read_controller_status
 from lab.replica.faults import registry
 from lab.replica.faults.application_programs import ApplicationInstanceFault
 from lab.replica.faults.catalogue import load_fault_definitions
@@ -32,12 +33,16 @@ NIGHTLY = {"3.2.1-A", "3.2.1-B", "3.2.1-C"}  # the clauses of faults that lie in
 
 
 def victim(lab: Lab, fault: Fault) -> str:
-    """Return the node with the database where the fault fits it, or else the first server that it fits."""
+    """Return the active node or the array's owner where the fault fits it, or else the first server that it fits."""
     hosts = fault.applicable_hosts(lab.topology)
     active = wait_until(lab.find_active_node, 60, "a node to have the database")
     if fault.name in ON_THE_STANDBY:
         hosts.remove(active)
-    return active if active in hosts else hosts[0]
+    if active in hosts:
+        return active
+    # An earlier test may have left the disks with either controller.
+    owner = read_controller_status(lab.topology).owning_controller
+    return owner if owner in hosts else hosts[0]
 
 
 @pytest.fixture(scope="module", autouse=True)
