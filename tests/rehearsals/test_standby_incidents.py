@@ -89,10 +89,12 @@ def test_clients_that_move_too_early_or_too_late_are_refused_and_lose_nothing(ho
     close_standby = "lab-standby edit --read-only off --apply on"
     hospital.add_cleanup(lambda: standby.run(close_standby))
 
-    standby.check_output("lab-standby edit --read-only on --apply off")
     with hospital.disturbance(_("clients reach the read-only standby")):
         hospital.redirect_clients(*homes, use=application)
     hospital.wait_for_outage()
+    # Apply stops only after the clients' last commit has arrived. Otherwise their lookups could get old answers.
+    assert_follows_and_stays_closed(standby)
+    standby.check_output("lab-standby edit --read-only on --apply off")
     refusals = f"journalctl --quiet --unit 'ce@*' --since @{since} | grep ORA-16000"
     wait_until(lambda: application.run(refusals).stdout, 60, "ORA-16000 in the application's log", interval=1)
     standby.check_output(close_standby)
