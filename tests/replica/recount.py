@@ -40,7 +40,9 @@ def recount(run: Path) -> tuple[float, float]:
         failures += [(a + b) / 2 for a, b in pairwise([begin, *times, end]) if b - a > 1.08]  # hangs
         for a, b in pairwise(sorted(failures)):  # less than a second of answers between two failures is not service
             between = [time for time in times if a < time < b]
-            if between and between[-1] + 0.08 - between[0] < 1:
+            # The last answer counts until the next one is due, or until it comes if that is sooner.
+            following = next((time for time in times if time >= b), end)
+            if between and min(between[-1] + 0.08, following) - between[0] < 1:
                 times = [time for time in times if time not in between]
         planned.append(0.0)
         for a, b in pairwise([begin, *times, end]):
