@@ -55,10 +55,8 @@ FIRST_LINES = {
     "late-cluster": "NO-GO  the outage is too long",
     "dropped-index": "NO-GO  .*CHARGES.* has no index",
 }
-# The first answers that led to a correction of the method. The recording is of the corrected one.
-FIRST_ANSWERS = {"slow-trigger": "NO-GO"}
-# These recordings have no decision, and are counted so. Their live cases failed, and were not repeated.
-UNDECIDED_LINES = {"new-package": "CANNOT TELL  the outages vary too much.*hang-ce00"}
+# The first answers that were not the right ones. They stay counted, although the recording is of a later run.
+FIRST_ANSWERS = {"slow-trigger": NO_GO, "new-package": UNDECIDED}
 FIELDS: dict[str, TypeAdapter[Any]] = {
     name: TypeAdapter(kind)
     for name, kind in get_type_hints(ChangeVerificationReport).items()
@@ -102,7 +100,7 @@ def read_recording(name: str) -> ChangeVerificationReport:
 
 @pytest.mark.parametrize("name", RECORDED)
 def test_the_first_line_begins_with_the_cause(name: str) -> None:
-    assert re.match((FIRST_LINES | UNDECIDED_LINES)[name], next(format_report_for_terminal(read_recording(name))))
+    assert re.match(FIRST_LINES[name], next(format_report_for_terminal(read_recording(name))))
 
 
 @pytest.mark.parametrize("name", [name for name in RECORDED if FIRST_LINES[name].startswith("GO")])
