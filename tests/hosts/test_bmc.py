@@ -78,5 +78,5 @@ def test_a_compromised_bmc_controls_only_its_own_servers_power(host) -> None:
     """It reaches no engine but through the proxy, which refuses other containers."""
     assert not host.file("/run/docker.sock").exists
     ask = "import socket; s = socket.socket(socket.AF_UNIX); s.connect('/run/engine/engine'); "
-    ask += "s.sendall(b'GET /v1.41/containers/json HTTP/1.0\\r\\n\\r\\n'); print(s.makefile().read())"
+    ask += "s.sendall(b'GET /containers/json HTTP/1.0\\r\\n\\r\\n'); print(s.makefile().read())"
     assert " 403 " in host.check_output(f'python3 -c "{ask}"').splitlines()[0]

@@ -66,7 +66,7 @@ def test_a_server_that_was_switched_off_stays_off(lab: Lab, how: str) -> None:
     if how.startswith("power cut"):
         cut_power(lab, HOST)
     elif how.startswith("fencing"):
-        url = f"http://engine/v1.41/containers/{lab.topology.host(HOST).container}/kill?signal=KILL"
+        url = f"http://engine/containers/{lab.topology.host(HOST).container}/kill?signal=KILL"
         lab.exec(f"bmc-{HOST}", ["curl", "-s", "--unix-socket", "/run/engine/engine", "-X", "POST", url])
     wait_until(lambda: lab.container(HOST).status == "exited", 90, "the server to be off")
     deliberate_sleep(3)

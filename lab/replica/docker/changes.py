@@ -90,9 +90,10 @@ def find_files_differing_from_image(container: Container) -> dict[str, str]:
 
     The result is keyed by path, in the format of `lab.results.state_diff`. Raises DockerException.
     """
-    layers, facts = (container.attrs.get("GraphDriver") or {}).get("Data") or {}, {}
-    if os.path.isdir(layers.get("UpperDir", "")):
-        pairs = read_overlayfs_changes(layers["UpperDir"], layers["LowerDir"].split(":"))
+    facts = {}
+    layers = _list_overlayfs_layers(container)
+    if layers and os.path.isdir(layers[0]):
+        pairs = read_overlayfs_changes(layers[0], layers[1:])
     else:
         pairs = read_docker_diff_changes(container)
     for path, old, new in pairs:
@@ -104,6 +105,18 @@ def find_files_differing_from_image(container: Container) -> dict[str, str]:
         if not is_harmless_file(path) and _format_attributes_and_hash(old) != _format_attributes_and_hash(new):
             facts[path] = _format_attributes_and_hash(new)
     return facts
+
+
+def _list_overlayfs_layers(container: Container) -> list[str]:
+    """List the folders of a container's layers, beginning with the writable one; none if they are not known."""
+    layers = (container.attrs.get("GraphDriver") or {}).get("Data") or {}
+    if "UpperDir" in layers:
+        return [layers["UpperDir"], *layers["LowerDir"].split(":")]
+    # With the containerd image store, only the mount of a running container names them.
+    with suppress(OSError), open(f"/proc/{container.attrs['State']['Pid']}/mounts") as mounts:
+        if root := re.search(r"^\S+ / overlay \S*lowerdir=(/[^,]+),upperdir=([^,]+)", mounts.read(), re.MULTILINE):
+            return [root[2], *root[1].split(":")]
+    return []
 
 
 def _is_link_to_shared_oracle_config(path: str, entry: FileAttributesAndContent) -> bool:

@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import socket
+import threading
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
+from pathlib import Path
+from tempfile import TemporaryDirectory
 
 import docker
 from docker.errors import DockerException
@@ -12,6 +15,7 @@ from docker.models.containers import Container
 
 from lab.core.errors import LabError, MachineNotReady
 from lab.core.text import Say, _
+from lab.replica.docker.engine import find_local_docker_socket_path
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.labels import docker_labels_for_lab_object
 from lab.replica.docker.lock import lock_image_cache
@@ -20,6 +24,9 @@ from lab.replica.images.base import ensure_base_image
 from lab.replica.images.builder import temporary_booted_container
 from lab.replica.images.payload import pack_code_for_ansible_role
 from lab.replica.playbook import HasLabSettings
+from lab.services.bmc.engine import DockerEngine, DockerEngineError, negotiate_api_prefix
+from lab.services.bmc.power import PowerActionRefused, ResetType, ServerPowerControl
+from lab.services.bmc.proxy import SOCKET, PowerOnlyDockerProxy
 from lab.services.bmc.silence import drop_all_packets
 
 PORT = 1521
@@ -55,7 +62,7 @@ def _announce_test_and_convert_errors(tested_feature: str, say: Say) -> Iterator
     say(_("trying to {}").format(tested_feature))
     try:
         yield
-    except (LabError, DockerException, OSError) as error:
+    except (LabError, DockerException, DockerEngineError, PowerActionRefused, OSError) as error:
         cause = error.where or error.what if isinstance(error, LabError) else str(error)
         raise MachineNotReady(_("This machine cannot {}").format(tested_feature), where=cause, todo=TODO) from None
 
@@ -102,9 +109,25 @@ def _require_storage_mount_works(server: Container) -> None:
     run_in_container(str(server.name), command, user="root")  # with a user, it has only the container's own rights
 
 
+def _require_bmc_cuts_power(server: Container) -> None:
+    """Switch the server off as fencing does: with a BMC's power control, through the proxy."""
+    engine_socket = find_local_docker_socket_path()
+    with TemporaryDirectory(dir="/run") as temporary:  # a socket's path must be short
+        folder = Path(temporary, str(server.name))
+        folder.mkdir()
+        with PowerOnlyDockerProxy(engine_socket, negotiate_api_prefix(engine_socket), folder) as proxy:
+            threading.Thread(target=proxy.serve_forever, daemon=True).start()
+            try:
+                power = ServerPowerControl(DockerEngine(str(folder / SOCKET), folder.name), stop_timeout=1)
+                power.press(ResetType.FORCE_OFF)
+            finally:
+                proxy.shutdown()
+
+
 ABILITIES: dict[str, Callable[[Container], None]] = {
     _("run a command on a server"): _require_container_exec_works,
     _("reach a server's address"): _require_container_tcp_reachable,
     _("filter a server's packets"): _require_packet_filtering_works,
     _("mount a loop device over FUSE"): _require_storage_mount_works,
+    _("switch a server off through its BMC"): _require_bmc_cuts_power,  # last: the others need the server
 }

@@ -1,4 +1,4 @@
-"""A minimal Docker client (Engine API 1.41) for power control. A BMC connects through lab.services.bmc.proxy."""
+"""A minimal Docker client for power control. A BMC connects through lab.services.bmc.proxy."""
 
 from __future__ import annotations
 
@@ -6,11 +6,10 @@ import http.client
 import json
 import socket
 import struct
+from contextlib import closing
 from dataclasses import dataclass
 from typing import Any
 from urllib.parse import quote
-
-API = "/v1.41"
 
 
 class DockerEngineError(Exception):
@@ -41,12 +40,32 @@ class UnixConnection(http.client.HTTPConnection):
         self.sock.settimeout(self.timeout)
 
 
-class DockerEngine:
-    """A Docker client for one container. Every method raises DockerEngineError."""
+def negotiate_api_prefix(socket_path: str) -> str:
+    """Ask Docker for its API version, and return the start of each request's path, such as `/v1.52`.
 
-    def __init__(self, socket_path: str, container: str, timeout: float = 20.0) -> None:
+    No fixed version suits all engines: Docker 20.10 knows none above 1.41, and 29.1 refuses all below 1.44.
+    The few calls that a BMC makes are the same in all versions. Raises DockerEngineError.
+    """
+    try:
+        with closing(UnixConnection(socket_path, 120)) as connection:
+            connection.request("GET", "/_ping")
+            version = connection.getresponse().getheader("Api-Version")
+    except (OSError, http.client.HTTPException) as error:
+        raise DockerEngineError(f"the Docker engine does not answer: {error}") from None
+    if not version:
+        raise DockerEngineError("the Docker engine does not report its API version")
+    return f"/v{version}"
+
+
+class DockerEngine:
+    """A Docker client for one container. Every method raises DockerEngineError.
+
+    `api` comes from `negotiate_api_prefix`. A BMC leaves it empty, because the proxy adds it.
+    """
+
+    def __init__(self, socket_path: str, container: str, timeout: float = 20.0, *, api: str = "") -> None:
         self._socket, self._timeout = socket_path, timeout
-        self._path = f"{API}/containers/{quote(container, safe='')}"
+        self._path = f"{api}/containers/{quote(container, safe='')}"
 
     def state(self) -> ContainerState:
         """Ask Docker whether the container is running and whether it is paused.

@@ -23,7 +23,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from lab.services.bmc.engine import API, DockerEngine, DockerEngineError, UnixConnection
+from lab.services.bmc.engine import DockerEngine, DockerEngineError, UnixConnection
 
 BOOT_ID = "/proc/sys/kernel/random/boot_id"
 BOOT_PREPARED = "/run/.boot-prepared"  # a server waits for this file before it starts systemd
@@ -93,13 +93,15 @@ class ServerFirmware:
 class FirmwareOfAllServers:
     """The firmware of every container that has all the given Docker labels (`name=value`)."""
 
-    def __init__(self, engine_socket: str, labels: Sequence[str]) -> None:
+    def __init__(self, engine_socket: str, api: str, labels: Sequence[str]) -> None:
         self._socket, self._labels = engine_socket, list(labels)
+        self._api = api
         self._servers: dict[str, ServerFirmware] = {}
 
     def for_container(self, name: str) -> ServerFirmware:
         """Return the firmware of one container."""
-        return self._servers.setdefault(name, ServerFirmware(DockerEngine(self._socket, name, timeout=120)))
+        engine = DockerEngine(self._socket, name, timeout=120, api=self._api)
+        return self._servers.setdefault(name, ServerFirmware(engine))
 
     def watch_containers(self) -> None:
         """Continue the boot of each server that starts or stops, until Docker closes the connection."""
@@ -126,7 +128,7 @@ class FirmwareOfAllServers:
         threading.Thread(target=self.for_container(container).continue_boot, daemon=True).start()
 
     def _format_url(self, path: str, **filters: list[str]) -> str:
-        return f"{API}/{path}?filters={quote(json.dumps({'label': self._labels, **filters}))}"
+        return f"{self._api}/{path}?filters={quote(json.dumps({'label': self._labels, **filters}))}"
 
 
 def _prepare_proc_and_allow_boot(pid: int) -> None:

@@ -21,7 +21,7 @@ from http.server import BaseHTTPRequestHandler
 from pathlib import Path
 from urllib.parse import quote
 
-from lab.services.bmc.engine import API, DockerEngineError, UnixConnection
+from lab.services.bmc.engine import DockerEngineError, UnixConnection, negotiate_api_prefix
 from lab.services.bmc.firmware import FirmwareOfAllServers, ServerFirmware, is_rebooting
 from lab.services.bmc.silence import drop_all_packets
 
@@ -35,14 +35,16 @@ log = logging.getLogger("bmc")
 
 
 class PowerOnlyDockerProxy(socketserver.ThreadingUnixStreamServer):
-    """A proxy that forwards only the power requests for one container to Docker."""
+    """A proxy that forwards only the power requests for one container to Docker, with the API version `api`."""
 
     daemon_threads = True
     request_queue_size = 32
 
-    def __init__(self, engine: str, folder: Path, firmware: ServerFirmware | None = None) -> None:
+    def __init__(self, engine: str, api: str, folder: Path, firmware: ServerFirmware | None = None) -> None:
         self.firmware = firmware
-        self.engine, self.prefix = engine, f"{API}/containers/{quote(folder.name, safe='')}"
+        self.engine = engine
+        self.api = api
+        self.prefix = f"/containers/{quote(folder.name, safe='')}"
         path = folder / SOCKET
         path.unlink(missing_ok=True)  # a proxy that was killed leaves it
         super().__init__(str(path), _ProxyHandler)
@@ -67,7 +69,7 @@ class _ProxyHandler(BaseHTTPRequestHandler):
             self._drop_server_packets()
         connection = UnixConnection(self.server.engine, ENGINE_TIMEOUT_S)
         try:
-            connection.request(self.command, self.server.prefix + call)
+            connection.request(self.command, self.server.api + self.server.prefix + call)
             response = connection.getresponse()
             if self.server.firmware and call.startswith(("/kill", "/stop")) and response.status in SWITCHED_OFF:
                 self.server.firmware.stay_off()
@@ -86,7 +88,7 @@ class _ProxyHandler(BaseHTTPRequestHandler):
         """
         with closing(UnixConnection(self.server.engine, ENGINE_TIMEOUT_S)) as connection:
             try:
-                connection.request("GET", f"{self.server.prefix}/json")
+                connection.request("GET", f"{self.server.api}{self.server.prefix}/json")
                 drop_all_packets(json.load(connection.getresponse())["State"]["Pid"])
             except (OSError, ValueError, KeyError) as error:
                 log.error("not silenced, so its peers will see its sockets close: %s: %s", self.server.prefix, error)
@@ -123,11 +125,12 @@ def main(arguments: list[str]) -> int:
         print("usage: python -m lab.services.bmc.proxy ENGINE FOLDER LABEL...", file=sys.stderr)
         return 2
     signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
-    firmware = FirmwareOfAllServers(arguments[0], arguments[2:])
+    api = negotiate_api_prefix(arguments[0])
+    firmware = FirmwareOfAllServers(arguments[0], api, arguments[2:])
     for watch in (firmware.watch_cables, firmware.watch_containers):
         threading.Thread(target=watch, daemon=True).start()
     for folder in sorted(Path(arguments[1]).iterdir()):
-        proxy = PowerOnlyDockerProxy(arguments[0], folder, firmware.for_container(folder.name))
+        proxy = PowerOnlyDockerProxy(arguments[0], api, folder, firmware.for_container(folder.name))
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
     signal.sigwait(STOP_SIGNALS)
     return 0

@@ -111,7 +111,9 @@ def serve(tmp_path: Path, identity: Path) -> Iterator[Callable[[float], Client]]
     running: list[tuple[RedfishServer, threading.Thread]] = []
 
     def start(request_timeout: float) -> Client:
-        button = ServerPowerControl(DockerEngine(str(tmp_path / "docker.sock"), "h-dbserver-a", timeout=60), 7)
+        button = ServerPowerControl(
+            DockerEngine(str(tmp_path / "docker.sock"), "h-dbserver-a", timeout=60, api="/v1.52"), 7
+        )
         tls = create_tls_context(str(identity / "certificate.pem"), str(identity / "key.pem"))
         service = RedfishService(SYSTEM, button, "admin", PASSWORD)
         server = RedfishServer(("127.0.0.1", 0), service, tls, request_timeout)

@@ -20,6 +20,7 @@ class FakeEngine(socketserver.ThreadingUnixStreamServer):
     """
 
     daemon_threads = True
+    api_version = "1.52"  # it accepts no other
 
     def __init__(self, path: Path, container: str, state: str = "running") -> None:
         self.container, self.state = container, state
@@ -47,14 +48,19 @@ class _Handler(BaseHTTPRequestHandler):
         return
 
     def do_GET(self) -> None:
-        self._answer()
+        if self.path != "/_ping":
+            return self._answer()
+        self.send_response(200)
+        self.send_header("Api-Version", self.server.api_version)
+        self.send_header("Content-Length", "0")
+        self.end_headers()
 
     def do_POST(self) -> None:
         self._answer()
 
     def _answer(self) -> None:
         engine = self.server
-        rest = self.path.removeprefix(f"/v1.41/containers/{engine.container}")
+        rest = self.path.removeprefix(f"/v{engine.api_version}/containers/{engine.container}")
         engine.asked.append(f"{self.command} {rest}")
         call = rest.partition("?")[0]
         status, document = (404, {"message": "No such container"}) if rest == self.path else self._done(call)

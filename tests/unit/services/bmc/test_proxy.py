@@ -10,12 +10,18 @@ from pathlib import Path
 
 import pytest
 
-from lab.services.bmc.engine import API, ContainerState, DockerEngine, UnixConnection
+from lab.services.bmc.engine import (
+    ContainerState,
+    DockerEngine,
+    DockerEngineError,
+    UnixConnection,
+    negotiate_api_prefix,
+)
 from lab.services.bmc.proxy import SOCKET, PowerOnlyDockerProxy, _filter_docker_reply
 from tests.unit.services.bmc.fake_engine import FakeEngine
 
 NAME = "h-dbserver-a"
-OWN = f"{API}/containers/{NAME}"
+OWN = f"/containers/{NAME}"
 
 
 @pytest.fixture
@@ -24,7 +30,8 @@ def button(tmp_path: Path, engine: FakeEngine) -> Iterator[str]:
     folder = tmp_path / NAME
     folder.mkdir()
     (folder / SOCKET).touch()  # as a killed proxy leaves it
-    with PowerOnlyDockerProxy(str(tmp_path / "docker.sock"), folder) as proxy:
+    docker = str(tmp_path / "docker.sock")
+    with PowerOnlyDockerProxy(docker, negotiate_api_prefix(docker), folder) as proxy:
         thread = threading.Thread(target=proxy.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True)
         thread.start()
         yield str(folder / SOCKET)
@@ -53,10 +60,10 @@ def test_its_own_server_can_be_switched(button: str, engine: FakeEngine) -> None
 @pytest.mark.parametrize(
     ("method", "call"),
     [
-        ("GET", f"{API}/containers/json"),
-        ("POST", f"{API}/containers/create"),
-        ("POST", f"{API}/containers/h-dbserver-b/kill?signal=KILL"),
-        ("POST", f"{API}/containers/{NAME}x/start"),
+        ("GET", "/containers/json"),
+        ("POST", "/containers/create"),
+        ("POST", "/containers/h-dbserver-b/kill?signal=KILL"),
+        ("POST", f"/containers/{NAME}x/start"),
         ("POST", f"{OWN}/exec"),
         ("POST", f"{OWN}/kill?signal=KILL&signal=TERM"),
         ("POST", f"{OWN}/start/../../h-dbserver-b/start"),
@@ -94,6 +101,14 @@ def test_a_stopped_server_counts_as_on_only_while_it_reboots(exit_status: int, i
 
 def test_an_unresponsive_engine_is_reported(tmp_path: Path) -> None:
     (tmp_path / NAME).mkdir()
-    with PowerOnlyDockerProxy(str(tmp_path / "nowhere"), tmp_path / NAME) as proxy:
+    with PowerOnlyDockerProxy(str(tmp_path / "nowhere"), "/v1.52", tmp_path / NAME) as proxy:
         threading.Thread(target=proxy.handle_request, daemon=True).start()
         assert ask(str(tmp_path / NAME / SOCKET), "GET", f"{OWN}/json")[0] == 502
+
+
+def test_the_api_version_is_the_engines_own(tmp_path: Path, engine: FakeEngine) -> None:
+    engine.api_version = "1.41"
+    assert negotiate_api_prefix(str(tmp_path / "docker.sock")) == "/v1.41"
+    engine.api_version = ""
+    with pytest.raises(DockerEngineError, match="API version"):
+        negotiate_api_prefix(str(tmp_path / "docker.sock"))
