@@ -6,6 +6,8 @@ import asyncio
 import time
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass, field, replace
+from itertools import count
+from math import inf
 from typing import Any
 
 import httpx
@@ -19,6 +21,9 @@ from lab.replica.workload.outcome import RequestOutcome, classify_error, classif
 from lab.results.history import PROBE, READ, ClientRequestState, LedgerRecord
 
 Content = Callable[[httpx.Response], dict[str, Any]]
+# Of one executor. After an outage, all clients would otherwise send their backlog at once. On a slow machine these
+# requests all time out, and their retries keep the servers overloaded for ever.
+MAX_PARALLEL_WRITES = 2
 
 
 @dataclass
@@ -34,6 +39,7 @@ class RequestExecutor:
     pace: RateAndTimeouts
     in_flight: int = 0
     paths: Mapping[str, str] = field(default_factory=lambda: load_plugin(BusinessOperationsPlugin).paths)
+    _slots: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(MAX_PARALLEL_WRITES))
 
     def switch_server(self, server: str, url: str) -> None:
         """Send all further requests, including retries, to another application server."""
@@ -58,27 +64,25 @@ class RequestExecutor:
         or if the client stops retrying. `client_name` is the client's name, and `key` is the idempotency key.
         No further attempt is made once `still_wanted` returns False.
         """
-        await self.ledger.working.wait()
-        deadline = time.monotonic() + self.pace.patience
-        attempt = 0
-        while still_wanted():
-            attempt += 1
-            record = LedgerRecord(
-                self.ledger.elapsed_seconds(),
-                ClientRequestState.INVOKE,
-                client_name,
-                operation,
-                key,
-                attempt,
-                self.server,
-                body,
-            )
-            self.ledger.append(record)
-            outcome = await self._post(operation, key, body)
-            self.ledger.append(self._build_request_result_record(record, outcome))
-            if not outcome.should_retry:
-                return outcome.response
-            await deliberate_sleep_async(self.pace.retry_after)
+        deadline = inf
+        for attempt in count(1):
+            async with self._slots:
+                if attempt == 1:
+                    await self.ledger.working.wait()
+                    deadline = time.monotonic() + self.pace.patience
+                    epoch = self.ledger.epoch  # a retry must not enter the next run's ledger
+                if not (still_wanted() and self.ledger.working.is_set() and self.ledger.epoch == epoch):
+                    break
+                now = self.ledger.elapsed_seconds()
+                record = LedgerRecord(
+                    now, ClientRequestState.INVOKE, client_name, operation, key, attempt, self.server, body
+                )
+                self.ledger.append(record)
+                outcome = await self._post(operation, key, body)
+                self.ledger.append(self._build_request_result_record(record, outcome))
+                if not outcome.should_retry:
+                    return outcome.response
+                await deliberate_sleep_async(self.pace.retry_after)
             if not self.ledger.working.is_set() or time.monotonic() >= deadline:
                 break
         return None

@@ -24,14 +24,17 @@ _current_search: ContextVar[AddressSearch] = ContextVar("address_search")
 class AddressSearch:
     """One pass through the addresses of a connect string, which waits only once for each silent address.
 
+    A server that has begun to answer gets `busy_timeout_s` for each further step of the logon.
+
     Attributes:
         silent_addresses: The "host:port" addresses that did not answer in time. They are skipped.
     """
 
-    def __init__(self, timeout_per_address_s: float, silent_addresses: set[str]) -> None:
+    def __init__(self, timeout_per_address_s: float, silent_addresses: set[str], busy_timeout_s: float = 0) -> None:
         _patch_driver_tcp_connect()
         self.silent_addresses = set(silent_addresses)
         self._timeout_s = timeout_per_address_s
+        self._busy_timeout_s = max(busy_timeout_s, timeout_per_address_s)
         self._logon_timeout = asyncio.timeout(None)
         self._current_address = ""
         self._listener_refusal: BaseException | None = None
@@ -61,7 +64,7 @@ class AddressSearch:
             try:
                 async with asyncio.timeout(self._timeout_s) as self._logon_timeout:
                     connection: oracledb.AsyncConnection = await oracledb.connect_async(
-                        params=parameters, round_trip_callback=lambda _name: self._keep_listener_refusal
+                        params=parameters, round_trip_callback=lambda _name: self._end_round_trip
                     )
             except TimeoutError:
                 if self._current_address in self.silent_addresses:
@@ -71,7 +74,10 @@ class AddressSearch:
                 connection.round_trip_callback = None
                 return connection
 
-    def _keep_listener_refusal(self, error: BaseException | None) -> None:
+    def _end_round_trip(self, error: BaseException | None) -> None:
+        if not (isinstance(error, BaseException) or self._logon_timeout.expired()):
+            # This server is not frozen. A logon that is given up would cost it the same work, and be repeated.
+            self._logon_timeout.reschedule(asyncio.get_running_loop().time() + self._busy_timeout_s)
         if isinstance(error, oracledb.Error) and error.args[0].full_code in LISTENER_REFUSAL_CODES:
             self._listener_refusal = self._listener_refusal or error
 

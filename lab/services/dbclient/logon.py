@@ -44,7 +44,7 @@ class ConnectionFactory:
     async def _search_addresses(self, timeout: float) -> oracledb.AsyncConnection:
         """Log on without the addresses that were silent last time. If that reaches no database, try them too."""
         skipped, self._silent_addresses = self._silent_addresses, set()
-        search = AddressSearch(timeout, skipped)
+        search = AddressSearch(timeout, skipped, self._settings.connect_timeout)
         try:
             connection = await search.connect(self._settings.dsn, self._settings.user, self._settings.password)
         except oracledb.Error as error:

@@ -12,6 +12,7 @@ from pathlib import Path
 import oracledb
 import pytest
 
+from lab.core.wait import deliberate_sleep_async
 from lab.services.dbclient.logon import ConnectionFactory
 from lab.services.dbclient.loss import ConnectionLossScope, classify_connection_loss, find_ora_code
 from lab.services.dbclient.settings import HisSettings
@@ -122,3 +123,24 @@ def test_the_listeners_error_is_reported(network: Network, addresses: str, code:
         network.log_on(network.factory(addresses))
     assert find_ora_code(raised.value) == f"ORA-{code}"
     assert classify_connection_loss(raised.value) is ConnectionLossScope.DATABASE
+
+
+def test_a_logon_that_the_server_has_begun_to_answer_is_not_given_up(server: ServerThread, tmp_path: Path) -> None:
+    async def forward(source: asyncio.StreamReader, target: asyncio.StreamWriter) -> None:
+        while data := await source.read(65536):
+            await deliberate_sleep_async(3 if b"AUTH_PASSWORD" in data else 0)
+            target.write(data)
+
+    async def relay(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+        answers, requests = await asyncio.open_connection("127.0.0.1", server.port)
+        await asyncio.gather(forward(reader, requests), forward(answers, writer))
+
+    async def log_on() -> None:
+        busy = await asyncio.start_server(relay, "127.0.0.1")
+        dsn = f"127.0.0.1:{busy.sockets[0].getsockname()[1]}/XEPDB1"
+        factory = ConnectionFactory(HisSettings(dsn, "his", tmp_path / "password", connect_timeout=60))
+        async with await factory.connect(2) as connection:
+            await connection.ping()
+
+    (tmp_path / "password").write_text("secret")
+    asyncio.run(log_on())

@@ -10,6 +10,7 @@ from unittest.mock import AsyncMock, Mock
 import httpx
 import pytest
 
+from lab.core.wait import deliberate_sleep_async
 from lab.replica.workload import __main__ as workload
 from lab.replica.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
 from lab.replica.workload.config import RateAndTimeouts, ResumeClientsMessage
@@ -87,3 +88,20 @@ def test_only_a_visit_with_a_lost_operation_stops_retrying(tmp_path: Path, lost_
         pool = ClientPool("app", "run", patients, pace, executors, (PatientVisitStep("all", register_and_triage),))
         asyncio.run(serve_one_visit())
     assert read_ledger(tmp_path / "ledger")[-1].attempt == attempts
+
+
+def test_a_backlog_and_its_retries_do_not_keep_a_server_overloaded(tmp_path: Path) -> None:
+    async def answer(request: httpx.Request) -> httpx.Response:
+        await deliberate_sleep_async(0)
+        parallel.append(executor.in_flight)
+        return httpx.Response(503 if len(parallel) <= 20 else 200, json={"id": 1})
+
+    async def send_backlog() -> list:
+        return await asyncio.gather(*(executor.execute("client", "register", str(key), {}) for key in range(20)))
+
+    parallel: list[int] = []
+    client = httpx.AsyncClient(transport=httpx.MockTransport(answer), base_url="http://app")
+    with closing(ClientRequestLogWriter(str(tmp_path / "ledger"), 0.0)) as ledger:
+        executor = RequestExecutor("app", client, ledger, RateAndTimeouts(request_timeout=60, retry_after=0.001))
+        assert all(asyncio.run(send_backlog()))
+    assert max(parallel) == 2
