@@ -42,6 +42,7 @@ from lab.rehearsal.states import BeforeAfterSnapshotRecorder
 from lab.rehearsal.steady_state import (
     SETTLING_SECONDS,
     STEADY_SECONDS,
+    UNANSWERED,
     clear_cluster_failures,
     restart_application_booted_before_database,
     wait_for_steady_state,
@@ -64,6 +65,7 @@ from lab.results.details import FaultDetail, HealthDetail, RedirectDetail
 from lab.results.history import LOCUST, LedgerFileWriter
 from lab.results.metadata import WorkloadParameters
 from lab.results.records import require
+from lab.results.summary import describe_rate
 from lab.results.timeline import EntryKind, Kind
 
 MIN_OUTAGE_S = 5.0  # without any answer, before staff make a decision
@@ -105,6 +107,7 @@ class RunContext:
     disturbed: bool = False
     service_timed_out: bool = False
     _undisturbed_until: float = 0.0
+    _health_errors: set[Code] = field(default_factory=set)  # at the last run of all health checks
     sampler: DatabaseNodeSampler = field(init=False)
     clients: WorkloadProcess = field(init=False)
 
@@ -182,7 +185,7 @@ class RunContext:
         deadline = self.scenario.steady if phase == "after" else STEADY_SECONDS
         quick = phase == "after" and self.scenario.quick_final_check and not self.scenario.may_start_unhealthy
         settling_s = SETTLING_SECONDS if healed or started else 0.0
-        hooks: dict[str, Any] = {"ignore": self.scenario.is_expected, "on_status": self._record_rejected_checks}
+        hooks: dict[str, Any] = {"ignore": self.scenario.is_expected, "on_status": self._record_status}
         if phase == "before" and not settling_s:
             reasons = wait_unless_repair_is_needed(self.lab, self.record.say, **hooks)
         else:
@@ -191,12 +194,13 @@ class RunContext:
 
     def _finish_steady_phase(self, phase: str, reasons: list[str], started: list[str]) -> None:
         """Run the site's own checks, record the health problems (`reasons`), and take the first snapshot."""
+        only_unanswered = bool(reasons and self._health_errors) and self._health_errors <= UNANSWERED
         if phase != "between" and not reasons:
             reasons = restart_application_booted_before_database(self.lab, started)
         if phase != "between" and (checks := self.scenario.checks or self.lab.hospital.site.testinfra_folder):
             self.record.say(_("your own checks {}").format(translate_status_word(phase)))
             reasons += run_testinfra_checks(self.lab, checks)
-        self._record_replica_health(phase, reasons)
+        self._record_replica_health(phase, reasons, only_unanswered)
         self.workload.settled = phase == "after" and not reasons
         if phase == "before" and reasons and not self.scenario.may_start_unhealthy:
             what = _("The replica does not reach its steady state")
@@ -205,13 +209,16 @@ class RunContext:
             self.states.take_snapshot_before_rehearsal()
         self.workload.states = self.states
 
-    def _record_rejected_checks(self, status: LabStatus) -> None:
+    def _record_status(self, status: LabStatus) -> None:
+        self._health_errors = {error.code for error in status.errors if not self.scenario.is_expected(error)}
         errors = (problem.subject for problem in status.checked if problem.code is Code.QUERY_REJECTED)
         self.record.store_failed_queries("steady-state", errors)
 
-    def _record_replica_health(self, phase: str, problems: list[str]) -> None:
+    def _record_replica_health(self, phase: str, problems: list[str], only_unanswered: bool = False) -> None:
         active = self.lab.find_active_node()
-        detail = HealthDetail(when=phase, healthy=not problems, active=active, reasons=problems)
+        detail = HealthDetail(
+            when=phase, healthy=not problems, active=active, reasons=problems, only_unanswered=only_unanswered
+        )
         self.record.add_timeline_entry(Kind.STEADY, self.record.now(), detail, name=phase)
 
     # ---- clients
@@ -238,6 +245,8 @@ class RunContext:
             folder.update_run_json(lambda run: replace(run, left_out=[item.title for item in left_out]))
         clients = WorkloadProcess(config, folder.log_folder / "desks.log", module=self.workload.module or module)
         self.clients = self.workload.start_or_reuse_clients(clients)
+        if self.clients is clients and config.probed:
+            self.record.say(describe_rate(folder.run))
         return self.clients is not clients
 
     def wait_for_service(
@@ -312,7 +321,12 @@ class RunContext:
             return all(counts[kind] >= self.scenario.served for kind in kinds)
 
         with suppress(LabError):
-            wait_until(enough, RARE_OPERATION_TIMEOUT_S, _("every kind of operation"), interval=0.3)
+            wait_until(
+                enough,
+                self.scenario.pace.stretch_wait(RARE_OPERATION_TIMEOUT_S),
+                _("every kind of operation"),
+                interval=0.3,
+            )
 
     def seconds_since_last_success(self) -> float:
         """Return the seconds since the last acknowledged operation of any client.

@@ -22,8 +22,10 @@ from lab.rehearsal.hospital import StopTestBeforeRunbook
 from lab.rehearsal.sampler import postpone_full_garbage_collections
 from lab.rehearsal.standby.sampler import OpenModeAndLagSampler, wait_until_standby_has_earlier_work
 from lab.replica.cluster_timing import apply_timing_profile, confirm_timing_profile, restore_default_timing
+from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.containers import RUNNING
-from lab.replica.docker.pressure import CpuWaitTimeMeter
+from lab.replica.docker.labels import HOST
+from lab.replica.docker.pressure import CpuWaitTimeMeter, sample_processors
 from lab.replica.faults import registry
 from lab.replica.health.versions import read_versions_and_timeouts_by_group
 from lab.replica.site.application_servers import keep_application_logs
@@ -31,6 +33,7 @@ from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.outage import MIN_P99_ANSWERS
 from lab.results.details import SweepDetail, WorkloadDetail
 from lab.results.history import LOCUST_USER, PROBE, READ, IncrementalLedgerReader
+from lab.results.run_data import CpuHistory
 from lab.results.timeline import Kind
 
 PROMPT_S, BACKLOG_S = 0.5, 30.0  # the time of a prompt answer, and how long to wait for such answers
@@ -45,12 +48,13 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
     record, scenario, recovery = context.record, context.scenario, ApplicationRecoveryRecorder(context)
     with context.cleanups, recovery.recording(), _keep_application_logs(context), ExitStack() as stack:
         stack.callback(_restore_replica_after_rehearsal, context)
+        stack.enter_context(_record_processors(context))
         _prepare_replica(context)
         stack.enter_context(postpone_full_garbage_collections())
         stack.enter_context(context.sampler)
         stack.enter_context(_sample_open_modes_and_lag(context))
         stack.enter_context(context.workload)
-        with _record_server_versions(context):
+        with _record_server_versions(context), _record_time_out(context):
             warm = context.start_clients()
             context.wait_for_service(settle=0 if warm else scenario.warm_up, timeout=scenario.opening)
             if warm:
@@ -87,6 +91,28 @@ def _prepare_replica(context: RunContext) -> None:
         context.new_primary.read_main_site_at_start()
 
 
+@contextmanager
+def _record_processors(context: RunContext) -> Iterator[None]:
+    """Sample the machine's processors while the block runs, and store the samples however it ends."""
+    servers = list_lab_containers(context.lab.client, context.lab.settings, "server")
+    container_ids = {server.labels[HOST]: str(server.id) for server in servers}
+    with sample_processors(context.record.now, container_ids) as samples:
+        try:
+            yield
+        finally:
+            context.record.folder.write_json("cpu.json", CpuHistory(samples=samples).to_json(), indent=None)
+
+
+@contextmanager
+def _record_time_out(context: RunContext) -> Iterator[None]:
+    """Store when a wait in the block was given up, so that the judge can look at the machine's load at that time."""
+    try:
+        yield
+    except TimedOut:
+        context.record.folder.update_run_json(lambda run: replace(run, timed_out_s=round(context.record.now(), 1)))
+        raise
+
+
 def _record_remaining_faults(context: RunContext) -> None:
     record = context.record
     record.add_timeline_entry(
@@ -119,7 +145,7 @@ def _wait_for_latency_baseline(context: RunContext) -> None:
 
     if context.scenario.traits.application_fails:
         with suppress(TimedOut):  # the checker then says that answers are missing
-            wait_until(has_enough, 15, _("every kind of operation"), interval=0.3)
+            wait_until(has_enough, context.scenario.pace.stretch_wait(15), _("every kind of operation"), interval=0.3)
 
 
 def _end_timing_profile(context: RunContext) -> None:
@@ -161,14 +187,15 @@ def _run_test_and_return_error(context: RunContext, test_body: Callable[[], obje
     """
     __tracebackhide__ = True
     try:
-        with suppress(StopTestBeforeRunbook):
-            test_body()
-        for ending in context.after_test_actions:
-            ending()
-        if context.disturbed:
-            if context.active_faults:
-                context.heal_faults_and_power_on()
-            context.wait_for_service(settle_in_background=True)
+        with _record_time_out(context):
+            with suppress(StopTestBeforeRunbook):
+                test_body()
+            for ending in context.after_test_actions:
+                ending()
+            if context.disturbed:
+                if context.active_faults:
+                    context.heal_faults_and_power_on()
+                context.wait_for_service(settle_in_background=True)
     except (LabError, AssertionError, pytest.fail.Exception) as error:
         context.record.say(str(error).partition("\n")[0])
         return error

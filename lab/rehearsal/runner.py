@@ -20,6 +20,7 @@ from lab.plan.limits import limits_from_dict
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.control import ensure_control_experiment, read_control_result
 from lab.rehearsal.departures import add_plan_record
+from lab.rehearsal.headroom import fit_load_to_machine
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.lifecycle import run_all_rehearsal_phases
 from lab.rehearsal.proof import find_unproved_clauses_with_reasons
@@ -75,7 +76,7 @@ def run_and_evaluate_rehearsal(
     lab, problem = hospital.lab, None
     with lab_lock(lab.settings):
         _add_or_remove_second_site(lab, scenario, say, workload)
-        scenario = _add_control_result(lab, scenario, say)
+        scenario = fit_load_to_machine(_add_control_result(lab, scenario, say))
         folder = _create_run_folder(lab, scenario)
         folder.write_json("plan.json", read_emergency_plan().clause_texts_by_id(), indent=None)
         hospital.context = RunContext(

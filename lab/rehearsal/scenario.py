@@ -30,6 +30,7 @@ class Scenario:
         timing: The timing profile that the cluster has during the test.
         purpose: The kind of run, which selects the checkers; see `lab.results.checkers.checker`.
         home_servers: The application servers whose clients are started. None means all servers.
+        load_share: The share (0 to 1) of the full rate to which `pace` is limited. None lets the machine decide.
         served: How many successful operations of each kind to wait for.
         warm_up: Seconds of undisturbed service after the clients start.
         settle: Seconds of undisturbed service after a recovery.
@@ -58,6 +59,7 @@ class Scenario:
     purpose: str = ""
     home_servers: tuple[str, ...] | None = None
     pace: RateAndTimeouts = field(default_factory=RateAndTimeouts)
+    load_share: float | None = None
     seed: int = 1
     served: int = 3
     warm_up: float = 3.0

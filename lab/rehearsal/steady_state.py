@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import time
 from collections.abc import Callable, Collection
 from contextlib import suppress
@@ -32,9 +33,18 @@ PERMANENT_ERRORS = {  # waiting does not help
     *(Code.MAINTENANCE_MODE, Code.RESOURCE_UNMANAGED, Code.OLD_PASSWORD, Code.WRONG_DATABASE),
     *(Code.ENGINE_FORBIDDEN, Code.HTTP_RELOAD_FAILED),
 }
+# Clients work during these checks, so they may take only half of the processors.
+PARALLEL_CHECKS = max(1, len(os.sched_getaffinity(0)) // 2)
 DIAGNOSIS_AFTER_S = 10.0
 # Nor does it help with these, on a server that has booted and is not recovering from a fault.
 NEED_REPAIR = {Code.UNIT_FAILED, Code.UNIT_STOPPED, Code.UNIT_HANGS, Code.DISK_FULL, Code.INODES_USED_UP, Code.EXPIRED}
+UNANSWERED = {  # an overloaded machine can cause these
+    *(Code.COMMIT_FAILS, Code.HTTP_SILENT, Code.LOGON_REFUSED, Code.CANNOT_SERVE, Code.UNIT_HANGS, Code.UNREACHABLE),
+    *(Code.DATABASE_UNREACHABLE, Code.NODE_GETS_NO_ANSWER, Code.SCAN_LISTENER_UNREACHABLE, Code.VIP_UNREACHABLE),
+    *(Code.STANDBY_LAG, Code.STANDBY_LAG_UNKNOWN, Code.STANDBY_UNREACHABLE, Code.STANDBY_NOT_EXAMINED),
+    *(Code.STANDBY_SERVER_UNREACHABLE, Code.STORAGE_UNREACHABLE, Code.ARRAY_CONTROLLER, Code.ARRAY_PATH),
+    *(Code.BMC_UNREACHABLE, Code.CHECK_FAILED, Code.RESOURCE_FAILED),
+}
 
 
 def _run_quick_health_checks(lab: Lab) -> list[Problem]:
@@ -45,7 +55,7 @@ def _run_quick_health_checks(lab: Lab) -> list[Problem]:
     status = lab.status(ask_servers=False)
     if status.errors:
         return status.errors
-    results = run_checks(make_replica_health_check_targets(lab, status), lambda check: check.quick)
+    results = run_checks(make_replica_health_check_targets(lab, status), lambda check: check.quick, PARALLEL_CHECKS)
     return [problem for result in results for problem in result.problems]
 
 
@@ -76,7 +86,7 @@ class _SteadyStateProbe:
         if time.monotonic() - self.healthy_since < self.stay_healthy_s:
             return False
         if not self.quick:
-            self.on_status(status := run_replica_health_checks(self.lab))
+            self.on_status(status := run_replica_health_checks(self.lab, parallel=PARALLEL_CHECKS))
             self.errors = [*filterfalse(self.ignore, status.errors)]
         return all(error.code in PERMANENT_ERRORS for error in self.errors)
 
@@ -112,7 +122,8 @@ def wait_for_steady_state(
         wait_until(probe.is_settled, timeout_s, _("the steady state"), interval=1)
     except LabError as error:
         with suppress(LabError):  # the quick checks show the effect, and the others may show the cause
-            probe.errors = [*filterfalse(ignore, run_replica_health_checks(lab).errors)] or probe.errors
+            on_status(status := run_replica_health_checks(lab, parallel=PARALLEL_CHECKS))
+            probe.errors = [*filterfalse(ignore, status.errors)] or probe.errors
         return format_problem_lines(probe.errors) or [error.format_one_line()]
     return format_problem_lines(probe.errors)
 

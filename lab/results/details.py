@@ -21,12 +21,14 @@ class HealthDetail(Record):
         healthy: Whether all checks passed.
         active: The active database node.
         reasons: The problems that the checks reported.
+        only_unanswered: Whether all these problems are missing answers, which an overloaded machine can cause.
     """
 
     when: str
     healthy: bool | None = None
     active: str | None = field(default=None, metadata=ALWAYS_WRITTEN)
     reasons: Sequence[str] = ()
+    only_unanswered: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -176,6 +176,7 @@ class RunMetadata(Record):
             "pass", and the suite does not pass.
         assertion: The test's failed assertion. A run with this, a `problem` or a `crash` never passes.
         problem: Why the run stopped early.
+        timed_out_s: If that was a time-out, when it came, in seconds since the run began.
         crash: The exception from a defect of the lab.
         departures: Where the run left the plan; None in older runs.
         reworded: The clauses whose text the site has changed.
@@ -228,6 +229,7 @@ class RunMetadata(Record):
     failed_queries: Mapping[str, Sequence[str]] = field(default_factory=dict)
     assertion: str = ""
     problem: str = ""
+    timed_out_s: float | None = None
     crash: str = ""
     departures: Sequence[Departure] | None = None
     reworded: Sequence[str] = ()

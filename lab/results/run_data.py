@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import hashlib
 import json
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
 from typing import Any, overload
@@ -27,12 +27,11 @@ from lab.results.records import Record
 from lab.results.run_state import RunState
 from lab.results.timeline import Detail, EntryKind, Kind, TimelineEntry, parse_entry, select_entries
 
-OVERLOAD_CPU_PRESSURE = 0.8
 Row = Mapping[str, Any]
 SCHEMA_WITH_STATES = 3  # run.json's `schema` since which a run has state.json and digests
 SCHEMA_WITH_COMPARISONS = 4  # and since which it compares every copy of the data with its source
 SCHEMA_WITH_NEW_PRIMARY = 5  # and since which it reads the services and sequences of a new primary
-FILES = ("history.jsonl", "timeline.json", "samples.jsonl", "final.json", "state.json")
+FILES = ("history.jsonl", "timeline.json", "samples.jsonl", "cpu.json", "final.json", "state.json")
 
 
 @dataclass(frozen=True)
@@ -49,6 +48,33 @@ class NodeStateSample:
     lock_refused: bool | None = None
 
 
+@dataclass(frozen=True, kw_only=True)
+class CpuSample(Record):
+    """The state of the machine's processors from `start` to `end`, in seconds since the run began.
+
+    Attributes:
+        pressure: The share of the time (0 to 1) in which some process waited for a processor; None if unknown.
+        busy: How many processors worked, on average. `idle` is the number of the others.
+        slowness: The processor time of a fixed loop, as a multiple of its time on the reference machine.
+        servers: How many processors each server used. A server that was nearly idle is omitted.
+    """
+
+    start: float
+    end: float
+    pressure: float | None = None
+    busy: float = 0.0
+    idle: float = 0.0
+    slowness: float | None = None
+    servers: Mapping[str, float] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, kw_only=True)
+class CpuHistory(Record):
+    """The content of cpu.json."""
+
+    samples: Sequence[CpuSample]
+
+
 @dataclass(frozen=True)
 class RunData:
     """All stored data of one run.
@@ -62,6 +88,7 @@ class RunData:
         written: How many records the ledger should contain, or None if that was not recorded.
         state: The state of the data and the servers before and after the run.
         altered: The names of the files and run.json values that no longer match their stored hashes or types.
+        cpu: The samples of the machine's processors. Runs of version 2.2 and earlier have none.
     """
 
     run: RunMetadata
@@ -75,6 +102,7 @@ class RunData:
     altered: tuple[str, ...] = ()
     probes: tuple[LedgerRecord, ...] = ()
     reads: tuple[LedgerRecord, ...] = ()
+    cpu: tuple[CpuSample, ...] = ()
 
     @property
     def states_before_and_after(self) -> RunState:
@@ -123,11 +151,6 @@ class RunData:
         """The share of the workload's time (0 to 1) in which some process waited for a CPU; None if not measured."""
         return next((mark.detail.cpu_pressure for mark in self.timeline_entries(Kind.WORKLOAD)), None)
 
-    @property
-    def was_overloaded(self) -> bool:
-        """Whether the machine had too little CPU time for the run's times to be reliable."""
-        return (self.cpu_pressure or 0) >= OVERLOAD_CPU_PRESSURE
-
     def final_rows(self, table: str) -> tuple[Row, ...]:
         """Return the rows that a database table contained at the end of the run.
 
@@ -163,6 +186,7 @@ def load_run_data(directory: Path) -> RunData:
     altered = {*_find_hash_mismatches(directory, run, run_json), *list_invalid_keys(run_json)}
     final = _read_json_file(directory / "final.json")
     state = _read_json_file(directory / "state.json")
+    cpu = _read_json_file(directory / "cpu.json")
     ledger = read_ledger(directory / "history.jsonl")
     return RunData(
         run=run,
@@ -176,6 +200,7 @@ def load_run_data(directory: Path) -> RunData:
         written=read_declared_record_count(directory / "history.jsonl"),
         state=None if state is None else RunState.from_json(state, str(directory / "state.json")),
         altered=tuple(sorted(altered)),
+        cpu=() if cpu is None else tuple(CpuHistory.from_json(cpu, str(directory / "cpu.json")).samples),
     )
 
 

@@ -14,9 +14,11 @@ from lab.results.checkers.availability import (
     has_waited_for_repair,
     successful_planned_stops,
 )
+from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.details import FaultDetail
 from lab.results.failovers import idempotency_key_for_reentry, list_operations_lost_in_failovers
 from lab.results.history import first_success_per_operation
+from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
 from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome
@@ -195,3 +197,14 @@ def _was_transport_stopped(run_data: RunData, time: float) -> bool:
     entries = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE, Kind.HEAL)
     last_kind = {entry.name: entry.kind for entry in entries if entry.time < time}
     return any(last_kind.get(fault, "heal") != "heal" for fault in TRANSPORT_FAULTS)
+
+
+def describe_rate(run: RunMetadata) -> str:
+    """Return the run's rate of patients and probes in words, or "" if it is not stored. A site has its own clients."""
+    pace = run.parameters.pace if run.parameters else {}
+    if not pace.get("probe_interval") or run.purpose in WITH_PEOPLE:
+        return ""
+    probes = 1 / pace["probe_interval"]
+    if run.site:
+        return _("{:.3g} probes a second at each server").format(probes)
+    return _("{:g} patients and {:.3g} probes a second at each server").format(pace["visits_per_second"], probes)

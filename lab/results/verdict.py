@@ -39,6 +39,18 @@ def worst_outcome(outcomes: Iterable[Outcome]) -> Outcome:
 
 
 @dataclass(frozen=True)
+class Miss:
+    """A period in which something took too long, or an answer was missing. Times are seconds since the run began.
+
+    `limit_s` is how long the period was allowed to be. It is None if the period did not end in success.
+    """
+
+    start: float
+    end: float
+    limit_s: float | None = None
+
+
+@dataclass(frozen=True)
 class Finding:
     """The result of one checker for one run.
 
@@ -46,6 +58,7 @@ class Finding:
         summary: The result as one line of text.
         figures: The measured numbers. Their names include the unit, as in `outage_s`.
         details: Further lines of text, such as one line for each problem.
+        misses: If the check failed only for missed times or missing answers, their periods. They are not stored.
     """
 
     checker: str
@@ -53,6 +66,7 @@ class Finding:
     summary: str
     figures: Mapping[str, Any] = field(default_factory=dict)
     details: tuple[str, ...] = ()
+    misses: tuple[Miss, ...] = field(default=(), compare=False)
 
     @property
     def prevents_pass(self) -> bool:
@@ -69,7 +83,7 @@ class Verdict:
             lost operations (RPO). Each is None if it was not measured. `operations` is the number of
             acknowledged operations, and `lasted_s` is the run's duration. See also `check_outage_within_limits`.
         caveats: Warnings that the run tested less than the emergency plan requires.
-        starved: Whether "fail" was changed to "unknown" because the machine's CPUs were overloaded.
+        starved: Whether the verdict is "unknown" because the machine's processors were saturated or too slow.
         timing: The name of the cluster's timing profile.
         diagnosis: Sentences that say when a site's database and application came back, and why.
         summary: Sentences that say what `broke`, what users `noticed` and what was `lost`. Empty before version 2.1.
@@ -101,6 +115,8 @@ class Verdict:
         The messages are in English. The key `zh` holds their Chinese translations.
         """
         values = asdict(self)
+        for finding in values["findings"]:
+            del finding["misses"]
         return {"schema": SCHEMA, **values, "zh": translations(values)}
 
     def finding_of_checker(self, checker: str) -> Finding | None:

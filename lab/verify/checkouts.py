@@ -40,6 +40,8 @@ class ComparedGitCheckout:
     site: str = ""  # the folder of this version of the site
     is_told_timing: bool = False  # if not, its own files choose the timing profile
     can_serve_without_fault: bool = False  # older commits cannot
+    can_limit_load: bool = False  # older commits always have the full load
+    load_share: float = 1.0
     _process: subprocess.Popen[str] = field(init=False)
 
     def __post_init__(self) -> None:
@@ -69,6 +71,7 @@ class ComparedGitCheckout:
         try:
             reply = self._send_and_wait_for_reply({"name": settings.name, **options})
             self.can_serve_without_fault = "without_fault" in reply
+            self.can_limit_load = "load_share" in reply
             yield
         finally:
             self._remove_replica()
@@ -88,7 +91,8 @@ class ComparedGitCheckout:
         return self._run_and_evaluate({"rate": scenario.pace.visits_per_second}, scenario)
 
     def _run_and_evaluate(self, request: dict[str, Any], scenario: Scenario) -> RunResult:
-        path = Path(self._send_and_wait_for_reply({**request, "seed": scenario.seed})["run"])
+        request = {**request, "seed": scenario.seed, "load_share": self.load_share}
+        path = Path(self._send_and_wait_for_reply(request)["run"])
         return RunResult(path, compute_run_verdict(load_run_data(path)), path / "report.html")
 
     def _remove_replica(self) -> None:

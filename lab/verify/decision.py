@@ -12,6 +12,7 @@ from lab.core.settings import LabSettings
 from lab.core.text import COLON, COMMA, SEMICOLON, _
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.judge import LEFT_OUT
+from lab.results.checkers.overload import MIN_ADDED_CORES
 from lab.verify.change import PlannedProductionChange
 from lab.verify.comparison import MIN_RUNS
 from lab.verify.latency import LatencyComparison
@@ -31,7 +32,6 @@ GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
 APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")
 COLUMN_TOO_NARROW_ERRORS = ("ORA-01441", "ORA-12899")
 RUN_S, OVERHEAD_S = 40, 300  # on two cores: one run; building, changing and removing the replica
-MIN_ADDED_CORES = 0.5  # that a change must use to be the cause of an overload
 MAX_LEFTOVERS_SHOWN = 10
 
 

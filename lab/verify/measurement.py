@@ -14,18 +14,19 @@ from lab.core.privacy import mask_data_in_error
 from lab.core.problems import Code
 from lab.core.text import SEMICOLON, Language, Text, _, local
 from lab.rehearsal.runner import RunResult
-from lab.replica.docker.pressure import CpuPressureHistory, is_machine_busy
+from lab.replica.docker.pressure import is_machine_busy
 from lab.replica.faults.application_programs import ApplicationInstanceFault
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.results.checkers.attempts import attempts_from_ledger, pair_attempts_with_first_send_time
 from lab.results.checkers.checker import CHANGE, CheckerCategory, get_run_purpose
 from lab.results.checkers.judge import CHECKERS
+from lab.results.checkers.overload import OVERLOAD, cpu_pressure_between, explain_miss
 from lab.results.history import ClientRequestState
 from lab.results.report.phases import seconds_from_fault_to_each_event
 from lab.results.report.table import failure_reasons
-from lab.results.run_data import OVERLOAD_CPU_PRESSURE, RunData, load_run_data
+from lab.results.run_data import RunData, load_run_data
 from lab.results.timeline import Kind
-from lab.results.verdict import Finding, Outcome, Verdict
+from lab.results.verdict import Finding, Miss, Outcome, Verdict
 
 ABORT, HEALTH, OUTAGE, WAIT = "completed", "steady-state", "outage", "wait"  # keys of `Measurement.failures`
 SPLIT_BRAIN = ("one-node-open", "one-primary", "storage-lock")
@@ -55,8 +56,7 @@ class Measurement:
             If one program is broken, it is at least the longest wait of a probe.
             It is also None if some clients were never served again.
         cpu_pressure: The machine's CPU pressure (0 to 1) during a wait above the RTO, or else during the fault.
-            Of a starved run, it is that of the whole run.
-        overloaded: Whether the machine's load may explain the run's times and failures.
+        overloaded: Whether the machine's load or slowness may explain the run's times and failures.
         has_begun: Whether the run reached its fault, or the change that it was to make.
         oracle_errors: How often the clients got each error, the most frequent first.
         phases_s: The seconds from the fault to each event of the recovery.
@@ -100,18 +100,18 @@ class Measurement:
 
 
 def measure(perform_run: Callable[[], RunResult]) -> Measurement:
-    """Perform a run while the machine's load is recorded, and return its figures. Raise LabError if it cannot run.
+    """Perform a run, and return its figures. Raise LabError if it cannot run."""
+    result = read_measurement(perform_run())
+    # A playbook's error or a failed health check does not always say that a time-out caused it.
+    is_in_doubt = ABORT in result.failures or HEALTH in result.failures
+    return replace(result, overloaded=True) if is_in_doubt and is_machine_busy() else result
 
-    The lab's own checks and a server's boot load the machine too, so only the period that is timed counts.
+
+def read_measurement(run: RunResult) -> Measurement:
+    """Read the figures of a stored run.
+
+    A run that has passed is overloaded too if the period that is timed was saturated, because its time is compared.
     """
-    with CpuPressureHistory() as history:
-        run = perform_run()
-    result = read_measurement(run, history.mean_between)
-    return replace(result, overloaded=True) if result.failures and is_machine_busy() else result
-
-
-def read_measurement(run: RunResult, pressure_between: Callable[[float, float], float | None]) -> Measurement:
-    """Read the figures of a stored run. `pressure_between` returns the CPU pressure between two Unix times."""
     data, verdict = load_run_data(run.path), run.verdict
     failures, outage_s = dict(_list_failures(verdict, data)), verdict.figures.get("outage_s")
     attempts = pair_attempts_with_first_send_time(data.history)
@@ -124,14 +124,12 @@ def read_measurement(run: RunResult, pressure_between: Callable[[float, float], 
         outage_s = round(max(outage_s, wait_s), 2)
     elif outage_s is not None:
         outage_s = max([outage_s, *_list_waits_for_broken_program(data)])
-    pressure, phases = data.cpu_pressure, {}
+    timed, phases = Miss(0, data.end), {}
     with suppress(RunDataIncomplete):
         fault, phases = data.faults[0], seconds_from_fault_to_each_event(data)
-        period = (fault.time, max(fault.end, fault.time + max(outage_s or 0, MIN_PERIOD_S)))
-        begin, end = (wait_begin, wait_begin + wait_s) if is_late else period
-        epoch = data.states_before_and_after.unix - data.states_before_and_after.time
-        if (measured := pressure_between(epoch + begin, epoch + end)) is not None:
-            pressure = measured
+        timed = Miss(fault.time, max(fault.end, fault.time + max(outage_s or 0, MIN_PERIOD_S)))
+    if is_late:
+        timed = Miss(wait_begin, wait_begin + wait_s, data.limits.rto_s)
     is_about_time = is_late or not {ABORT, HEALTH} & failures.keys()  # Ansible's load switches no fencing off
     errors = (ORACLE_ERROR.search(record.error or "") for record in data.history)
     result = Measurement(
@@ -139,8 +137,9 @@ def read_measurement(run: RunResult, pressure_between: Callable[[float, float], 
         failures=failures,
         outage_s=outage_s,
         outage_limit_s=verdict.figures.get("outage_limit_s"),
-        cpu_pressure=data.cpu_pressure if verdict.starved else pressure,
-        overloaded=verdict.starved or (is_about_time and (pressure or 0) > OVERLOAD_CPU_PRESSURE),
+        cpu_pressure=cpu_pressure_between(data, timed.start, timed.end),
+        overloaded=verdict.starved
+        or (is_about_time and verdict.verdict is not Outcome.FAIL and bool(explain_miss(data, timed))),
         has_begun=bool(data.timeline_entries(Kind.FAULT)),
         diagnosis=next(iter(verdict.diagnosis), "") if failures else "",
         oracle_errors=dict(Counter(mask_data_in_error(error[0].strip()) for error in errors if error).most_common()),
@@ -181,6 +180,7 @@ def _add_response_times(result: Measurement, data: RunData) -> Measurement:
 def _list_failures(verdict: Verdict, data: RunData) -> Iterator[tuple[str, tuple[FailureKind, str]]]:
     """Yield the failed health check and the abort first, with any Oracle error in them, then the rest by severity."""
     failed = {finding.checker: finding for finding in verdict.findings if finding.prevents_pass}
+    failed.pop(OVERLOAD, None)
     kinds = {name: _classify(finding, data) for name, finding in failed.items()}
     causes = {name: failed[name].details or (failed[name].summary,) for name in (HEALTH, ABORT) if name in failed}
     if kinds.get(HEALTH) is FailureKind.UNKNOWN:

@@ -75,10 +75,12 @@ def main() -> None:
     try:
         lab.up(send_progress, new_data=True)
         raise_cpu_priority(lab)
-        send_to_parent_process(ready=True, without_fault=True)
+        send_to_parent_process(ready=True, without_fault=True, load_share=True)
         with closing(SimulatedClientsManager(reuse_clients=True)) as workload:
             for line in sys.stdin:
-                scenario, body = _read_request(lab, json.loads(line))
+                request = json.loads(line)
+                scenario, body = _read_request(lab, request)
+                scenario = replace(scenario, load_share=request.get("load_share", 1.0))
                 run = run_and_store_rehearsal(lab, scenario, body, send_progress, workload)
                 send_to_parent_process(run=str(run.path))
     finally:

@@ -24,7 +24,7 @@ NOISE_FACTOR = 1.5  # of two equal builds on a busy machine, one outage may be u
 WITHOUT_CHANGE, WITH_CHANGE = _("the replica without the change"), _("the replica with the change")
 ALSO_WITHOUT_CHANGE = _("{}; this happens without the change")
 FAILED_RUNS = _("{} did not pass {} of {} runs: {}")
-OVERLOADED = _("the machine was overloaded")
+OVERLOADED = _("the machine was overloaded or too slow")
 CAUSE_AND_PLACE = _("{} [{}]")
 CERTAIN = (FailureKind.DATA, FailureKind.STATE, FailureKind.TIME)
 

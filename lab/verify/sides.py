@@ -192,8 +192,9 @@ def wait_for_enough_answers(hospital: Hospital) -> None:
         begin = context.record.now() + 1  # an earlier answer may belong to a request from before this period
         cores = _measure_cores_in_use(hospital.lab, MIN_MEASURING_S)
         context.record.folder.update_run_json(lambda run: replace(run, replica_cores=cores))
+        timeout_s = context.scenario.pace.stretch_wait(MAX_MEASURING_S) - MIN_MEASURING_S
         with suppress(TimedOut):  # the comparison names the operations that lack answers
-            wait_until(has_enough, MAX_MEASURING_S - MIN_MEASURING_S, _("every kind of operation"), interval=0.5)
+            wait_until(has_enough, timeout_s, _("every kind of operation"), interval=0.5)
     context.disturbed = False
 
 

@@ -22,9 +22,10 @@ from lab.core.settings import PROJECT, LabSettings, state_root_folder
 from lab.core.text import COLON, Say, Text, _
 from lab.rehearsal.control import read_control_result
 from lab.rehearsal.final_reads import connect_as_schema_owner, fail_permanently_if_logon_denied
+from lab.rehearsal.headroom import choose_load_share
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.states import without_changes_by_application
-from lab.replica.docker.cleanup import list_running_labs
+from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.pressure import is_machine_busy
@@ -74,7 +75,6 @@ from lab.verify.sides import (
 from lab.verify.timeouts import describe_site_timeouts_above_rto, describe_timeouts_above_rto
 
 UNINDEXED_KEY = _("the foreign key {} has no index: Oracle locks the whole table")
-OTHER_LAB = _("the lab {0} is running too, and its load can spoil the times. `lab down --lab {0}` removes it")
 ONLY_A_REPAIR = _("{}. A GO is possible only if the change repairs that. Otherwise press Ctrl-C")
 DURATION_NOTE = _("this usually takes {} minutes on two cores, and some more if the images have to be built")
 
@@ -231,6 +231,7 @@ def _compare_versions(
     _prepare_machine(report, say)
     have_same_timing = read_site(old_settings.site).timing == read_site(report.settings.site).timing
     keys = {}
+    load_share = choose_load_share()
     for series, name in SERIES_NAMES.items():
         steps = (report.latency, *report.compared)
         if report.must_stop or not any(step.needs_run(series, report.programme.max_repetitions) for step in steps):
@@ -240,6 +241,9 @@ def _compare_versions(
         version = ComparedGitCheckout(name, code, say, runs.with_suffix(".log"), runs, settings.site)
         version.is_told_timing = bool(settings.site) and have_same_timing
         with version.running_replica(settings, keep=keep and is_new):
+            if not version.can_limit_load:  # the old version comes first, and all series need one rate
+                load_share = 1.0
+            version.load_share = load_share
             if settings.site:
                 refuse_if_more_is_left_out(report, Lab(settings).hospital, is_new=is_new)
                 keys[series] = query_unindexed_foreign_keys(Lab(settings))

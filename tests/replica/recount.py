@@ -25,6 +25,7 @@ def recount(run: Path) -> tuple[float, float]:
     faults = [mark for mark in marks if mark["kind"] in ("fault", "loss") and mark["detail"]["host"]]
     good = [line for line in ledger if line["phase"] == "ok" or (line["error"] or "").startswith("4")]
     answered = {(line["key"], line["attempt"]): line["time"] for line in good}
+    probe_interval = json.loads((run / "run.json").read_text())["parameters"]["pace"].get("probe_interval", 0.08)
     outages, planned = [0.0], []
     has_fallback = any(line["server"].startswith(("PC", "paper", "emergency")) for line in good)
     for group in ("appserver-1", "appserver-2"):
@@ -47,7 +48,9 @@ def recount(run: Path) -> tuple[float, float]:
         planned.append(0.0)
         for a, b in pairwise([begin, *times, end]):
             at_fault = any(fault["time"] < b and a + 0.08 < fault["until"] + 1 for fault in faults)
-            if b - a > (0.28 if at_fault else 1.08) or (b - a > 0.08 and any(a <= time < b for time in failures)):
+            if b - a > (0.2 + probe_interval if at_fault else 1.08) or (
+                b - a > 0.08 and any(a <= time < b for time in failures)
+            ):
                 own = stops if any(since - 1 < a + 0.08 < until for since, until in stops) else []
                 for x, y in pairwise([a + 0.08, *(edge for stop in own for edge in stop if a + 0.08 < edge < b), b]):
                     inside = any(since <= x < until for since, until in own)

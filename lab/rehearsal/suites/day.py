@@ -34,7 +34,7 @@ from lab.results.verdict import Outcome
 
 
 class RetryableFailure(pytest.fail.Exception):  # type: ignore[misc,name-defined]
-    """The failure of a run that missed a time limit narrowly on an overloaded machine. No other run is repeated."""
+    """The failure of a run that saturated or slow processors left unknown. No other run is repeated."""
 
 
 @dataclass(eq=False)

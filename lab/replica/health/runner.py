@@ -22,6 +22,8 @@ from lab.replica.health.server import HealthCheckTarget
 from lab.replica.health.targets import make_replica_health_check_targets
 from lab.replica.provision import Lab
 
+PARALLEL_SERVERS = 6
+
 for _module in pkgutil.iter_modules(checks.__path__, f"{checks.__name__}."):
     importlib.import_module(_module.name)
 
@@ -111,25 +113,28 @@ def list_checks_for_server(server: HealthCheckTarget) -> Iterator[RunnableHealth
             yield RunnableHealthCheck(function, server, dependants)
 
 
-def run_checks(servers: Sequence[HealthCheckTarget], check_filter: Callable[[Check], bool] = bool) -> list[CheckResult]:
-    """Run the health checks on the servers in parallel. `check_filter` selects the checks; the default is all."""
+def run_checks(
+    servers: Sequence[HealthCheckTarget], check_filter: Callable[[Check], bool] = bool, parallel: int = PARALLEL_SERVERS
+) -> list[CheckResult]:
+    """Run the health checks on `parallel` servers at a time. `check_filter` selects checks; the default is all."""
 
     def run_on(server: HealthCheckTarget) -> list[CheckResult]:
         return [case.run() for case in list_checks_for_server(server) if check_filter(CHECKS[case.function])]
 
-    with ExitStack() as shells, ThreadPoolExecutor(6) as pool:
+    with ExitStack() as shells, ThreadPoolExecutor(parallel) as pool:
         for server in servers:
             if isinstance(server.host.backend, LabBackend):
                 shells.enter_context(server.host.backend.reusing_one_shell())
         return [result for results in pool.map(run_on, servers) for result in results]
 
 
-def run_replica_health_checks(lab: Lab, *, measure: bool = True) -> LabStatus:
+def run_replica_health_checks(lab: Lab, *, measure: bool = True, parallel: int = PARALLEL_SERVERS) -> LabStatus:
     """Run the health checks on the replica, and return its status with the problems found.
 
     Args:
         lab: The replica.
         measure: If true, also run the checks that put load on the servers.
+        parallel: How many servers are checked at a time.
 
     Raises:
         LabError: The replica's status cannot be read.
@@ -140,6 +145,7 @@ def run_replica_health_checks(lab: Lab, *, measure: bool = True) -> LabStatus:
     results = run_checks(
         make_replica_health_check_targets(lab, status),
         lambda check: not check.history and (measure or not check.measures),
+        parallel,
     )
     problems = (problem for result in results for problem in result.problems if problem.code is not Code.NOT_REACHED)
     return replace(status, checked=(*status.checked, *problems))

@@ -15,7 +15,6 @@ from lab.core.errors import TimedOut
 from lab.core.plugins import load_plugin
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep_async, wait_until_async
-from lab.plan.areas import PROBE_INTERVAL_S
 from lab.replica.workload.client_pool import ClientGroup, ClientPool, PoolFactory, WorkloadPlugin
 from lab.replica.workload.config import (
     AbandonVisitsMessage,
@@ -69,7 +68,7 @@ async def _send_availability_probes(pool: ClientPool, ledger: ClientRequestLogWr
         for number, executor in enumerate(cycle(pool.executors)):
             await ledger.working.wait()
             requests.create_task(executor.probe(f"{pool.name} {PROBE}", f"{pool.run}-{pool.name}-p{number}"))
-            await deliberate_sleep_async(PROBE_INTERVAL_S)
+            await deliberate_sleep_async(pool.pace.probe_interval)
 
 
 async def _handle_control_messages(

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
-from dataclasses import asdict, dataclass, field, fields
+from dataclasses import asdict, dataclass, field, fields, replace
 from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
 from lab.core.text import _
-from lab.plan.areas import BusinessOperationsPlugin, HospitalArea
+from lab.plan.areas import PROBE_INTERVAL_S, BusinessOperationsPlugin, HospitalArea
 from lab.results.history import LOCUST
+
+FULL_RATE = 1.0  # visits a second
+MIN_LOAD_SHARE = 0.25  # fewer probes could not show a pause of one second
 
 
 @dataclass(frozen=True)
@@ -24,14 +27,16 @@ class RateAndTimeouts:
         retry_after: The seconds to wait before a failed request is sent again.
         patience: The seconds after which a client stops retrying an operation.
         known_patients: The fraction of patients who already have a patient card.
+        probe_interval: The seconds between two availability probes.
     """
 
-    visits_per_second: float = 1.0
+    visits_per_second: float = FULL_RATE
     windows: int = 3
     request_timeout: float = 2.5
     retry_after: float = 0.2
     patience: float = 120.0
     known_patients: float = 0.5
+    probe_interval: float = PROBE_INTERVAL_S
 
     def __post_init__(self) -> None:
         for name, value in asdict(self).items():
@@ -39,6 +44,18 @@ class RateAndTimeouts:
                 raise BadInput(
                     _("The workload's {} cannot be {!r}").format(name, value), todo=_("Use a number above zero")
                 )
+
+    def limit_to_share(self, share: float) -> RateAndTimeouts:
+        """Return a copy with at most this share of the full rate of patients and probes. From 1, there is no limit."""
+        if share >= 1:
+            return self
+        visits = min(self.visits_per_second, share * FULL_RATE)
+        interval = round(PROBE_INTERVAL_S / max(share, MIN_LOAD_SHARE), 3)
+        return replace(self, visits_per_second=visits, probe_interval=interval)
+
+    def stretch_wait(self, seconds: float) -> float:
+        """Return how long it takes until as many patients have come as in `seconds` at the full rate; never less."""
+        return seconds * max(1.0, FULL_RATE / self.visits_per_second)
 
 
 @dataclass(frozen=True)

@@ -65,12 +65,14 @@ class ClientGroupAvailability:
             Together they cover the whole workload without overlap.
         recovered: Whether the main system served these clients at the end of the run, without a restart by the lab.
         left_behind_s: The longest time that one operation waited while other requests were answered.
+        left_behind_period: From that operation's first attempt to its last one.
     """
 
     name: str
     periods: dict[AvailabilityState, list[TimeInterval]]
     recovered: bool
     left_behind_s: float
+    left_behind_period: TimeInterval
 
     def total_seconds_in(self, service: AvailabilityState) -> float:
         """Return the total seconds that these clients spent in one state, such as outage."""
@@ -169,7 +171,7 @@ def _compute_group_availability(
     probed = any(attempt.operation == PROBE and attempt.phase is ClientRequestState.OK for attempt in main_attempts)
     faults = [mark for mark in run_data.timeline_entries(Kind.FAULT, Kind.LOSS) if probed and mark.detail.host != ""]
     pause_s = HANGING_S if probed else UNPROBED_PAUSE_S
-    down = _find_periods_without_service(main_attempts, run, pause_s, sustained_s, faults)
+    down = _find_periods_without_service(main_attempts, run, pause_s, sustained_s, faults, _resolution_s(run_data))
     unanswered = [(sent.invoked, inf) for sent in main_attempts if sent.ended == inf and LOCUST_USER in sent.desk]
     if user_outages := find_user_outages(main_attempts) + unanswered:
         down = _merge_periods([*down, *user_outages], run, sustained_s)
@@ -195,8 +197,17 @@ def _compute_group_availability(
         name,
         _split_run_by_availability(run, by_priority),
         recovered and not _was_unserved_at_restart(run_data, down),
-        _longest_wait_while_service_was_up(main_attempts, served),
+        *_longest_wait_while_service_was_up(main_attempts, served),
     )
+
+
+def _resolution_s(run_data: RunData) -> float:
+    """Return the shortest stall that the run's probes can show.
+
+    A gap always begins PROBE_INTERVAL_S after the last answer, so fewer probes never make an outage look shorter.
+    """
+    pace = (run_data.run.parameters or WorkloadParameters()).pace
+    return RESOLUTION_S + pace.get("probe_interval", PROBE_INTERVAL_S) - PROBE_INTERVAL_S
 
 
 def _were_users_answered_since(attempts: Sequence[ClientRequestAttempt], start: float, end: float) -> bool:
@@ -224,7 +235,7 @@ def _merge_periods(periods: Iterable[tuple[float, float]], run: TimeInterval, su
 
 def _longest_wait_while_service_was_up(
     attempts: Sequence[ClientRequestAttempt], served_periods: Sequence[TimeInterval]
-) -> float:
+) -> tuple[float, TimeInterval]:
     waits = defaultdict[str, float](float)
     since: dict[str, float] = {}  # when the operation's previous attempt failed
     for attempt in (attempt for attempt in attempts if attempt.operation != PROBE):
@@ -236,7 +247,11 @@ def _longest_wait_while_service_was_up(
         )
         if attempt.is_service_failure:
             since[attempt.key] = attempt.ended
-    return max(waits.values(), default=0.0)
+    if not waits or not served_periods:
+        return 0.0, TimeInterval(0.0, 0.0)
+    key = max(waits, key=waits.__getitem__)
+    own = [attempt for attempt in attempts if attempt.key == key]
+    return waits[key], TimeInterval(own[0].invoked, min(own[-1].ended, served_periods[-1].end))
 
 
 def _find_periods_without_service(
@@ -245,6 +260,7 @@ def _find_periods_without_service(
     pause_s: float,
     sustained_s: float,
     faults: Sequence[TimelineEntry] = (),
+    resolution_s: float = RESOLUTION_S,
 ) -> list[TimeInterval]:
     """Return the periods within the time range `period` in which the service did not answer requests.
 
@@ -265,7 +281,7 @@ def _find_periods_without_service(
                 del periods[last_failed:]
             last_failed = len(periods)
             periods.append(gap)
-        elif gap.seconds > RESOLUTION_S and any(f.time < gap.end and gap.start < f.end + HANGING_S for f in faults):
+        elif gap.seconds > resolution_s and any(f.time < gap.end and gap.start < f.end + HANGING_S for f in faults):
             periods.append(gap)
     return [period for period in periods if period.seconds > 0]
 

@@ -17,12 +17,13 @@ from lab.results.checkers.checker import (
     get_run_purpose,
     should_have_before_after_snapshots,
 )
+from lab.results.checkers.overload import LAST_WAIT_S
 from lab.results.history import ClientRequestState
 from lab.results.records import require
 from lab.results.run_data import RunData
 from lab.results.state_diff import COUNTER, DELETED, UP, Facts, SnapshotDifference, diff_replica_snapshots
 from lab.results.timeline import Kind
-from lab.results.verdict import Finding, Outcome
+from lab.results.verdict import Finding, Miss, Outcome
 
 
 @checker(CheckerCategory.CLEANUP, _("Was every fault removed?"))
@@ -66,7 +67,10 @@ def check_steady_state(run_data: RunData) -> Finding:
             _("The replica's health was not checked {}").format(_(" and ").join(map(translate_status_word, missing)))
         )
     summary = _("not healthy", context="checkers") if problems else _("healthy before and after")
-    return Finding("steady-state", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems))
+    unhealthy = [mark for mark in health_checks.values() if mark.detail.healthy is not True]
+    only_unanswered = all(mark.detail.only_unanswered for mark in unhealthy)
+    misses = tuple(Miss(mark.time - LAST_WAIT_S, mark.time) for mark in unhealthy if only_unanswered)
+    return Finding("steady-state", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems), misses)
 
 
 DIFFERENCES_PER_LINE = 4  # differences of one kind; state.json has all of them
@@ -172,16 +176,20 @@ def check_speed_restored(run_data: RunData) -> Finding:
     fault, limit = run_data.faults[0].time, run_data.limits.added_latency_s
     all_attempts = attempts_from_ledger(run_data.history)
     problems, uncompared = list[str](), list[str]()
+    misses = []
     for server in run_data.limits.servers:
         requests = [attempt for attempt in all_attempts if attempt.server == server]
         successes = [attempt for attempt in requests if attempt.phase is ClientRequestState.OK]
         before = [attempt for attempt in successes if attempt.ended < fault]
         after = [attempt for attempt in successes[-FINAL_ANSWERS:] if attempt.invoked > fault]
         if before and after:
-            problems += [
+            slowdowns = [
                 *_describe_slowdown_after_fault(server, before, after, limit),
                 *_describe_still_failing_operations(server, requests, after),
             ]
+            if slowdowns:
+                problems += slowdowns
+                misses.append(Miss(after[0].invoked, after[-1].ended))
         else:
             uncompared.append(server)
     if uncompared and not problems:
@@ -192,7 +200,8 @@ def check_speed_restored(run_data: RunData) -> Finding:
         if problems
         else _("answers are within {:g} s of their time before").format(limit)
     )
-    return Finding("speed-restored", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems))
+    outcome = Outcome.FAIL if problems else Outcome.PASS
+    return Finding("speed-restored", outcome, summary, {}, tuple(problems), tuple(misses))
 
 
 def _describe_slowdown_after_fault(

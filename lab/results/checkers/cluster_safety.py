@@ -26,7 +26,7 @@ from lab.results.details import ArrayDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
 from lab.results.run_data import NodeStateSample, RunData
 from lab.results.timeline import Kind, TimelineEntry
-from lab.results.verdict import Finding, Outcome
+from lab.results.verdict import Finding, Miss, Outcome
 
 
 @checker(CheckerCategory.CLUSTER_SAFETY, _("Was the database never open on two nodes?"), "3.1", drills=True)
@@ -121,6 +121,7 @@ def check_one_primary(run_data: RunData) -> Finding:
     return Finding("one-primary", Outcome.FAIL if both else Outcome.PASS, summary, figures, tuple(both[:50]))
 
 
+FAILOVER_S = 15.0  # before the database runs on the other node, in which the cluster has missed an answer
 DATABASE_STAYED = _("after {} the database stayed on {}")
 DATABASE_MOVED = _("after {} the database moved from {} to {}")
 
@@ -136,12 +137,13 @@ def check_failover_as_expected(run_data: RunData) -> Finding:
 
     The check uses direct observations of the nodes, not the status that the cluster reports. The result
     is "unknown" unless the database was seen open both before and after each fault. A failover without a
-    fault fails; on an overloaded machine, which can cause one, the result is "unknown".
+    fault fails. An overloaded machine can cause one, because the cluster misses an answer.
     """
     expected = FailoverExpectation.ALLOWED if is_escalation_run(run_data) else run_data.limits.takeover
-    if needless := tuple(_describe_failovers_without_fault(run_data, expected)):
-        outcome = Outcome.UNKNOWN if run_data.was_overloaded else Outcome.FAIL
-        return Finding("takeover", outcome, _("the database failed over without a fault"), {}, needless)
+    if needless := tuple(_find_failovers_without_fault(run_data, expected)):
+        lines = tuple(_("{:.1f} s: from {} to {}").format(*move) for move in needless)
+        misses = tuple(Miss(time - FAILOVER_S, time) for time, _old, _new in needless)
+        return Finding("takeover", Outcome.FAIL, _("the database failed over without a fault"), {}, lines, misses)
     if expected is FailoverExpectation.ALLOWED:
         return Finding("takeover", Outcome.NOT_CHECKED, _("the database may move or stay"))
     moves = [
@@ -153,17 +155,22 @@ def check_failover_as_expected(run_data: RunData) -> Finding:
     details = tuple(
         (DATABASE_STAYED if old == new else DATABASE_MOVED).format(fault.name, old, new) for fault, old, new in bad
     )
+    wrong = [fault for fault, _old, _new in bad]
+    periods = tuple(Miss(span.start, span.end) for span in list_periods_after_faults(run_data) if span.fault in wrong)
     return Finding(
         "takeover",
         Outcome.FAIL if bad else Outcome.PASS,
         _("failover {}: {}").format(translate_status_word(expected.value), "; ".join(moved)),
         {"moved": sum(old != new for _, old, new in moves)},
         details,
+        periods,
     )
 
 
-def _describe_failovers_without_fault(run_data: RunData, expected: FailoverExpectation) -> Iterator[str]:
-    """Yield a line for each move of the database that no fault and no runbook explains.
+def _find_failovers_without_fault(
+    run_data: RunData, expected: FailoverExpectation
+) -> Iterator[tuple[float, str | None, str | None]]:
+    """Yield the time, the old node and the new node of each move that no fault and no runbook explains.
 
     A fault explains one move, until a runbook takes over. Where any failover is allowed, only the time before the
     first fault or step is judged.
@@ -182,7 +189,7 @@ def _describe_failovers_without_fault(run_data: RunData, expected: FailoverExpec
             explained = bool(steps) and steps[0].time <= time <= steps[-1].end
             explained |= any(fault.time <= time and since <= fault.end for fault in faults)
         if not explained:
-            yield _("{:.1f} s: from {} to {}").format(time, old, new)
+            yield time, old, new
         last_move = time
 
 

@@ -18,7 +18,7 @@ from lab.results.checkers.checker import Check, CheckerCategory, has_second_site
 from lab.results.checkers.cleanup import describe_files_modified_before_run
 from lab.results.checkers.data.operations import IN_DOUBT
 from lab.results.checkers.measurement import judge_measurement
-from lab.results.checkers.outage import count_timeouts_served_on_retry
+from lab.results.checkers.overload import explain_by_overload, median_slowness
 from lab.results.checkers.plugin import CheckersPlugin, collect_checkers
 from lab.results.diagnosis.recovery import diagnose_recovery
 from lab.results.history import LOCUST_USER, first_success_per_operation
@@ -32,11 +32,9 @@ from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 CHECKERS = collect_checkers(lab.results.checkers) | {
     name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
 }
-OVERLOAD_FACTOR = 2.0  # multiplies the time limits on an overloaded machine
 LEFT_OUT = _("left out of the schema, because the engine rejected it: {}")
 OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "outage_group", "simulated", "fallback_used", "waited_for_repair")
 PLANNED_FIGURES = ("planned_s", "planned_longest_s", "planned_limit_s")
-RELAXED_LIMITS = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
 
 
 def list_applicable_checkers(run_data: RunData) -> list[str]:
@@ -48,7 +46,7 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
     """Run the checkers on a stored run and return the verdict.
 
     The verdict is "fail" if no checker ran or no client operation succeeded. It is "unknown" if the run
-    crashed, or if its only failure was to miss a time limit narrowly on an overloaded machine.
+    crashed, or if saturated or slow processors explain all its failures.
 
     Args:
         checkers: The ids of the checkers to run. By default, all applicable checkers run.
@@ -65,18 +63,18 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
         findings = tuple(finding for finding in findings if _may_explain_early_stop(finding, run_data))
     findings = (*_findings_for_failed_assertion(run), *findings, *_findings_for_incomplete_run(run))
     outcome = Outcome.FAIL if not figures["operations"] else worst_outcome(finding.verdict for finding in findings)
-    starved = not run.crash and _is_caused_by_cpu_overload(run_data, findings)
-    outcome = Outcome.UNKNOWN if run.crash or starved else outcome
+    overload = None if run.crash else _explain_without_raising(run_data, findings)
+    outcome = Outcome.UNKNOWN if run.crash or overload else outcome
     return Verdict(
         procedure=run.procedure,
         trigger=run.trigger,
         target=run.target,
         engine=run.engine,
         verdict=outcome,
-        findings=findings,
+        findings=(overload, *findings) if overload else findings,
         figures=figures,
         limits=run_data.limits.as_dict(),
-        starved=starved,
+        starved=overload is not None,
         timing=run.timing_profile.value,
         caveats=() if has_no_fault else tuple(_list_verdict_warnings(run_data, findings)),
         diagnosis=_diagnose_without_raising(run_data),
@@ -139,41 +137,17 @@ def group_findings_by_category(verdict: Verdict) -> dict[CheckerCategory, list[F
     return {heading: findings for heading, findings in groups.items() if findings}
 
 
-def is_timing_only_failure(verdict: Verdict) -> bool:
-    """Return whether all failed checks are about time. That alone excuses nothing: see `Verdict.starved`.
-
-    The result is False after lost or wrong data, split brain or a failed assertion.
-    """
-    excused = {name for name, checker in CHECKERS.items() if checker.timed}
-    if verdict.finding_of_checker("completed"):  # the run stopped before its remaining steps
-        excused.add("steps-in-order")
-    return all(finding.checker in excused for finding in verdict.findings if finding.verdict is Outcome.FAIL)
-
-
 def _findings_for_failed_assertion(run: RunMetadata) -> tuple[Finding, ...]:
     """Return one "fail" result if an assertion failed in the rehearsal's test, or else an empty tuple."""
     summary, *details = str(run.assertion or " ").splitlines()
     return (Finding("assertions", Outcome.FAIL, summary, details=tuple(details)),) if run.assertion else ()
 
 
-def _is_caused_by_cpu_overload(run_data: RunData, findings: Sequence[Finding]) -> bool:
-    """Return whether the CPUs were overloaded and no check would fail with longer time limits.
-
-    The failed checks are repeated with the limits multiplied by OVERLOAD_FACTOR. Return False if no check
-    had failed.
-    """
-    failed = [finding.checker for finding in findings if finding.verdict is Outcome.FAIL]
-    if not failed or set(failed) - CHECKERS.keys() or not run_data.was_overloaded:
-        return False
-    longer = {name: getattr(run_data.limits, name) * OVERLOAD_FACTOR for name in RELAXED_LIMITS}
-    if run_data.limits.rto_s > (misscount_s := run_data.run.timing_profile.misscount_s):
-        longer["rto_s"] -= misscount_s * (OVERLOAD_FACTOR - 1)  # a time-out is no longer on a busy machine
-    if "no-failures" in failed:
-        longer["failed_attempts"] = (run_data.limits.failed_attempts or 0) + count_timeouts_served_on_retry(
-            run_data, OVERLOAD_FACTOR
-        )
-    relaxed = replace(run_data, limits=replace(run_data.limits, **longer))
-    return all(run_checker(name, CHECKERS[name], relaxed).verdict is not Outcome.FAIL for name in failed)
+def _explain_without_raising(run_data: RunData, findings: Sequence[Finding]) -> Finding | None:
+    """Return the finding that blames the machine, if any. A damaged timeline excuses nothing."""
+    with suppress(RunDataIncomplete):
+        return explain_by_overload(run_data, findings)
+    return None
 
 
 def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> Iterator[str]:
@@ -262,4 +236,5 @@ def _collect_verdict_metrics(run_data: RunData, findings: Sequence[Finding]) -> 
         "operations": len(first_success_per_operation(run_data.history)),
         "lasted_s": round(run_data.end, 1),
         "cpu_pressure": run_data.cpu_pressure,
+        "cpu_slowness": median_slowness(run_data.cpu),
     }

@@ -37,11 +37,11 @@ from lab.results.checkers.exercise_timeline import DepartmentOutageDuration, Exe
 from lab.results.checkers.user_outages import HANGING_S, find_user_outages
 from lab.results.checkers.windows import list_periods_after_faults, workload_end_time
 from lab.results.details import RedirectDetail
-from lab.results.history import ClientRequestState
+from lab.results.history import ClientRequestState, first_success_per_operation
 from lab.results.records import require
 from lab.results.run_data import Row, RunData
 from lab.results.timeline import Kind, TimelineEntry
-from lab.results.verdict import Finding, Outcome
+from lab.results.verdict import Finding, Miss, Outcome
 
 DECISION_STEPS = {"dr-failover-A": "site_failover_s", "dr-switchover-A": "site_switchover_s"}  # clause -> figure
 SECONDS_TEXT = _("{:.2f} s")
@@ -87,8 +87,9 @@ def check_outage_within_limits(run_data: RunData) -> Finding:
     )
     if not problems:
         _require_locust_users_noticed_failover(run_data)
-    details = (*problems, *map(_describe_availability_totals, groups))
-    return Finding("outage", Outcome.FAIL if problems else Outcome.PASS, summary, figures, details)
+    details = (*(text for text, _miss in problems), *map(_describe_availability_totals, groups))
+    misses = tuple(miss for _text, miss in problems)
+    return Finding("outage", Outcome.FAIL if problems else Outcome.PASS, summary, figures, details, misses)
 
 
 def _require_locust_users_noticed_failover(run_data: RunData) -> None:
@@ -121,28 +122,32 @@ def _measure_site_switch_times(run_data: RunData, groups: Sequence[ClientGroupAv
     return figures
 
 
-def _find_outage_limit_violations(run_data: RunData, groups: Sequence[ClientGroupAvailability]) -> Iterator[Text]:
+def _find_outage_limit_violations(
+    run_data: RunData, groups: Sequence[ClientGroupAvailability]
+) -> Iterator[tuple[Text, Miss]]:
     late = _("{}: no service for {:.2f} s from second {:.1f}, limit {:g} s")
     for group in groups:
+        name = translate_status_word(group.name)
+        outages = group.periods[AvailabilityState.OUTAGE]
         if not group.recovered:
-            yield labelled(translate_status_word(group.name), NEVER_RECOVERED)
+            yield labelled(name, NEVER_RECOVERED), Miss(*outages[-1]) if outages else Miss(0, run_data.end)
         if group.left_behind_s > run_data.limits.rto_s:
-            yield STALLED_OPERATION.format(
-                translate_status_word(group.name), group.left_behind_s, run_data.limits.rto_s
-            )
-        for outage in group.periods[AvailabilityState.OUTAGE]:
+            text = STALLED_OPERATION.format(name, group.left_behind_s, run_data.limits.rto_s)
+            yield text, Miss(*group.left_behind_period)
+        for outage in outages:
             if outage.seconds > (limit := allowed_outage_seconds(run_data, groups, group, outage)):
-                yield late.format(translate_status_word(group.name), outage.seconds, outage.start, limit)
+                yield late.format(name, outage.seconds, outage.start, limit), Miss(*outage, limit)
 
 
-def _find_overlong_planned_stops(run_data: RunData) -> Iterator[Text]:
+def _find_overlong_planned_stops(run_data: RunData) -> Iterator[tuple[Text, Miss]]:
     limit = run_data.limits.planned_stop_s
     for mark in run_data.timeline_entries(Kind.PLANNED_STOP):
         if mark.until is None:
-            yield _("the planned stop at {:.1f} s never ended").format(mark.time)
+            yield _("the planned stop at {:.1f} s never ended").format(mark.time), Miss(mark.time, run_data.end)
     for stop in successful_planned_stops(run_data):
         if stop.seconds > limit:
-            yield _("the planned stop at {:.1f} s took {:.1f} s, limit {:g} s").format(stop.start, stop.seconds, limit)
+            text = _("the planned stop at {:.1f} s took {:.1f} s, limit {:g} s").format(stop.start, stop.seconds, limit)
+            yield text, Miss(*stop, limit)
 
 
 def _describe_availability_totals(group: ClientGroupAvailability) -> Text:
@@ -173,7 +178,8 @@ def check_no_failures(run_data: RunData) -> Finding:
     if limit is None:
         return Finding("no-failures", Outcome.NOT_CHECKED, _("{}, no limit is set").format(summary), figures)
     outcome = Outcome.PASS if len(failures) <= limit else Outcome.FAIL
-    return Finding("no-failures", outcome, _("{}, limit {}").format(summary, limit), figures, details)
+    misses = _list_timeouts(run_data, failures, limit)
+    return Finding("no-failures", outcome, _("{}, limit {}").format(summary, limit), figures, details, misses)
 
 
 def _count_requests_failed_since_first_fault(run_data: RunData) -> int:
@@ -183,21 +189,25 @@ def _count_requests_failed_since_first_fault(run_data: RunData) -> int:
     return sum(periods[0].start <= attempt.ended and attempt.invoked < end for attempt in failures)
 
 
-def count_timeouts_served_on_retry(run_data: RunData, factor: float) -> int:
-    """Count the requests that timed out but were soon answered on a retry.
+def _list_timeouts(run_data: RunData, failures: Sequence[ClientRequestAttempt], limit: int) -> tuple[Miss, ...]:
+    """List the wait of each request that timed out, until its retry was answered.
 
-    The answer must come within `factor` times the duration of the failed request, measured from when
-    that request was sent. Requests that failed immediately are therefore not counted.
+    Return nothing if more than `limit` requests got a prompt error while no other hung. Load does not explain those.
     """
-    served = {
-        attempt.key: attempt.ended
-        for attempt in reversed(attempts_from_ledger(run_data.history))
-        if not attempt.is_service_failure
-    }
-    return sum(
-        attempt.key in served and served[attempt.key] - attempt.invoked <= factor * attempt.seconds < inf
-        for attempt in _list_requests_failed_after_faults(run_data)
-    )
+    timeouts = [attempt for attempt in failures if attempt.seconds > HANGING_S]
+    errors = 0
+    for failure in failures:
+        errors += not any(_requests_overlap_on_same_server(failure, timeout) for timeout in timeouts)
+    if errors > limit:
+        return ()
+    served = {record.key: record.time for record in first_success_per_operation(run_data.history)}
+    misses = []
+    for attempt in timeouts:
+        if attempt.key in served:
+            misses.append(Miss(attempt.invoked, served[attempt.key], attempt.seconds))
+        else:
+            misses.append(Miss(attempt.invoked, min(attempt.ended, run_data.end)))
+    return tuple(misses)
 
 
 def _list_requests_failed_after_faults(run_data: RunData) -> list[ClientRequestAttempt]:
@@ -251,7 +261,12 @@ def check_added_latency(run_data: RunData) -> Finding:
         if added > limit
         else ()
     )
-    return Finding("added-latency", Outcome.FAIL if added > limit else Outcome.PASS, summary, figures, details)
+    misses = []
+    for wait in (*answers, *unanswered.values()):
+        if wait.seconds > before + limit and any(_list_seconds_after_fault([wait], span.start) for span in spans):
+            misses.append(Miss(*wait, before + limit))
+    outcome = Outcome.FAIL if added > limit else Outcome.PASS
+    return Finding("added-latency", outcome, summary, figures, details, tuple(misses))
 
 
 def _list_seconds_after_fault(waits: Sequence[TimeInterval], fault_time: float) -> list[float]:
@@ -310,7 +325,21 @@ def check_desks_moved(run_data: RunData) -> Finding:
             f"{desk} {name}: {_format_duration(seconds)}"
             for (name, desk), seconds in sorted(moved.items(), key=_slowest_first_sort_key)
         ),
+        tuple(_find_late_moves(run_data, late - cut_short)),
     )
+
+
+def _find_late_moves(run_data: RunData, late: set[tuple[str, str]]) -> Iterator[Miss]:
+    """Yield the period of each late move. `late` holds pairs of a redirect's name and a client."""
+    limit = run_data.limits.move_s
+    for redirect in run_data.timeline_entries(Kind.ADDRESS_CHANGE):
+        for client, seconds in _seconds_until_served_after_redirect(run_data, redirect).items():
+            if (redirect.name, client) not in late:
+                continue
+            if seconds is None:
+                yield Miss(redirect.time, min(_next_redirect_time(run_data, redirect), run_data.end))
+            elif seconds > limit:
+                yield Miss(redirect.time, redirect.time + seconds, limit)
 
 
 def _seconds_until_served_after_redirect(
@@ -435,18 +464,20 @@ def check_reads_answered(run_data: RunData) -> Finding:
     is "unknown" when reads were required, and "not checked" otherwise.
     """
     reads = list_finished_read_attempts(run_data)
-    failures = list(_describe_reads_failed_outside_outage(run_data, reads))
+    failures = list(_find_reads_failed_outside_outage(run_data, reads))
     answered = sum(attempt.phase is ClientRequestState.OK for attempt, _ in reads)
     if not answered and not failures:
         if run_data.run.reads:
             raise RunDataIncomplete(NOTHING_READ)
         return Finding("reads-answered", Outcome.NOT_CHECKED, NOTHING_READ)
+    only_unanswered = all(read.error.startswith(TEMPORARY_ERRORS) for read, _request in failures)
     return Finding(
         "reads-answered",
         Outcome.FAIL if failures else Outcome.PASS,
         _("{} lookups answered, {} failed outside an outage").format(answered, len(failures)),
         {"answered": answered, "failed": len(failures)},
-        tuple(failures[:50]),
+        tuple(describe_read_request_problem(read, request, read.error) for read, request in failures[:50]),
+        tuple(Miss(read.invoked, read.ended) for read, _request in failures if only_unanswered),
     )
 
 
@@ -465,9 +496,9 @@ def describe_read_request_problem(read: ClientRequestAttempt, request: Row, prob
     return _("{} on {} at {:.1f} s: {}").format(request["path"], read.server, read.invoked, problem)
 
 
-def _describe_reads_failed_outside_outage(
+def _find_reads_failed_outside_outage(
     run_data: RunData, reads: list[tuple[ClientRequestAttempt, Row]]
-) -> Iterator[str]:
+) -> Iterator[tuple[ClientRequestAttempt, Row]]:
     writes = attempts_from_ledger((*run_data.history, *run_data.probes))
     trouble = [write for write in writes if write.is_service_failure or write.seconds > HANGING_S]
     in_a_row = Counter[tuple[str, str]]()
@@ -481,7 +512,7 @@ def _describe_reads_failed_outside_outage(
         elif certain or not any(_requests_overlap_on_same_server(read, write) for write in trouble):
             in_a_row[kind] += 1
             if in_a_row[kind] >= READ_ATTEMPTS or not temporary:
-                yield describe_read_request_problem(read, request, read.error)
+                yield read, request
 
 
 def _requests_overlap_on_same_server(read: ClientRequestAttempt, write: ClientRequestAttempt) -> bool:

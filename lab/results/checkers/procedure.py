@@ -22,7 +22,7 @@ from lab.results.details import AttemptDetail, PhaseDetail, StepDetail
 from lab.results.history import first_success_per_operation
 from lab.results.run_data import Row, RunData
 from lab.results.timeline import Kind, TimelineEntry
-from lab.results.verdict import Finding, Outcome
+from lab.results.verdict import Finding, Miss, Outcome
 
 
 @checker(CheckerCategory.PROCEDURE, _("Was every step done, in order?"))
@@ -149,6 +149,7 @@ def check_level_changes(run_data: RunData) -> Finding:
         raise RunDataIncomplete(_("This rehearsal has no change of level"))
     problems, seconds = [], {}
     begun: list[float] = []
+    misses = []
     for change in limits.level_changes:
         phase_of = {mark.name: mark for mark in phases if mark.detail.change == change}
         for name in phase_names_for_level_change(change):
@@ -161,9 +162,10 @@ def check_level_changes(run_data: RunData) -> Finding:
                 )
                 continue
             seconds[f"{change}, {name}"] = round(mark.until - mark.time, 1)
-            problems += [
-                labelled(change, text) for text in _find_level_change_phase_problems(mark, getattr(limits, f"{name}_s"))
-            ]
+            limit_s = getattr(limits, f"{name}_s")
+            problems += [labelled(change, text) for text in _find_level_change_phase_problems(mark, limit_s)]
+            if mark.until - mark.time > limit_s:
+                misses.append(Miss(mark.time, mark.until, limit_s))
         begun += [min(mark.time for mark in phase_of.values())] if phase_of else []
     problems += [] if begun == sorted(begun) else [_("the changes came in the wrong order")]
     return Finding(
@@ -172,6 +174,7 @@ def check_level_changes(run_data: RunData) -> Finding:
         _("{}: {} phases, {} problems").format(", ".join(limits.level_changes), len(seconds), len(problems)),
         seconds,
         tuple(problems),
+        tuple(misses) if len(misses) == len(problems) else (),
     )
 
 
@@ -265,7 +268,7 @@ def check_emergency_opened(run_data: RunData) -> Finding:
     day = {str(row["record"]): row for row in run_data.final_rows("emergency")}
     if missing := [name for name in ("opened copy", "opening") if name not in day]:
         raise RunDataIncomplete(_("The record of the day on the emergency system lacks {}").format(", ".join(missing)))
-    begin, figures = _declaration_problems_and_metrics(run_data)
+    begin, figures, misses = _declaration_problems_and_metrics(run_data)
     problems = [
         *begin,
         *_find_emergency_db_opening_problems(day["opened copy"]),
@@ -279,10 +282,11 @@ def check_emergency_opened(run_data: RunData) -> Finding:
         ),
         figures,
         tuple(problems),
+        misses if len(misses) == len(problems) else (),
     )
 
 
-def _declaration_problems_and_metrics(run_data: RunData) -> tuple[list[Text], dict[str, Any]]:
+def _declaration_problems_and_metrics(run_data: RunData) -> tuple[list[Text], dict[str, Any], tuple[Miss, ...]]:
     fault = run_data.faults[0].time
     decisions = [
         mark
@@ -294,9 +298,11 @@ def _declaration_problems_and_metrics(run_data: RunData) -> tuple[list[Text], di
     ]
     figures: dict[str, Any] = {"opening_s": None, "copy_age_s": None}
     if not decisions or not works:
-        return [
-            _("the emergency was never declared") if not decisions else _("nothing was done on the emergency system")
-        ], figures
+        return (
+            [_("the emergency was never declared") if not decisions else _("nothing was done on the emergency system")],
+            figures,
+            (),
+        )
     decision, first = decisions[0], min(works)
     age = decision.detail.copy_age_s
     figures = {"opening_s": round(first - decision.time, 1), "copy_age_s": age}
@@ -304,9 +310,10 @@ def _declaration_problems_and_metrics(run_data: RunData) -> tuple[list[Text], di
     problems += [] if age is not None else [_("the declaration does not give the age of the copy")]
     problems += [_("work began before the declaration")] if first < decision.time else []
     late, limit = first - decision.time, run_data.limits.opening_s
-    return problems + (
-        [_("work began {:.1f} s after the declaration, limit {:g} s").format(late, limit)] if late > limit else []
-    ), figures
+    if late <= limit:
+        return problems, figures, ()
+    problems.append(_("work began {:.1f} s after the declaration, limit {:g} s").format(late, limit))
+    return problems, figures, (Miss(decision.time, first, limit),)
 
 
 def _find_emergency_db_opening_problems(row: Row) -> list[Text]:

@@ -16,13 +16,14 @@ from lab.results.checkers.checker import (
     get_run_purpose,
     should_have_before_after_snapshots,
 )
+from lab.results.checkers.windows import workload_end_time
 from lab.results.details import FaultDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.records import require
 from lab.results.run_data import RunData
 from lab.results.timeline import Kind, TimelineEntry
-from lab.results.verdict import Finding, Outcome
+from lab.results.verdict import Finding, Miss, Outcome
 
 
 @checker(CheckerCategory.VALIDITY, _("Did every fault take effect?"))
@@ -120,6 +121,7 @@ def check_workload_ran(run_data: RunData) -> Finding:
         ),
         {f"{server} {operation}": n for (server, operation), n in sorted(counts.items())},
         tuple(problems),
+        (Miss(first, workload_end_time(run_data)),),
     )
 
 

@@ -38,7 +38,7 @@ from lab.results.report.trend import (
 )
 from lab.results.run_data import RunData, load_run_data
 from lab.results.store import list_runs_in_folder, read_verdict_checking_signature, write_atomically
-from lab.results.summary import HEADINGS, list_group_outages, summarise_run
+from lab.results.summary import HEADINGS, describe_rate, list_group_outages, summarise_run
 from lab.results.timeline import Kind
 from lab.results.verdict import Outcome, Verdict
 
@@ -184,7 +184,7 @@ def _build_headline_metrics(run_data: RunData, verdict: Verdict) -> list[Headlin
         *_build_outage_metrics(run_data, verdict),
         HeadlineMetric("-" if lost is None else str(lost), _("acknowledged operations lost (RPO)"), lost_limit),
         *_build_standby_metrics(run_data, verdict),
-        *_build_cpu_pressure_metric(figures.get("cpu_pressure")),
+        *_build_machine_metrics(run_data, verdict),
     ]
 
 
@@ -225,12 +225,14 @@ def _build_standby_metrics(run_data: RunData, verdict: Verdict) -> Iterator[Head
             yield HeadlineMetric(("*" if checker == "outage" else "") + seconds + _(" s"), name, _("no limit"))
 
 
-def _build_cpu_pressure_metric(cpu_wait_share: float | None) -> list[HeadlineMetric]:
-    """Return a list with one report metric: the percentage of time in which processes waited for a CPU.
-
-    Return an empty list if `cpu_wait_share` is None, which means that it was not measured.
-    """
-    return [] if cpu_wait_share is None else [HeadlineMetric(f"{cpu_wait_share:.0%}", _("CPU pressure"))]
+def _build_machine_metrics(run_data: RunData, verdict: Verdict) -> Iterator[HeadlineMetric]:
+    """Yield the CPU pressure with the clients' rate, and the processors' slowness, as far as they were measured."""
+    pressure = verdict.figures.get("cpu_pressure")
+    rate = describe_rate(run_data.run)
+    if pressure is not None or rate:
+        yield HeadlineMetric("-" if pressure is None else f"{pressure:.0%}", _("CPU pressure"), rate)
+    if slowness := verdict.figures.get("cpu_slowness"):
+        yield HeadlineMetric(f"{slowness:.1f}", _("slowness of the processors"), _("1 on the reference machine"))
 
 
 def _format_checker_metric(verdict: Verdict, checker: str, metric_name: str) -> str:

@@ -17,7 +17,6 @@ from lab.core.privacy import mask_data_in_error
 from lab.core.terms import translate_status_word
 from lab.core.text import COLON, Language, Text, _, escaped, labelled, local, reader_language
 from lab.plan.engine_note import SIMULATED
-from lab.results.checkers.judge import is_timing_only_failure
 from lab.results.report.trend import RehearsalKey, RunResultForTrend
 from lab.results.store import StoredRun
 from lab.results.verdict import Outcome, Verdict
@@ -33,10 +32,8 @@ COLUMNS = (
     _("lost (RPO)"),
     _("engine"),
 )
-CPU_PRESSURE_NOTE = _("this machine was short of processors: some program waited for one {:.0%} of the time")
 LEGEND = _("Times: the longest of any group, in seconds / the limit. Clients: who had that outage, or else that stop.")
 FOOTNOTE = "* " + SIMULATED
-HIGH_CPU_PRESSURE = 0.3  # CPU pressure from which it may explain a missed time limit
 NUMERIC_COLUMNS = {"outage (RTO)", "planned stop", "lost (RPO)"}
 WIDTHS = {"verdict": 8, "clients": 11, "outage (RTO)": 14, "planned stop": 12, "lost (RPO)": 14, "engine": 11}
 
@@ -160,19 +157,13 @@ class LiveVerdictTable:
 
 
 def failure_reasons(verdict: Verdict) -> list[str]:
-    """Return one message for each check whose result is "fail" or "unknown".
-
-    A further message is added if high CPU load may have caused the failures.
-    """
+    """Return one message for each check whose result is "fail" or "unknown"."""
     failures = [finding for finding in verdict.findings if finding.prevents_pass]
     lines: list[str] = [
         labelled(failure.checker, failure.summary) + (_(" ({})").format(failure.details[0]) if failure.details else "")
         for failure in failures
     ]
-    lines = [*map(mask_data_in_error, lines)]
-    pressure = verdict.figures.get("cpu_pressure")
-    busy = pressure is not None and pressure >= HIGH_CPU_PRESSURE and failures and is_timing_only_failure(verdict)
-    return [*lines, CPU_PRESSURE_NOTE.format(pressure)] if busy else lines
+    return [*map(mask_data_in_error, lines)]
 
 
 def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) -> None:

@@ -32,6 +32,7 @@ SEALED_FILES = {
     "history.jsonl": _("the ledger"),
     "timeline.json": _("the timeline"),
     "samples.jsonl": _("the samples of the nodes"),
+    "cpu.json": _("the samples of the processors"),
     "final.json": _("the final reads", context="seal"),
     "state.json": _("the state before and after"),
     "verdict.json": _("the verdict"),

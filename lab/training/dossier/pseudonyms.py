@@ -165,6 +165,7 @@ def _copy_request_log_pseudonymised(
 def _copy_run_files_pseudonymised(source: Path, destination: Path, pseudonymiser: PersonalDataPseudonymiser) -> None:
     whole = {
         "samples.jsonl": "samples.jsonl",
+        "cpu.json": "cpu.json",
         "plan.json": "plan.json",
         SEAL: ORIGINAL,
         f"{SEAL}.sig": f"{ORIGINAL}.sig",

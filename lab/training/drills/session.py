@@ -30,8 +30,8 @@ from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.provision import Lab
 from lab.replica.site.site import Site
 from lab.results.checkers.checker import DRILL
+from lab.results.checkers.overload import OVERLOAD_CPU_PRESSURE
 from lab.results.report.follower import LiveClientRequestStats
-from lab.results.run_data import OVERLOAD_CPU_PRESSURE
 from lab.training.drills import steps, words
 from lab.training.drills.course import site_supports_drill
 from lab.training.drills.drill import Drill, require_known_name

@@ -43,7 +43,6 @@ def failover_without_a_fault(run: RunData) -> RunData:
     # A fault that only prepares the rehearsed one is recorded as a change.
     disturbed = min(mark.time for mark in run.timeline if mark.kind in (Kind.FAULT, Kind.CHANGE, Kind.LOSS, Kind.STEP))
     chosen = middle([sample for sample in run.samples if sample.open and sample.time < disturbed])
-    run = changed_mark(run, run.timeline_entries(Kind.WORKLOAD)[0], cpu_pressure=0.1)
     return with_samples(run, lambda sample: replace(sample, open=("dbserver-z",)) if sample is chosen else sample)
 
 

@@ -9,9 +9,12 @@ import sys
 import time
 from pathlib import Path
 
+import pytest
+
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
 
+pytestmark = pytest.mark.slow
 OUTER = """
 - name: 3.1.1-L bring up the emergency server
   hosts: localhost

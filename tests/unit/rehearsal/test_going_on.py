@@ -6,9 +6,12 @@ import signal
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from lab.core.wait import wait_until
 from tests.unit.rehearsal.test_playbooks import COMMAND, ENVIRONMENT
 
+pytestmark = pytest.mark.slow
 PLAY = """
 - name: {name}
   hosts: localhost

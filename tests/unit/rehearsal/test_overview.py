@@ -17,6 +17,8 @@ from tests.stored_values import store_metadata
 from tests.unit.results.checkers.stored_run import rehearsed
 from tests.unit.training.dossier.conftest import ended, move_to, recording
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def own_machine(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:

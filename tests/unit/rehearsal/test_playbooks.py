@@ -19,6 +19,7 @@ from lab.core.topology import read_topology
 from lab.plan.catalogue import read_emergency_plan
 from tests.playbooks import outputs
 
+pytestmark = pytest.mark.slow
 PROCEDURES = sorted((ANSIBLE / "procedures").glob("*.yml"))
 PLAYBOOKS = [*PROCEDURES, ANSIBLE / "restore.yml"]
 COMMAND = str(Path(sys.executable).parent / "ansible-playbook")

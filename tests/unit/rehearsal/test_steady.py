@@ -47,7 +47,7 @@ def test_waiting_for_steady_state_checks_health_and_times_out(
 def test_a_failed_unit_ends_the_first_wait_and_no_wait_is_silent(monkeypatch, errors: list, timeouts_s: list) -> None:
     wait = Mock(return_value=format_problem_lines(errors))
     monkeypatch.setattr(steady_state, "wait_for_steady_state", wait)
-    monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda lab: Mock(errors=errors))
+    monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda lab, **options: Mock(errors=errors))
     messages: list[str] = []
     reasons = steady_state.wait_unless_repair_is_needed(MagicMock(), messages.append, lambda error: False, print)
     assert [call.args[1] for call in wait.call_args_list] == timeouts_s

@@ -25,8 +25,9 @@ from lab.replica.site.scaffold import create_site_folder_from_example, default_s
 from lab.results.metadata import RequiredSteps
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
+pytestmark = pytest.mark.slow
 TWO = ["rehearse", "3.1-one-node", "--trigger", "freeze"]
-STARVED = {"outage": "fail"}  # narrowly, on an overloaded machine
+STARVED = {"outage": "fail"}  # on an overloaded machine
 
 
 @pytest.fixture(autouse=True)

@@ -43,7 +43,7 @@ def run_with_outage(seconds: float, timing: str, cpu_pressure: float) -> RunData
     )
 
 
-@pytest.mark.parametrize("cpu_pressure", [0.1, 0.95])
+@pytest.mark.parametrize("cpu_pressure", [0.1, 0.79])
 @pytest.mark.parametrize(
     ("seconds", "timing", "expected"),
     [(34, "rac", Outcome.PASS), (57, "rac", Outcome.FAIL), (34, "default", Outcome.FAIL)],

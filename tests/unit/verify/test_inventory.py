@@ -11,6 +11,7 @@ from lab.verify.change import read_planned_change_file
 from lab.verify.deployment import require_valid_sql_and_playbooks
 from lab.verify.impact import change_affects_standby
 
+pytestmark = pytest.mark.slow
 BY_MANAGER = """
 - {hosts: appserver-1, tasks: [group_by: {key: "uses_{{ ansible_facts.pkg_mgr }}"}]}
 - {hosts: uses_dnf, tasks: [dnf: {name: jq}]}

@@ -40,7 +40,13 @@ def stored(folder: Path, charge_s: float, *, errors: int = 0, charges: int = 40)
 
 def read(run: RunResult, pressure: float = 0.3) -> Measurement:
     """Return the figures of a run on a machine with this CPU pressure."""
-    return read_measurement(run, lambda begin, end: pressure)
+    write_cpu_samples(run, (0, 1000, pressure))
+    return read_measurement(run)
+
+
+def write_cpu_samples(run: RunResult, *periods: tuple[float, float, float]) -> None:
+    samples = [{"start": start, "end": end, "pressure": pressure} for start, end, pressure in periods]
+    (run.path / "cpu.json").write_text(json.dumps({"samples": samples}))
 
 
 def measured(folder: Path, charge_s: float = 0.03, **after: int) -> LatencyComparison:
@@ -79,9 +85,9 @@ def test_a_slowdown_that_stays_after_the_rollback_decides_nothing(tmp_path: Path
 
 
 @pytest.mark.parametrize(
-    ("pressure", "starved", "overloaded"), [(0.8, False, False), (0.81, False, True), (0, True, True)]
+    ("pressure", "starved", "overloaded"), [(0.79, False, False), (0.8, False, True), (0, True, True)]
 )
-def test_a_run_above_80_percent_or_a_starved_one_is_overloaded(tmp_path: Path, pressure, starved, overloaded) -> None:
+def test_a_run_from_80_percent_or_a_starved_one_is_overloaded(tmp_path: Path, pressure, starved, overloaded) -> None:
     run = stored(tmp_path / "run", 0.03)
     assert read(replace(run, verdict=replace(run.verdict, starved=starved)), pressure).overloaded is overloaded
 
@@ -94,7 +100,8 @@ def test_the_longest_wait_is_counted_from_the_first_attempt(tmp_path: Path) -> N
         for attempt, (begin, phase, end) in enumerate(((110.0, "info", 112.0), (112.1, "ok", 125.0)), 1):
             for time, what in ((begin, "invoke"), (end, phase)):
                 ledger.write(json.dumps({"time": time, "phase": what, "attempt": attempt, **record}) + "\n")
-    result = read_measurement(run, lambda *period: 0.9 if period == (1110, 1125) else 0.1)
+    write_cpu_samples(run, (0, 110, 0.1), (110, 125, 0.9), (125, 200, 0.1))
+    result = read_measurement(run)
     assert result.outage_s == 15 and result.reason.startswith("a client waited 15.0 s for `dispense`")
     assert result.overloaded, "the load during that wait counts"
 
@@ -127,7 +134,7 @@ def test_the_usual_errors_of_more_runs_are_not_more_errors(tmp_path: Path) -> No
 
 def test_without_samples_for_the_period_the_whole_runs_pressure_counts(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setattr("lab.results.run_data.RunData.cpu_pressure", 0.9)
-    assert read_measurement(stored(tmp_path / "run", 0.03), lambda *period: None).overloaded
+    assert read_measurement(stored(tmp_path / "run", 0.03)).overloaded
 
 
 @pytest.mark.parametrize(("fault", "outage_s"), [("hang-ce00", 2.3), ("power-loss", 0)])

@@ -33,6 +33,7 @@ from lab.verify.sides import NICENESS, run_at_low_priority
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 from tests.unit.verify.test_latency import measured, read, stored
 
+pytestmark = pytest.mark.slow
 POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
 LOST = -1  # in place of an outage: the run lost an operation
 ABORTED, NEVER = -2, -3  # the run broke off; the clients were never served again

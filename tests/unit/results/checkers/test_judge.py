@@ -106,9 +106,10 @@ def test_a_verdict_survives_being_stored() -> None:
 
 
 @pytest.mark.parametrize(
-    ("pressure", "rto_s", "expected"), [(0.9, 4.0, Outcome.UNKNOWN), (0.2, 4.0, Outcome.FAIL), (0.9, 1.0, Outcome.FAIL)]
+    ("pressure", "rto_s", "expected"),
+    [(0.9, 4.0, Outcome.UNKNOWN), (0.2, 4.0, Outcome.FAIL), (0.9, 1.0, Outcome.UNKNOWN)],
 )
-def test_only_an_overloaded_machine_excuses_a_narrow_miss(pressure: float, rto_s: float, expected: Outcome) -> None:
+def test_only_an_overloaded_machine_excuses_a_miss(pressure: float, rto_s: float, expected: Outcome) -> None:
     run = changed_mark(sound_run(), sound_run().timeline_entries("workload")[0], cpu_pressure=pressure)
     run = replace(run, limits=replace(run.limits, rto_s=rto_s))
     assert compute_run_verdict(run).verdict is expected
@@ -121,11 +122,11 @@ def test_only_an_overloaded_machine_excuses_a_narrow_miss(pressure: float, rto_s
     [
         (0.9, 2.0, 2.7, Outcome.UNKNOWN),
         (0.2, 2.0, 2.7, Outcome.FAIL),
-        (0.9, 2.0, 4.5, Outcome.FAIL),
+        (0.9, 2.0, 4.5, Outcome.UNKNOWN),
         (0.9, 0.05, 0.3, Outcome.FAIL),
     ],
 )
-def test_an_overloaded_machine_excuses_a_request_that_timed_out_narrowly_but_no_error(
+def test_an_overloaded_machine_excuses_a_request_that_timed_out_but_no_error(
     pressure: float, given_up: float, served: float, expected: Outcome
 ) -> None:
     run = changed_mark(sound_run(), sound_run().timeline_entries("workload")[0], cpu_pressure=pressure)
@@ -144,7 +145,7 @@ def test_an_overloaded_machine_excuses_a_request_that_timed_out_narrowly_but_no_
 
 
 @pytest.mark.parametrize(("pressure", "expected"), [(0.9, Outcome.UNKNOWN), (0.2, Outcome.FAIL)])
-def test_an_overloaded_machine_excuses_a_client_that_was_moved_back_within_twice_its_time(
+def test_an_overloaded_machine_excuses_a_client_that_was_served_late_after_a_move(
     pressure: float, expected: Outcome
 ) -> None:
     run = unserved_for_too_long(told_run())
@@ -190,7 +191,7 @@ def test_a_failover_without_a_fault_fails_unless_the_machine_was_overloaded(
         run = changed_mark(run, run.timeline_entries("workload")[0], cpu_pressure=pressure)
     run = with_samples(run, lambda sample: replace(sample, open=(node_at(sample.time),)))
     verdict = compute_run_verdict(replace(run, limits=LIMITS.with_overrides({"takeover": takeover})), ["takeover"])
-    assert verdict.verdict is expected and "without a fault" in verdict.findings[0].summary
+    assert verdict.verdict is expected and "without a fault" in verdict.findings[-1].summary
 
 
 @pytest.mark.parametrize("first_step_s", [10.01, 20.0])

@@ -24,6 +24,8 @@ from tests.unit.results.checkers.recorded import unpack
 from tests.unit.results.checkers.sound_run import compared, owing, sound_run
 from tests.unit.results.checkers.stored_run import write
 
+pytestmark = pytest.mark.slow
+
 
 def of(procedure: str, run: RunData, *checkers: str) -> RunData:
     """Return the run as one of this procedure, judged by these checkers."""

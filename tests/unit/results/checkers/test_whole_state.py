@@ -21,6 +21,7 @@ from tests.mutants.mutations import acknowledged_state_row, changed_data, data, 
 from tests.stored_values import make_entry
 from tests.unit.results.checkers.recorded import recorded, unpack
 
+pytestmark = pytest.mark.slow
 Spoil = Callable[[RunData], RunData]
 FAIL, UNKNOWN = Outcome.FAIL, Outcome.UNKNOWN
 
@@ -209,7 +210,9 @@ def test_a_paper_form_is_charged_once() -> None:
 
 @pytest.mark.parametrize("name", FILES)
 def test_a_file_of_another_run_is_reported(name: str, tmp_path: Path) -> None:
-    shutil.copy(unpack("desktop", tmp_path / "other") / name, unpack("takeover", tmp_path))
+    other = unpack("desktop", tmp_path / "other")
+    (other / "cpu.json").write_text('{"samples": []}')  # the recording is older than this file
+    shutil.copy(other / name, unpack("takeover", tmp_path))
     assert CHECKERS["own-evidence"](load_run_data(tmp_path)).details[0] == f"{name} was changed after the run"
 
 

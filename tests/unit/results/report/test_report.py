@@ -127,14 +127,14 @@ def test_the_table_says_what_was_not_measured() -> None:
 
 def test_load_sensitive_failures_show_the_machine_load() -> None:
     run = sound_run()
-    busy = tuple(with_detail(mark, cpu_pressure=0.67) if mark.kind == "workload" else mark for mark in run.timeline)
+    busy = tuple(with_detail(mark, cpu_pressure=0.87) if mark.kind == "workload" else mark for mark in run.timeline)
     passed = compute_run_verdict(replace(run, timeline=busy))
     lost = compute_run_verdict(replace(run, timeline=busy, final={**(run.final or {}), "registrations": ()}))
     slow = compute_run_verdict(replace(run, timeline=busy, limits=run.limits.with_overrides({"rto_s": 0.001})))
-    assert "67%" in render_report_html(run, passed)
-    assert "67%" not in shown(passed)
-    assert "67%" not in shown(lost)
-    assert "this machine was short of processors: some program waited for one 67% of the time" in shown(slow)
+    assert "87%" in render_report_html(run, passed)
+    assert "87%" not in shown(passed)
+    assert "87%" not in shown(lost)
+    assert "(CPU pressure 87%), so the plan cannot be judged. Stop other work" in shown(slow)
 
 
 def test_unknown_machine_load_is_omitted() -> None:

@@ -19,6 +19,8 @@ from lab.results.verdict import Finding, Outcome
 from tests.stored_values import store_metadata
 from tests.unit.results.checkers.stored_run import rehearsed
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:

@@ -1,0 +1,32 @@
+"""The rate of the clients follows the machine's capacity."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+import pytest
+
+from lab.rehearsal import headroom
+from lab.rehearsal.scenario import Scenario
+from lab.replica.workload.config import RateAndTimeouts
+
+SCENARIO = Scenario("3.1-one-node", "freeze")
+
+
+@pytest.fixture(autouse=True)
+def unmeasured() -> Iterator[None]:
+    headroom.choose_load_share.cache_clear()
+    yield
+    headroom.choose_load_share.cache_clear()
+
+
+@pytest.mark.parametrize(("capacity", "visits", "interval"), [(4, 1, 0.08), (0.9, 0.4, 0.2), (0.1, 0.25, 0.32)])
+def test_only_the_rate_changes_and_it_is_chosen_once(capacity, visits, interval, monkeypatch) -> None:
+    monkeypatch.setattr(headroom, "measure_capacity", [1.2, capacity].pop)
+    expected = replace(SCENARIO, pace=RateAndTimeouts(visits, probe_interval=interval))
+    assert headroom.fit_load_to_machine(SCENARIO) == headroom.fit_load_to_machine(SCENARIO) == expected
+
+
+def test_a_rate_that_the_user_chose_stays(monkeypatch) -> None:
+    monkeypatch.setattr(headroom, "measure_capacity", lambda: 0.1)
+    chosen = replace(SCENARIO, pace=RateAndTimeouts(3), load_share=3)
+    assert headroom.fit_load_to_machine(chosen) == chosen

@@ -1,0 +1,90 @@
+"""Which failures the lab's machine explains, and which it never does."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import pytest
+
+from lab.results.checkers.judge import compute_run_verdict
+from lab.results.run_data import CpuSample, RunData
+from lab.results.verdict import Outcome, verdict_from_dict
+from tests.stored_values import with_detail, with_metadata
+from tests.unit.rehearsal.test_timing_profile import run_with_outage
+from tests.unit.results.checkers.sound_run import FAULT_AT, sound_run
+
+SATURATED = {"pressure": 0.96, "busy": 2.0, "idle": 0.0}
+WORKING = {"pressure": 0.6, "busy": 1.8, "idle": 0.2}
+
+
+def on_machine(run: RunData, start: float, end: float, state: dict, slowness: float = 1.0) -> RunData:
+    """Return the run on a quiet machine that has this state from `start` to `end`."""
+    samples = []
+    for second in range(300):
+        sample = CpuSample(start=second, end=second + 1, pressure=0.3, busy=0.8, idle=1.2, slowness=slowness)
+        samples.append(replace(sample, **state) if start <= second < end else sample)
+    return replace(run, cpu=tuple(samples))
+
+
+@pytest.mark.parametrize(
+    ("outage_s", "period", "state", "slowness", "expected"),
+    [
+        pytest.param(135, (0, 135), SATURATED, 1, Outcome.UNKNOWN, id="a large miss while saturated"),
+        pytest.param(20, (0, 12), SATURATED, 1, Outcome.UNKNOWN, id="saturated for as long as it was late"),
+        pytest.param(20, (20, 290), SATURATED, 1, Outcome.FAIL, id="saturated at another time"),
+        pytest.param(12, (9, 12), SATURATED, 1, Outcome.FAIL, id="only the failover's own burst"),
+        pytest.param(12, (5, 12), WORKING, 2.3, Outcome.UNKNOWN, id="work on slow processors"),
+        pytest.param(12, (5, 12), WORKING, 1, Outcome.FAIL, id="the same work on fast ones"),
+        pytest.param(16, (10, 16), WORKING, 2.3, Outcome.FAIL, id="a time-out on slow processors"),
+        pytest.param(22, (10, 22), WORKING, 4.6, Outcome.FAIL, id="a time-out on very slow processors"),
+        pytest.param(12, (0, 12), {"pressure": None, "slowness": None}, 3, Outcome.FAIL, id="nothing measured"),
+        pytest.param(8, (0, 8), SATURATED, 3, Outcome.PASS, id="in time all the same"),
+    ],
+)
+def test_a_late_failover(outage_s: float, period: tuple, state: dict, slowness: float, expected: Outcome) -> None:
+    run = run_with_outage(outage_s, "default", 0.9)
+    run = on_machine(run, FAULT_AT + period[0], FAULT_AT + period[1], state, slowness)
+    verdict = compute_run_verdict(run, ["outage"])
+    assert verdict.verdict is expected
+    assert ("epeat the run" in verdict.findings[0].summary) == verdict.starved == (expected is Outcome.UNKNOWN)
+    assert verdict_from_dict(verdict.as_dict()) == verdict
+
+
+@pytest.mark.parametrize(("host", "expected"), [("dbserver-a", Outcome.FAIL), ("dbserver-b", Outcome.UNKNOWN)])
+def test_a_load_on_the_faults_server_is_no_excuse_but_the_successors_work_is(host: str, expected: Outcome) -> None:
+    run = on_machine(run_with_outage(60, "default", 0.9), FAULT_AT, 300, {**SATURATED, "servers": {host: 1.5}}, 2)
+    assert compute_run_verdict(run, ["outage"]).verdict is expected
+
+
+def test_a_service_that_never_returns_is_excused_by_saturation_but_not_by_slowness() -> None:
+    run = sound_run()
+    run = replace(run, history=tuple(record for record in run.history if record.time < FAULT_AT))
+    assert compute_run_verdict(on_machine(run, 0, 60, SATURATED), ["outage"]).verdict is Outcome.UNKNOWN
+    assert compute_run_verdict(on_machine(run, 0, 60, WORKING, 20), ["outage"]).verdict is Outcome.FAIL
+
+
+def test_loss_split_brain_and_an_assertion_fail_on_any_machine() -> None:
+    run = on_machine(sound_run(), 0, 60, SATURATED, 5)
+    late = replace(run, limits=replace(run.limits, rto_s=1))
+    assert compute_run_verdict(late).verdict is Outcome.UNKNOWN
+    both_open = replace(run.samples[-1], open=("dbserver-a", "dbserver-b"))
+    for broken in (
+        replace(late, final={**run.final, "registrations": ()}),
+        replace(late, samples=(*run.samples[:-1], both_open)),
+        with_metadata(late, assertion="assert not server.is_on"),
+    ):
+        assert compute_run_verdict(broken).verdict is Outcome.FAIL
+
+
+@pytest.mark.parametrize(("only_unanswered", "expected"), [(True, Outcome.UNKNOWN), (False, Outcome.FAIL)])
+def test_of_health_problems_only_missing_answers_are_excused(only_unanswered: bool, expected: Outcome) -> None:
+    run = on_machine(sound_run(), 0, 60, SATURATED)
+    unhealthy = with_detail(run.timeline[-1], healthy=False, only_unanswered=only_unanswered)
+    assert compute_run_verdict(replace(run, timeline=(*run.timeline[:-1], unhealthy))).verdict is expected
+
+
+@pytest.mark.parametrize(("timed_out_s", "expected"), [(40.0, Outcome.UNKNOWN), (None, Outcome.FAIL)])
+def test_missing_steps_are_excused_only_after_a_time_out(timed_out_s: float | None, expected: Outcome) -> None:
+    run = with_metadata(on_machine(sound_run(), 0, 60, SATURATED), problem="stopped", timed_out_s=timed_out_s)
+    run = replace(run, timeline=tuple(mark for mark in run.timeline if mark.clause != "3.1-one-H"))
+    assert compute_run_verdict(run).verdict is expected
