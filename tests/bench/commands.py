@@ -37,6 +37,7 @@ from tests.bench.pools.table import format_tables, save_figures_for_diagnosis
 from tests.bench.recording import RECORD_OPTION, record_markdown, record_output, replace_section
 from tests.bench.rehearsals import format_newest_runs
 from tests.bench.soak import soak as soak_lab
+from tests.bench.throttle import slow_processors
 from tests.mutants.catalogue import read_live_mutants, read_mutants
 from tests.mutants.generated import NOTICED_SHARE, random_changes
 from tests.mutants.live_runner import rehearse_mutants
@@ -91,24 +92,31 @@ def rehearsals(record: bool) -> int:
 @command.command(epilog="Example: lab bench takeover --trigger freeze --runs 5")
 @click.option("--runs", type=click.IntRange(1, 100), default=5, show_default=True, help="Runs of each trigger.")
 @click.option("--trigger", metavar="FAULT", help="Only this fault.")
+@click.option(
+    "--slowness",
+    type=click.FloatRange(1, 5),
+    help="Slow the whole machine down to so many times the reference time. 1.9 is a slow machine.",
+)
 @PRODUCTION
 @RECORD_OPTION
 @add_common_options("new", "json")
-def takeover(options: Options, runs: int, trigger: str | None, production: bool, record: bool) -> int:
+def takeover(
+    options: Options, runs: int, trigger: str | None, slowness: float | None, production: bool, record: bool
+) -> int:
     """Measure failovers: the time from the fault to the first commit through an application server, phase by phase.
 
     Exit status: 0 all within budget, 1 one is over budget.
     """
     scenarios = takeover_bench.takeover_scenarios(trigger)
     measured: list[takeover_bench.Takeovers] = []
-    with _replica(options, production) as (lab, say):
+    with _replica(options, production) as (lab, say), slow_processors(slowness, say):
         for scenario in scenarios:
             measured.append(takeover_bench.measure(lab, scenario, runs, say))
             if not options.json:  # an interrupted run keeps what is measured
                 heading, *text = takeover_bench.lines(measured[-1:])
                 click.echo("\n".join([heading, *text] if len(measured) == 1 else text))
         plain = [measurement.as_dict() for measurement in measured]
-        stored = store("takeover", {"production": production, "triggers": plain}, lab.settings)
+        stored = store("takeover", {"production": production, "slowness": slowness, "triggers": plain}, lab.settings)
     if options.json:
         click.echo(json.dumps(plain, indent=1))
     click.echo(f"figures: {stored}", err=True)
