@@ -15,7 +15,7 @@ unexport PYTHONDONTWRITEBYTECODE
 COMPILE = $(BIN)/uv pip compile --quiet --python-version 3.11 --generate-hashes --no-emit-index-url --no-header \
 	--no-emit-package lab-standin
 
-.PHONY: docs schemas messages help setup environment start rehearse test test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock wheels clean
+.PHONY: docs schemas messages help setup environment privileges start rehearse test check test-unit test-clients test-containers test-replica test-standin test-all test-vm rehearse-oracle lint bench lock wheels clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 16
@@ -36,10 +36,15 @@ $(SPHINX_READY): docs/requirements.lock $(READY)
 
 environment: $(READY) ## Make the Python environment (.venv) with only what the lab needs
 
-NEXT_en = Open the report in a browser. To rehearse the whole plan, in about 20 minutes:
-NEXT_zh = 请用浏览器打开报告。演练整个预案（约 20 分钟）：
-start: $(READY) ## Begin here: set everything up, and rehearse one failover
-	@$(BIN)/lab rehearse 3.1-one-node --trigger freeze --target active $(ARGS)
+# Before anything is installed. If Python is missing or too old, setup.sh says so next.
+privileges: ## Check that this user may run a replica
+	@! $(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || \
+		$(if $(findstring zh,$(ARGS)),LAB_LANG=zh) $(PYTHON) -B -m lab.core.privileges
+
+NEXT_en = Open the report in a browser. To rehearse the whole plan, in 20 to 40 minutes:
+NEXT_zh = 请用浏览器打开报告。演练整个预案（20 到 40 分钟）：
+start: privileges $(READY) ## Begin here: set everything up, and rehearse one failover
+	@$(BIN)/lab rehearse 3.1-one-node --trigger freeze --target active --switch-off $(ARGS)
 	@echo '$(if $(findstring zh,$(ARGS) $(or $(LAB_LANG),$(LC_ALL),$(LANG))),$(NEXT_zh),$(NEXT_en))'
 	@echo '  sudo make rehearse$(if $(ARGS), ARGS="$(ARGS)")'
 
@@ -63,16 +68,28 @@ REPLICA = tests/hosts tests/replica
 # As many tests at a time as there are processors; those of one file share what they set up.
 SIDE_BY_SIDE = -q -n auto --dist loadfile
 
+# These are in `make test`, so `make check` leaves them out.
+DRIVERS = $(addprefix $(STANDIN)/wire/,test_clients.py test_whole_standin.py test_types.py test_node_client.py)
+ROLES = tests/hosts
+FAILOVER = tests/replica/test_one_failover.py
+
+test: $(DEVELOPS) ## The quick tests, real drivers, the roles' tests and one failover; takes minutes
+	@$(BIN)/python -m tests.smoke --quick $(UNIT) --drivers $(DRIVERS) --replica $(ROLES) $(FAILOVER)
+
 # The replica comes last and alone, because its rehearsals are judged by time.
-test: $(DEVELOPS) ## The gate: lint, and a sample of every kind of test
-	@$(MAKE) --no-print-directory -j 2 --output-sync test-images $(LINT) test-containers test-clients test-unit
-	@$(MAKE) --no-print-directory test-replica
+check: export PYTEST_ADDOPTS += $(addprefix --ignore=,$(DRIVERS) $(FAILOVER))
+check: privileges $(DEVELOPS) ## After `make test`, before a pull request: lint, and a sample of every other kind of test
+	@$(MAKE) --no-print-directory -j 2 --output-sync test-images $(LINT) test-containers test-clients test-slow-unit
+	@$(MAKE) --no-print-directory test-replica REPLICA=tests/replica
 
 test-images: $(DEVELOPS)
 	@$(BIN)/python -m tests.images
 
 test-unit: $(DEVELOPS) ## The tests that need nothing but Python
 	@$(BIN)/pytest $(SIDE_BY_SIDE) $(UNIT)
+
+test-slow-unit: $(DEVELOPS)
+	@$(BIN)/pytest $(SIDE_BY_SIDE) -m "slow and not thorough" $(UNIT)
 
 test-clients: $(DEVELOPS) ## Real clients against the stand-in, the disk array and a cashier's PC as processes
 	@$(BIN)/pytest $(SIDE_BY_SIDE) $(CLIENTS)
@@ -91,7 +108,7 @@ test-standin: $(DEVELOPS) ## All of the stand-in's tests, the drivers' own whole
 box: $(READY) ## Build Vagrant boxes in dist/, with a new bundle inside or with BUNDLE=FILE; PROVIDERS="libvirt virtualbox"
 	@bash .ci/box/build "$(BUNDLE)"
 
-test-vm: ## Run the lab in a stock Debian: ARGS="programs trixie" (default), "bundle trixie", "array trixie" or "kernel bookworm"
+test-vm: ## Run the lab in a stock Debian: ARGS="programs trixie" (default), "docker forky", "bundle trixie", "array trixie" or "kernel bookworm"
 	@bash tests/vm/run $(or $(ARGS),programs trixie)
 
 # tests/tiers.py chooses the cases, refuses skips, and omits what has passed on this very code.
@@ -99,7 +116,7 @@ CASES = --rotate
 TIER = $(BIN)/pytest -p tests.tiers -m "" $(CASES)
 SHARD ?= 1/1
 
-.PHONY: test-images test-catalogue all-local all-replica all-rehearsals
+.PHONY: test-images test-slow-unit test-catalogue all-local all-replica all-rehearsals
 test-all: $(DEVELOPS) ## Every kind of promise once, and the cases that have waited longest; goes on where it was stopped
 	@$(MAKE) --no-print-directory -j 1 --keep-going lint all-local all-replica all-rehearsals
 

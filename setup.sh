@@ -12,6 +12,8 @@ command -v "$python" >/dev/null || die "no $python found. Install Python 3.11 or
 "$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' ||
   die "$("$python" --version) is too old. Install Python 3.11 or newer, or set PYTHON"
 
+[ ! -e "$venv" ] || [ -w "$venv" ] || die "$venv belongs to another user. Run this with sudo, or in a clone of your own"
+
 # Its being there means that an installation was cut off: what that left cannot be trusted.
 unfinished=$venv/.unfinished
 
@@ -19,7 +21,9 @@ apt_install() {
   [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || return 1
   echo "setup: installing $1 with apt"
   apt-get update -qq >/dev/null || true # may fail because of an unrelated source; the installation decides
-  DEBIAN_FRONTEND=noninteractive apt-get install -qq -y -o DPkg::Lock::Timeout=300 "$1" >/dev/null
+  local output
+  output=$(DEBIAN_FRONTEND=noninteractive apt-get install -qq -y -o DPkg::Lock::Timeout=300 "$1" 2>&1) ||
+    { echo "$output" >&2; return 1; }
 }
 
 make_venv() { "$python" -m venv --clear "$venv" >/dev/null 2>&1; }

@@ -34,6 +34,8 @@ jobs:
       - run: sudo make start
       - run: sudo make test
         if: ${{ !cancelled() }}
+      - name: Run the rest of the gate
+        run: sudo make check
       - name: Pack the logs
         if: failure()
         run: sudo .venv/bin/lab doctor --bug-report

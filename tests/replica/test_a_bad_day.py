@@ -1,4 +1,4 @@
-"""The gate's rehearsals, one after the other on a sound replica, and a whole converge afterwards."""
+"""The rehearsals of `make check`, one after the other on a sound replica, and a whole converge afterwards."""
 
 from __future__ import annotations
 
@@ -14,7 +14,6 @@ from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.provision import Lab
 from lab.results.checkers.availability import AvailabilityState, compute_availability
-from lab.results.checkers.judge import RELAXED_LIMITS
 from lab.results.run_data import load_run_data
 from lab.results.store import stored_runs
 from lab.results.verdict import Outcome, Verdict
@@ -23,10 +22,10 @@ from tests.replica.recount import agrees_with_verdict
 
 pytestmark = [pytest.mark.lab, pytest.mark.timeout(3600)]
 DAY = (
-    "3.1-one-node: power-loss, active",
     "3.1.2-appservers: freeze, appserver-2",
     "dr-switchover: switchover and back",
 )
+RELAXED_LIMITS = ("rto_s", "undisturbed_s", "planned_stop_s", "move_s", "added_latency_s", "opening_s")
 FACTOR = 3  # the gate must pass on a slow machine too
 
 

@@ -11,6 +11,7 @@ import pytest
 from tests.tiers import ALLOWED_SKIPS, PASSES
 from tests.unit.verify.test_pull_request import commit
 
+pytestmark = pytest.mark.slow
 CASES = """
 def test_always(): pass
 @pytest.mark.catalogue

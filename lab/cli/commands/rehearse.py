@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import json
 from collections import Counter
-from collections.abc import Iterable
-from contextlib import ExitStack, suppress
+from collections.abc import Iterable, Iterator
+from contextlib import ExitStack, contextmanager, nullcontext, suppress
 from dataclasses import replace
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -24,10 +24,12 @@ from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.reporter import ResultTableReporter
 from lab.rehearsal.suites.session import run_pytest
 from lab.rehearsal.targets import Target
+from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs, switch_off_servers
+from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.faults.catalogue import fault_title
-from lab.replica.provision import Lab
-from lab.replica.workload.config import RateAndTimeouts
+from lab.replica.provision import Lab, convert_docker_errors
+from lab.replica.workload.config import FULL_RATE, RateAndTimeouts
 from lab.results.store import ensure_private_runs_folder, write_suite_file
 from lab.results.verdict import EXIT_STATUS
 
@@ -46,7 +48,7 @@ def _parse_shard_number_and_total(
         "Rehearse the emergency plan on the replica, and start the replica if it is not up.\n\n"
         "PROCEDURE is an id from `lab plan list`. Without one, the default suite is rehearsed, which performs and "
         "checks every clause once. The rehearsals are the tests in tests/rehearsals and in your site's rehearsals/, "
-        "run by pytest. When several are run, one that missed a time limit narrowly on an overloaded machine is "
+        "run by pytest. When several are run, one that saturated or slow processors left unknown is "
         "repeated once; any other failure is final.\n\n"
         "Exit status: 0 all passed, 1 one failed, 2 one could not be judged or was not rehearsed, or bad input."
     ),
@@ -86,10 +88,9 @@ def _parse_shard_number_and_total(
 @option(
     "--rate",
     type=click.FloatRange(0.1, 50),
-    default=RateAndTimeouts().visits_per_second,
-    show_default=True,
-    help=_("New patients per second at each application server."),
+    help=_("New patients per second at each application server. [default: up to 1, as this machine allows]"),
 )
+@option("--switch-off", is_flag=True, help=_("Afterwards, switch the replica off, unless it was running before."))
 @add_common_options("new", "json")
 def command(
     options: Options,
@@ -104,7 +105,8 @@ def command(
     listing: bool,
     timing: str | None,
     seed: int,
-    rate: float,
+    rate: float | None,
+    switch_off: bool,
 ) -> int:
     """Run or list the selected rehearsals."""
     from_all_suites = everything or procedures or trigger or target or keywords or last_failed
@@ -112,7 +114,9 @@ def command(
     def choose(rehearsal: Rehearsal) -> Rehearsal | None:
         if (from_all_suites or rehearsal.daily) and rehearsal.matches_filters(procedures, trigger, target):
             rehearsal = replace(rehearsal, timing=TimingProfile(timing or rehearsal.timing))
-            return replace(rehearsal, seed=seed, pace=RateAndTimeouts(visits_per_second=rate), checks=checks)
+            if rate:
+                rehearsal = replace(rehearsal, pace=RateAndTimeouts(rate), load_share=rate / FULL_RATE)
+            return replace(rehearsal, seed=seed, checks=checks)
         return None
 
     pytest_args = [f"--group={shard[0]}", f"--splits={shard[1]}", "--splitting-algorithm=least_duration"]
@@ -130,7 +134,34 @@ def command(
         )
     if listing:
         return _print_rehearsal_list(session.planned, options.json)
-    return _run_rehearsals(RehearsalSuitePlugin(session.lab, choose=choose), pytest_args, options.json)
+    with _switch_off_afterwards(session.lab, options) if switch_off else nullcontext():
+        return _run_rehearsals(RehearsalSuitePlugin(session.lab, choose=choose), pytest_args, options.json)
+
+
+@contextmanager
+def _switch_off_afterwards(lab: Lab, options: Options) -> Iterator[None]:
+    """Switch the replica off however the block ends, unless it was running before. Name those that keep running."""
+    name = lab.settings.name
+
+    def tell(text: str) -> None:
+        echo(options.add_options_to_command_hints(text), err=options.json)
+
+    with lab_lock(lab.settings), convert_docker_errors():
+        with progress(quiet=options.json) as say:
+            running = list_running_labs(connect(say))
+        for other in sorted(running - {name}):
+            echo(_("warning: {}").format(OTHER_LAB.format(other)), err=True)
+        try:
+            yield
+        finally:
+            if name in running:
+                tell(_("The lab {} was running before, and keeps running. `lab down` removes it.").format(name))
+            elif switch_off_servers(lab.client, lab.topology):
+                tell(
+                    _("The lab {} is switched off, with its data. A rehearsal or `lab up` starts it again.").format(
+                        name
+                    )
+                )
 
 
 def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json: bool) -> int:

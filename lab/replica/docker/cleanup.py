@@ -16,12 +16,15 @@ from lab.core.errors import BadInput, MachineNotReady
 from lab.core.settings import WORKING_FOLDER, LabSettings, state_root_folder
 from lab.core.temporary import remove_abandoned_folders
 from lab.core.text import Say, _
-from lab.replica.docker.containers import remove_containers
+from lab.core.topology import Topology
+from lab.replica.docker.containers import kill_containers, remove_containers
 from lab.replica.docker.engine import restart_docker
 from lab.replica.docker.labels import CACHE, EXPORTED_TO, KIND, NAME, ROOT, docker_label_filter_for_lab
+from lab.replica.docker.servers import START_FIRST
 
 FORBIDDEN = 403
 TEMPORARY = ("build", "helper")
+OTHER_LAB = _("the lab {0} is running too, and its load can spoil the times. `lab down --lab {0}` removes it")
 
 
 def list_running_labs(client: docker.DockerClient) -> set[str]:
@@ -68,6 +71,18 @@ def remove_abandoned_exports_and_folders(client: docker.DockerClient) -> None:
             for container in client.containers.list(all=True, filters={"label": f"{EXPORTED_TO}={archive}"}):
                 container.remove(v=True)
             archive.unlink(missing_ok=True)
+
+
+def switch_off_servers(client: docker.DockerClient, topology: Topology) -> int:
+    """Cut the power of all of a lab's containers, and return their number. They keep their data.
+
+    The array comes last, and its disks after its controllers, so that no disk is recorded as failed.
+    """
+    containers = list_lab_containers(client, topology.settings)
+    array = {host.container: host.server_class for host in topology.hosts.values() if host.server_class in START_FIRST}
+    for server_class in (None, *reversed(START_FIRST)):
+        kill_containers(client, (item for item in containers if array.get(str(item.name)) == server_class))
+    return len(containers)
 
 
 def remove_lab(client: docker.DockerClient, settings: LabSettings, say: Say = print) -> dict[str, int]:

@@ -198,10 +198,15 @@ def _start_unless_cold_spare(container: Container, is_cold_spare: bool) -> bool:
 def remove_containers(client: docker.DockerClient, containers: Iterable[Container]) -> None:
     """Kill and remove containers; one that is gone already is no error."""
     chosen = list(containers)
-    with ThreadPoolExecutor(_max_parallel_starts_and_stops(client)) as pool:
-        list(pool.map(_kill_container, chosen))
+    kill_containers(client, chosen)
     with ThreadPoolExecutor(MAX_PARALLEL) as pool:
         list(pool.map(_remove_container, chosen))
+
+
+def kill_containers(client: docker.DockerClient, containers: Iterable[Container]) -> None:
+    """Cut the power of containers; one that is off or gone already is no error."""
+    with ThreadPoolExecutor(_max_parallel_starts_and_stops(client)) as pool:
+        list(pool.map(_kill_container, containers))
 
 
 def _kill_container(container: Container) -> None:

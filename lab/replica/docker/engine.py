@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import fcntl
 import os
+import re
 import signal
 import subprocess
 from collections.abc import Mapping
@@ -14,7 +15,8 @@ from typing import Any
 import docker
 from docker.errors import DockerException
 
-from lab.core.errors import MachineNotReady
+from lab.core.errors import MachineNotReady, TimedOut
+from lab.core.privileges import USE_SUDO, require_privileges
 from lab.core.text import Say, _, labelled
 from lab.core.wait import wait_until
 from lab.replica.docker import programs
@@ -30,7 +32,6 @@ STOP_SECONDS = 30.0
 # replica. The kernel's default weights are 1024 (cgroup v1) and 100 (v2).
 CPU_WEIGHTS = {Path("/sys/fs/cgroup/cpu/docker/cpu.shares"): 4_096, Path("/sys/fs/cgroup/docker/cpu.weight"): 400}
 USE_A_VM = _("Use Docker Engine on this Linux machine, or the virtual machine: `vagrant up`")
-USE_SUDO = _("Run it with sudo, or in the virtual machine: `vagrant up`")
 
 
 def connect(say: Say = print) -> docker.DockerClient:
@@ -47,6 +48,7 @@ def connect(say: Say = print) -> docker.DockerClient:
         if endpoint != DEFAULT_ENDPOINT or os.geteuid() != 0:
             todo = USE_SUDO if endpoint == DEFAULT_ENDPOINT else USE_A_VM
             raise MachineNotReady(_("No Docker engine answers"), where=labelled(endpoint, reason), todo=todo)
+        require_privileges()
         client = _install_and_start_docker(say)
     if kind := detect_unsupported_container_engine(client.info(), client.version()):
         raise MachineNotReady(_("The lab cannot run on {}").format(kind), todo=USE_A_VM)
@@ -131,22 +133,22 @@ def _install_and_start_docker(say: Say) -> docker.DockerClient:
     programs.install_missing_programs("dockerd", *programs.FOR_EVERY_REPLICA, *["apparmor_parser"] * apparmor, say=say)
     with PID_FILE.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # another lab may be starting it
-        if _connect_or_describe_error()[0] is None:
-            _start_docker(say)
-        return _wait_for_docker()
+        return _connect_or_describe_error()[0] or _wait_for_docker(_start_docker(say))
 
 
-def _start_docker(say: Say) -> None:
+def _start_docker(say: Say) -> subprocess.Popen[bytes] | None:
+    """Start the engine, and return its process. Return None if systemd runs it."""
     say(_("starting the Docker engine (log: {})").format(LOG))
     if Path("/run/systemd/system").is_dir():
         result = subprocess.run(["systemctl", "start", "docker"], capture_output=True)
         if result.returncode == 0:
-            return
+            return None
     Path("/var/run/docker.pid").unlink(missing_ok=True)
     with LOG.open("ab") as log:
         engine = subprocess.Popen(["dockerd"], stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
     PID_FILE.write_text(f"{engine.pid}\n")
     _increase_container_cpu_weight()
+    return engine
 
 
 def _increase_container_cpu_weight() -> None:
@@ -160,7 +162,7 @@ def _increase_container_cpu_weight() -> None:
 def restart_docker(say: Say = print) -> docker.DockerClient | None:
     """Restart the Docker daemon, and return a new Docker client.
 
-    If the daemon was not started by the lab, do nothing and return None. Raises TimedOut.
+    If the daemon was not started by the lab, do nothing and return None. Raises MachineNotReady, TimedOut.
     """
     pid = _pid_of_dockerd_started_by_lab()
     if pid is None:
@@ -171,10 +173,9 @@ def restart_docker(say: Say = print) -> docker.DockerClient | None:
         lambda: _pid_of_dockerd_started_by_lab() is None,
         STOP_SECONDS,
         _("the Docker engine to stop"),
-        context=_last_dockerd_log_line,
+        context=_read_dockerd_error,
     )
-    _start_docker(say)
-    return _wait_for_docker()
+    return _wait_for_docker(_start_docker(say))
 
 
 def _pid_of_dockerd_started_by_lab() -> int | None:
@@ -186,18 +187,26 @@ def _pid_of_dockerd_started_by_lab() -> int | None:
         return None
 
 
-def _wait_for_docker() -> docker.DockerClient:
-    def answer() -> docker.DockerClient | None:
-        client, reason = _connect_or_describe_error()
-        if client is None:
-            raise MachineNotReady(reason)
-        return client
+def _wait_for_docker(process: subprocess.Popen[bytes] | None) -> docker.DockerClient:
+    """Wait until the engine answers. Raises MachineNotReady, at once if its process ends."""
 
-    client = wait_until(answer, 45, _("the Docker engine to answer"), interval=0.2, context=_last_dockerd_log_line)
-    assert client is not None
+    def has_answered_or_ended() -> bool:
+        return (process is not None and process.poll() is not None) or _connect_or_describe_error()[0] is not None
+
+    with contextlib.suppress(TimedOut):
+        wait_until(has_answered_or_ended, 45, _("the Docker engine to answer"), interval=0.2)
+    client = _connect_or_describe_error()[0]
+    if client is None:
+        raise MachineNotReady(
+            _("The Docker engine cannot start on this machine"),
+            where=_read_dockerd_error(),
+            todo=_("Correct that, or use the virtual machine: `vagrant up`"),
+        )
     return client
 
 
-def _last_dockerd_log_line() -> str:
-    lines = LOG.read_text(errors="replace").splitlines() if LOG.exists() else []
-    return f"{LOG}: {lines[-1] if lines else 'empty'}"
+def _read_dockerd_error() -> str:
+    """Return the last entry of the engine's log, in one line. The cause of a failed start spans several lines."""
+    text = LOG.read_text(errors="replace") if LOG.exists() else ""
+    entry = re.split(r"^(?=time=|failed to |unable to )", text, flags=re.MULTILINE)[-1]
+    return f"{LOG}: {' '.join(entry.split()) or 'empty'}"

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import shutil
 from collections.abc import Iterator
 from contextlib import suppress
@@ -13,12 +12,12 @@ from typing import NamedTuple
 import docker
 
 from lab.core.errors import MachineNotReady
+from lab.core.privileges import require_privileges
 from lab.core.settings import WORKING_FOLDER, LabSettings
 from lab.core.text import Say, _
 from lab.replica.docker import programs
 from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.containers import RUNNING
-from lab.replica.docker.engine import USE_SUDO
 from lab.replica.docker.labels import NAME, ROOT
 
 GIB = 1 << 30
@@ -69,8 +68,7 @@ def install_tools_and_raise_inotify_limit(say: Say) -> None:
     Raises:
         MachineNotReady: This process has no root rights, or a program cannot be installed.
     """
-    if os.geteuid() != 0:
-        raise MachineNotReady(_("The lab needs root rights"), todo=USE_SUDO)
+    require_privileges()
     programs.install_missing_programs(*programs.FOR_EVERY_REPLICA, say=say)
     with suppress(OSError):  # `find_resource_shortages` reports a limit that stays too low
         if int(INOTIFY_LIMIT.read_text()) < INOTIFY_WANTED:

@@ -21,6 +21,7 @@ from lab.plan.runbook import Runbook
 from lab.replica.site.production import apply_production_inventory
 from lab.replica.site.scaffold import EXAMPLE
 
+pytestmark = pytest.mark.slow
 PLAN = read_emergency_plan()
 FILES = {
     "hosts": """

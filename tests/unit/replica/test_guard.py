@@ -24,6 +24,7 @@ from lab.verify.change import PlannedProductionChange
 from lab.verify.deployment import ansible_task_error_message, require_valid_sql_and_playbooks
 from tests.playbooks import outputs, unguarded
 
+pytestmark = pytest.mark.slow
 ROLES = sorted(path.parent.name for path in ANSIBLE.glob("roles/*/tasks"))
 PLAYBOOKS = sorted([*ANSIBLE.glob("*.yml"), *ANSIBLE.glob("procedures/*.yml")])
 ONE_NODE = f"{ANSIBLE}/procedures/3.1-one-node.yml -e failed_server=dbserver-a"

@@ -54,6 +54,7 @@ def test_a_dead_socket_is_distinguished_from_a_forbidden_one() -> None:
 
 def test_root_without_apt_is_told_to_install(nowhere, monkeypatch) -> None:
     monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr("lab.core.privileges.CAPABILITY_BITS", {})
     monkeypatch.setattr(shutil, "which", lambda name: None)
     with pytest.raises(MachineNotReady, match="not installed"):
         engine.connect()
@@ -102,7 +103,7 @@ def own(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[subprocess.
     (tmp_path / "pid").write_text(f"{process.pid}\n")
     monkeypatch.setattr(engine, "PID_FILE", tmp_path / "pid")
     monkeypatch.setattr(engine, "_start_docker", lambda say: say("started"))
-    monkeypatch.setattr(engine, "_wait_for_docker", lambda: "a new one")
+    monkeypatch.setattr(engine, "_wait_for_docker", lambda process: "a new one")
     yield process
     process.kill()
     process.wait()
@@ -134,3 +135,23 @@ def test_containers_get_cpu_priority_if_the_kernel_supports_it(tmp_path: Path, m
     monkeypatch.setattr(engine, "CPU_WEIGHTS", {tmp_path / "missing" / "docker" / "cpu.weight": 1, weight: 10})
     engine._increase_container_cpu_weight()
     assert weight.read_text() == "10"
+
+
+def test_root_of_an_ordinary_container_is_refused_before_anything_is_installed(nowhere, tmp_path, monkeypatch) -> None:
+    (tmp_path / "status").write_text("CapEff:\t00000000a80425fb\n")
+    monkeypatch.setattr("lab.core.privileges.STATUS", tmp_path / "status")
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    with pytest.raises(MachineNotReady, match="CAP_NET_ADMIN"):
+        engine.connect()
+
+
+def test_an_engine_that_ends_is_reported_with_its_whole_error_without_a_wait(tmp_path: Path, monkeypatch) -> None:
+    monkeypatch.setattr(engine, "_connect_or_describe_error", lambda: (None, "no socket"))
+    monkeypatch.setattr(engine, "LOG", tmp_path / "log")
+    monkeypatch.setattr("lab.core.wait.sleep_unless_cancelled", lambda seconds: pytest.fail("it waited"))
+    engine.LOG.write_text("time=1 starting\nfailed to start daemon: no packet filter\n\n (exit status 4)\n")
+    process = subprocess.Popen(["false"])
+    process.wait()
+    with pytest.raises(MachineNotReady) as caught:
+        engine._wait_for_docker(process)
+    assert caught.value.where.endswith("log: failed to start daemon: no packet filter (exit status 4)")

@@ -23,6 +23,8 @@ from lab.replica.docker.execution import CompletedCommand
 from lab.replica.docker.secrets import load_or_generate_secrets
 from lab.replica.images import apt, installer
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def mirror(tmp_path: Path) -> Iterator[SimpleNamespace]:

@@ -15,6 +15,7 @@ from lab.cli import main
 from lab.replica.health.checks.database import ACCOUNTS
 from lab.replica.health.checks.rac import INSTANCES, SERVICES, SESSIONS
 
+pytestmark = pytest.mark.slow
 FIRST, SECOND = ((number, f"his{number}", f"NODE{number}", "OPEN", "ALLOWED", "ACTIVE", "NORMAL") for number in (1, 2))
 HEALTHY: dict = {
     ACCOUNTS: [("READINESS", "OPEN", None)],

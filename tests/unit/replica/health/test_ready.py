@@ -12,6 +12,7 @@ from lab.plan.clause import ManualCommand
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.site.sensitive import readable_sensitive_file_warnings
 
+pytestmark = pytest.mark.slow
 COMMANDS = dict.fromkeys(("systemctl", "lab-emergency"), "cd /; LANG=C cat /etc/passwd | tail")
 
 

@@ -15,6 +15,8 @@ from lab.plan.production import EXAMPLE, read_production_inventory
 from lab.plan.runbook import Runbook
 from lab.replica.site.production import production_timeout_variables
 
+pytestmark = pytest.mark.slow
+
 
 def edited(folder: Path, changes: dict[str, str]) -> Path:
     text = (EXAMPLE / "hosts.yml").read_text()

@@ -31,6 +31,7 @@ from lab.sample.operations import COMMON_OPERATIONS, OPERATION_TABLES, PATHS
 
 from .fake_his import FakeHis, fake_his
 
+pytestmark = pytest.mark.slow
 OUTPATIENT = {operation for operation in PATHS if operation not in COMMON_OPERATIONS[HospitalArea.INPATIENT]}
 QUICK = RateAndTimeouts(visits_per_second=20, request_timeout=10, retry_after=0.05)
 IMPATIENT = replace(QUICK, request_timeout=0.3)

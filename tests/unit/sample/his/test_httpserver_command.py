@@ -15,6 +15,7 @@ import pytest
 from lab.core.settings import ANSIBLE
 from lab.sample.his.health import MAX_BACKOFF_S
 
+pytestmark = pytest.mark.slow
 ROLE = ANSIBLE / "roles" / "app_server"
 COMMAND, UNIT = ROLE / "files" / "httpserver", ROLE / "templates" / "ce@.service.j2"
 OUT = "set server ce/ce73 state drain; disable health ce/ce73"

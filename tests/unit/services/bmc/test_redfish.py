@@ -13,6 +13,7 @@ import pytest
 from tests.unit.services.bmc.conftest import Client
 from tests.unit.services.bmc.fake_engine import FakeEngine
 
+pytestmark = pytest.mark.slow
 SYSTEM = "/redfish/v1/Systems/dbserver-a"
 RESET = f"{SYSTEM}/Actions/ComputerSystem.Reset"
 

@@ -8,6 +8,7 @@ import sys
 from collections.abc import Callable
 from pathlib import Path
 
+import pytest
 import yaml
 
 from lab.core.settings import PROJECT
@@ -16,6 +17,7 @@ from tests.playbooks import unguarded
 from tests.unit.services.bmc.conftest import PASSWORD, SYSTEM, Client
 from tests.unit.services.bmc.fake_engine import FakeEngine
 
+pytestmark = pytest.mark.slow
 ROLE = {"ansible.builtin.import_role": {"name": "server_power"}}
 
 

@@ -4,6 +4,7 @@ import json
 from contextlib import suppress
 from dataclasses import replace
 
+import pytest
 from hypothesis import HealthCheck, example, given, settings
 from hypothesis import strategies as st
 
@@ -22,6 +23,7 @@ from lab.sample.his.audit import diff_snapshots_with_related_rows
 from lab.training.dossier.pseudonyms import PersonalDataPseudonymiser
 from tests.unit.results.checkers.sound_run import sound_run
 
+pytestmark = pytest.mark.slow
 STORY = sound_run()
 KNOWN = {"born_on", "answer", "end", "chain", "phase", *(name for record in STORY.history for name in record.request)}
 NAMES = st.sampled_from(sorted(KNOWN)) | st.text()

@@ -26,6 +26,8 @@ from tests.unit.results.checkers.stored_run import write
 from tests.unit.training.dossier.conftest import ended, move_to, recording
 from tests.unit.training.dossier.forgeries import FORGERIES, squeezed, values
 
+pytestmark = pytest.mark.slow
+
 
 def written(out: Path, *words: object) -> Path:
     assert main(["evidence", "--out", str(out), *map(str, words)]) == 0

@@ -28,6 +28,7 @@ from lab.sample.pc import SimulatedCashierPc
 from lab.training.drills import words
 from tests.unit.sample.cashier.world import SECRET, World, base_data
 
+pytestmark = pytest.mark.slow
 USED = 4711
 
 

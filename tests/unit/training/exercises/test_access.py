@@ -21,6 +21,7 @@ from lab.training.exercises.server import bind_web_server_socket, serve_exercise
 
 from .conftest import ExerciseDriver
 
+pytestmark = pytest.mark.slow
 OWN = ("/as/desk", "/files/exercise.js", "/desks/cashier", "/pages/desk.js", "/api/takings", "/api/prescriptions/7")
 OTHERS = (
     *("/as/instructor", "/as/command", "/as/screen", "/desks/doctor", "/api/patients/1/record", "/api/desks"),

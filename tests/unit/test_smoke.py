@@ -1,0 +1,31 @@
+"""The total of `make test`."""
+
+from pathlib import Path
+
+import pytest
+
+from tests import smoke
+
+
+@pytest.mark.parametrize(
+    ("body", "ci", "status", "total"),
+    [
+        ("pass", "", 0, "incomplete: 1 passed, 0 failed"),
+        ("pass", "true", 1, "FAILED: 1 passed, 0 failed"),
+        ("assert False", "", 1, "FAILED: 0 passed, 1 failed"),
+        ("import os; os._exit(9)", "", 1, "FAILED: 0 passed, 1 failed"),
+    ],
+)
+def test_without_docker_the_last_line_says_what_did_not_run(
+    body: str, ci: str, status: int, total: str, tmp_path: Path, monkeypatch, capsys
+) -> None:
+    (tmp_path / "test_it.py").write_text(f"def test_it(): {body}")
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("CI", ci)
+    monkeypatch.setenv("PYTEST_DISABLE_PLUGIN_AUTOLOAD", "1")
+    monkeypatch.setattr(smoke, "find_why_docker_is_unusable", lambda: "No root.")
+    monkeypatch.setattr(smoke, "measure_capacity", lambda: 1)
+    parts = [smoke.Part("quick", ["test_it.py"], needs_docker=False), smoke.Part("a failover", ["nowhere"])]
+    assert smoke.run_parts(parts) == status
+    last_line = capsys.readouterr().out.splitlines()[-1]
+    assert total in last_line and last_line.endswith("not run: a failover. No root.")
