@@ -10,6 +10,7 @@ from lab.core.errors import BadInput, StepFailed
 from lab.core.text import NEWLINE, SEMICOLON, _
 from lab.rehearsal.steady_state import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
 from lab.replica.cluster_timing import restore_default_timing
+from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.standby import complete_standby_setup
 from lab.replica.faults import registry
@@ -36,6 +37,8 @@ def command(options: Options, fault: str | None, host: str | None, everything: b
         raise BadInput(_("Say what to heal"), todo=_("Give FAULT and HOST, or --all"))
     standby_steps: list[str] = []
     with lab_lock(lab.settings):
+        for proxy in list_lab_containers(lab.client, lab.settings, "proxy"):
+            proxy.start()  # it is off after `make start`, and no BMC works without it
         healed = registry.heal_all(lab) if everything else _heal_fault(lab, str(fault), str(host))
         started = registry.start_stopped_servers(lab)
         restored = restore_default_timing(lab) if everything else []

@@ -79,6 +79,6 @@ def _list_replica_servers(options: Options) -> list[HealthCheckTarget]:
     if options.inventory:
         raise BadInput(_("--inventory describes real servers"), todo=_("Leave out --replica and --lab"))
     lab = Lab(options.load_saved_lab_settings())
-    if not (status := lab.status()).has_containers:
+    if (status := lab.status()).is_switched_off:
         raise LabNotRunning(_("Lab {!r} is not up").format(lab.settings.name), todo=_("Run `lab up`"))
     return targets.make_replica_health_check_targets(lab, status, targets.find_last_passed_rehearsals())

@@ -48,7 +48,7 @@ def command(options: Options, metrics: bool) -> int:
     with ThreadPoolExecutor(1) as pool:
         copy = pool.submit(read_emergency_server_status, lab.topology, verify=not metrics)  # too heavy for every scrape
         status = run_replica_health_checks(lab)
-    if not status.has_containers:
+    if status.is_switched_off:
         raise LabNotRunning(_("Lab {!r} is not up").format(status.lab), todo=_("Run `lab up`"))
     emergency = copy.result()
     status = replace(status, checked=(*status.checked, *_list_problems_of_copy(status, emergency, lab.topology)))

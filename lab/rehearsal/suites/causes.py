@@ -20,6 +20,7 @@ from lab.replica.provision import Lab
 from lab.replica.queries import REJECTED
 from lab.results.checkers.checker import CheckerCategory
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category, list_failed_queries
+from lab.results.checkers.overload import OVERLOAD
 from lab.results.control import ControlResult
 from lab.results.verdict import Finding, Outcome
 
@@ -85,7 +86,9 @@ def _list_problems(result: RunResult) -> Iterator[tuple[Cause, str]]:
     for category, findings in group_findings_by_category(result.verdict).items():
         for finding in findings:
             # After a run has stopped early, most checkers only say that their data are missing.
-            if finding.verdict is Outcome.FAIL or (finding.prevents_pass and early_end in (None, finding)):
+            if finding.checker == OVERLOAD:
+                yield Cause.TIME, labelled(finding.checker, finding.summary)
+            elif finding.verdict is Outcome.FAIL or (finding.prevents_pass and early_end in (None, finding)):
                 details = SEMICOLON.join(finding.details[:DETAILS_SHOWN])
                 text = _("{} ({})").format(finding.summary, details) if details else finding.summary
                 yield _find_cause(category, finding, result), labelled(finding.checker, text)

@@ -79,6 +79,11 @@ class LabStatus:
         return any(host.state != "missing" for host in self.hosts)
 
     @property
+    def is_switched_off(self) -> bool:
+        """Whether no server is on, as after `make start` or a reboot of this machine."""
+        return all(host.state in (*SWITCHED_OFF, "missing") for host in self.hosts)
+
+    @property
     def problems(self) -> list[Problem]:
         """All errors and warnings about the lab's servers, disk array, standby and application."""
         power = [
