@@ -70,17 +70,17 @@ SIDE_BY_SIDE = -q -n auto --dist loadfile
 
 # These are in `make test`, so `make check` leaves them out.
 DRIVERS = $(addprefix $(STANDIN)/wire/,test_clients.py test_whole_standin.py test_types.py test_node_client.py)
-ROLES = tests/hosts
+ROLES = $(sort $(wildcard $(patsubst ansible/roles/%,tests/hosts/test_%*.py,$(wildcard ansible/roles/*))))
 FAILOVER = tests/replica/test_one_failover.py
 
 test: $(DEVELOPS) ## The quick tests, real drivers, the roles' tests and one failover; takes minutes
 	@$(BIN)/python -m tests.smoke --quick $(UNIT) --drivers $(DRIVERS) --replica $(ROLES) $(FAILOVER)
 
 # The replica comes last and alone, because its rehearsals are judged by time.
-check: export PYTEST_ADDOPTS += $(addprefix --ignore=,$(DRIVERS) $(FAILOVER))
+check: export PYTEST_ADDOPTS += $(addprefix --ignore=,$(DRIVERS) $(ROLES) $(FAILOVER))
 check: privileges $(DEVELOPS) ## After `make test`, before a pull request: lint, and a sample of every other kind of test
 	@$(MAKE) --no-print-directory -j 2 --output-sync test-images $(LINT) test-containers test-clients test-slow-unit
-	@$(MAKE) --no-print-directory test-replica REPLICA=tests/replica
+	@$(MAKE) --no-print-directory test-replica
 
 test-images: $(DEVELOPS)
 	@$(BIN)/python -m tests.images

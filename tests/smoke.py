@@ -152,8 +152,8 @@ def read_parts() -> list[Part]:
         Part(
             "the roles and one failover on a replica",
             ["--timeout=1800", *paths.replica],
-            work_s=200,
-            wait_s=90,
+            work_s=240,
+            wait_s=120,
             preparation="configuring and starting the tests' own replica",
         ),
     ]

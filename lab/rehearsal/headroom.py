@@ -12,7 +12,7 @@ from lab.results.checkers.checker import WITH_PEOPLE
 
 # The least capacity, in reference processors, for each share of the full load. There are only a few steps,
 # so that the runs of one machine can be compared.
-LOAD_SHARES = ((1.7, 1.0), (1.1, 0.6), (0.6, 0.4))
+LOAD_SHARES = ((1.7, 1.0), (1.3, 0.6), (0.6, 0.4))
 
 
 @cache

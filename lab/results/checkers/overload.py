@@ -34,7 +34,7 @@ def explain_by_overload(run_data: RunData, findings: Sequence[Finding]) -> Findi
 
     Return None if nothing failed, or if one failure remains unexplained.
     """
-    misses = []
+    misses: list[Miss] = []
     for finding in findings:
         follows_abort = finding.checker == "steps-in-order" and run_data.run.problem
         if finding.verdict is Outcome.FAIL and not follows_abort:

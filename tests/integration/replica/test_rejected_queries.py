@@ -107,8 +107,8 @@ def test_a_rejected_health_check_is_stored_and_is_no_error(check, hide, record, 
     problems = check()
     status = Mock(checked=problems, errors=[problem for problem in problems if problem.severity == "error"])
     monkeypatch.setattr(steady_state, "_run_quick_health_checks", lambda _: [])
-    monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda _: status)
-    store = MethodType(RunContext._record_rejected_checks, Mock(record=record))
+    monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda _, **options: status)
+    store = MethodType(RunContext._record_status, Mock(record=record))
     assert steady_state.wait_for_steady_state(Mock(), 0, on_status=store) == []
     assert code in record.folder.run.failed_queries["steady-state"][0]
 

@@ -21,7 +21,7 @@ def unmeasured() -> Iterator[None]:
 
 @pytest.mark.parametrize(("capacity", "visits", "interval"), [(4, 1, 0.08), (0.9, 0.4, 0.2), (0.1, 0.25, 0.32)])
 def test_only_the_rate_changes_and_it_is_chosen_once(capacity, visits, interval, monkeypatch) -> None:
-    monkeypatch.setattr(headroom, "measure_capacity", [1.2, capacity].pop)
+    monkeypatch.setattr(headroom, "measure_capacity", [1.5, capacity].pop)
     expected = replace(SCENARIO, pace=RateAndTimeouts(visits, probe_interval=interval))
     assert headroom.fit_load_to_machine(SCENARIO) == headroom.fit_load_to_machine(SCENARIO) == expected
 
