@@ -54,7 +54,7 @@ class CpuSample(Record):
 
     Attributes:
         pressure: The share of the time (0 to 1) in which some process waited for a processor; None if unknown.
-        busy: How many processors worked, on average. `idle` is the number of the others.
+        busy: How many processors worked, on average.
         slowness: The processor time of a fixed loop, as a multiple of its time on the reference machine.
         servers: How many processors each server used. A server that was nearly idle is omitted.
     """
@@ -63,7 +63,6 @@ class CpuSample(Record):
     end: float
     pressure: float | None = None
     busy: float = 0.0
-    idle: float = 0.0
     slowness: float | None = None
     servers: Mapping[str, float] = field(default_factory=dict)
 

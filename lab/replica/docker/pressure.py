@@ -130,7 +130,6 @@ def _take_sample(now: Callable[[], float], container_ids: Mapping[str, str], sto
         end=round(end, 2),
         pressure=pressure.cpu_wait_fraction,
         busy=round(max(0.0, (os.cpu_count() or 1) - idle), 2),
-        idle=round(idle, 2),
         slowness=round(slowness, 2),
         servers=servers,
     )

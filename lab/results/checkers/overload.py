@@ -18,6 +18,7 @@ from lab.results.verdict import Finding, Miss, Outcome
 OVERLOAD = "overload"  # the id of the finding that gives the reason
 OVERLOAD_CPU_PRESSURE = 0.8
 MIN_ADDED_CORES = 0.5  # that a fault or a change must use to be the cause of an overload
+MIN_WORK_CORES = 0.25  # above the usual level; less is the noise of the cluster's monitors
 LAST_WAIT_S = 30.0  # the part of a wait that counts, if the lab has given it up
 SATURATED = _(
     "this machine's processors were saturated from second {:.0f} to {:.0f} (CPU pressure {:.0%}), so the plan "
@@ -83,19 +84,39 @@ def _explain_by_saturation(run_data: RunData, miss: Miss) -> str:
 def _explain_by_slowness(run_data: RunData, miss: Miss) -> str:
     """Explain a miss that would have kept its limit if its work had been done at the reference speed.
 
-    Only work becomes shorter on faster processors, and a time-out does not. Work is the use of processors above
-    the run's usual level. More than one processor at a time counts as one, because that work is parallel.
+    Only work becomes shorter on faster processors, and a time-out does not.
     """
     samples = _cut_samples(run_data, miss.start, miss.end)
     slowness = median_slowness(samples) or 1
     if miss.limit_s is None or slowness <= 1:
         return ""
-    usual = sorted(run_data.cpu, key=lambda sample: sample.busy)[len(run_data.cpu) // 4]
-    spare = min(1.0, max(0.5, usual.idle))
-    work_s = _integrate(samples, lambda sample: min(1.0, (sample.busy - usual.busy) / spare))
+    work_s = _count_seconds_of_work(run_data, samples)
     seconds = miss.end - miss.start
     expected_s = seconds - work_s + work_s / slowness
     return TOO_SLOW.format(slowness, seconds, expected_s, miss.limit_s) if expected_s <= miss.limit_s < seconds else ""
+
+
+def _count_seconds_of_work(run_data: RunData, samples: Sequence[CpuSample]) -> float:
+    """Estimate for how long, in these samples, the machine or one server worked above its usual level.
+
+    Each server counts by itself, because an outage frees processors elsewhere. Work also waits for a processor.
+    More than one processor at a time counts as one, because that work is parallel.
+    """
+    usual_busy = _lower_quartile([sample.busy for sample in run_data.cpu])
+    usual_cores = {}
+    for host in set[str]().union(*(sample.servers for sample in samples)):
+        usual_cores[host] = _lower_quartile([sample.servers.get(host, 0.0) for sample in run_data.cpu])
+
+    def share_of_work(sample: CpuSample) -> float:
+        by_server = [cores - usual_cores[host] for host, cores in sample.servers.items()]
+        added = max([sample.busy - usual_busy, *by_server])
+        return min(1.0, added * (1 + (sample.pressure or 0))) if added >= MIN_WORK_CORES else 0.0
+
+    return _integrate(samples, share_of_work)
+
+
+def _lower_quartile(values: Sequence[float]) -> float:
+    return sorted(values)[len(values) // 4]
 
 
 def _is_loaded_by_fault(run_data: RunData, miss: Miss) -> bool:

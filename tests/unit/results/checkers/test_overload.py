@@ -13,15 +13,16 @@ from tests.stored_values import with_detail, with_metadata
 from tests.unit.rehearsal.test_timing_profile import run_with_outage
 from tests.unit.results.checkers.sound_run import FAULT_AT, sound_run
 
-SATURATED = {"pressure": 0.96, "busy": 2.0, "idle": 0.0}
-WORKING = {"pressure": 0.6, "busy": 1.8, "idle": 0.2}
+SATURATED = {"pressure": 0.96, "busy": 2.0}
+WORKING = {"pressure": 0.6, "busy": 1.8}
+MOVED_WORK = {"pressure": 0.75, "servers": {"dbserver-b": 0.6}}  # the machine's total stays the same
 
 
 def on_machine(run: RunData, start: float, end: float, state: dict, slowness: float = 1.0) -> RunData:
     """Return the run on a quiet machine that has this state from `start` to `end`."""
     samples = []
     for second in range(300):
-        sample = CpuSample(start=second, end=second + 1, pressure=0.3, busy=0.8, idle=1.2, slowness=slowness)
+        sample = CpuSample(start=second, end=second + 1, pressure=0.3, busy=0.8, slowness=slowness)
         samples.append(replace(sample, **state) if start <= second < end else sample)
     return replace(run, cpu=tuple(samples))
 
@@ -34,6 +35,7 @@ def on_machine(run: RunData, start: float, end: float, state: dict, slowness: fl
         pytest.param(20, (20, 290), SATURATED, 1, Outcome.FAIL, id="saturated at another time"),
         pytest.param(12, (9, 12), SATURATED, 1, Outcome.FAIL, id="only the failover's own burst"),
         pytest.param(12, (5, 12), WORKING, 2.3, Outcome.UNKNOWN, id="work on slow processors"),
+        pytest.param(15, (1, 15), MOVED_WORK, 2, Outcome.UNKNOWN, id="work in place of the clients' work"),
         pytest.param(12, (5, 12), WORKING, 1, Outcome.FAIL, id="the same work on fast ones"),
         pytest.param(16, (10, 16), WORKING, 2.3, Outcome.FAIL, id="a time-out on slow processors"),
         pytest.param(22, (10, 22), WORKING, 4.6, Outcome.FAIL, id="a time-out on very slow processors"),
