@@ -46,7 +46,7 @@ class Limits:
         operations: The kinds of operation that must have run.
         servers: The application servers that must have served requests.
         sample_gap_s: The maximum time between two checks of which node has the database open.
-        move_s: The maximum time from redirecting a client to its next acknowledged operation.
+        move_s: The maximum time from redirecting a client (or from an idle one's next request) until it is served.
         added_latency_s: The maximum increase of the 99th percentile of latency after a fault.
         night_s: The maximum duration of the nightly database copy (01:00 to 07:00).
         export_s: The maximum duration of the nightly export. The default is the plan's time for 40 GB of data.

@@ -339,7 +339,8 @@ def _find_late_moves(run_data: RunData, late: set[tuple[str, str]]) -> Iterator[
             if seconds is None:
                 yield Miss(redirect.time, min(_next_redirect_time(run_data, redirect), run_data.end))
             elif seconds > limit:
-                yield Miss(redirect.time, redirect.time + seconds, limit)
+                start = _find_start_of_move(run_data, redirect, client)
+                yield Miss(start, start + seconds, limit)
 
 
 def _seconds_until_served_after_redirect(
@@ -363,7 +364,9 @@ def _seconds_until_served_after_redirect(
         for record in run_data.history
         if record.phase is ClientRequestState.OK and record.server == server and record.time > redirect.time
     ]
-    first = {record.desk: record.time - redirect.time for record in reversed(successes)}
+    first = {record.desk: record.time for record in reversed(successes)}
+    for client in first:
+        first[client] -= _find_start_of_move(run_data, redirect, client)
     last_sent = {r.desk: r.time for r in run_data.history if r.phase is ClientRequestState.INVOKE and r.time < until}
     finished = {
         d
@@ -371,6 +374,29 @@ def _seconds_until_served_after_redirect(
         if latest[d].phase is ClientRequestState.OK and last_sent.get(d, 0.0) < redirect.time + REDIRECT_DELAY_S
     }
     return {client: first.get(client) for client in clients if client in first or client not in finished}
+
+
+def _find_start_of_move(run_data: RunData, redirect: TimelineEntry[RedirectDetail], client: str) -> float:
+    """Return when a client began to need its new server: at the redirect, or with its next patient if it was idle.
+
+    The wait for a patient depends on the clients' rate, and says nothing about the server.
+    But it counts if no client of the group was served there in time: then their silence proves nothing.
+    """
+    is_idle = True
+    group_has_moved = False
+    for record in run_data.history:
+        if record.phase is ClientRequestState.OK and record.desk.startswith(f"{redirect.detail.desks_of} "):
+            is_in_time = 0 < record.time - redirect.time <= run_data.limits.move_s
+            group_has_moved |= is_in_time and record.server == redirect.detail.to
+        if record.desk != client:
+            continue
+        if record.phase is ClientRequestState.INVOKE and record.time > redirect.time:
+            if record.server == redirect.detail.to:
+                return record.time if is_idle and group_has_moved else redirect.time
+            if record.time > redirect.time + REDIRECT_DELAY_S:
+                break
+        is_idle = record.phase is ClientRequestState.OK
+    return redirect.time
 
 
 def _clients_whose_move_was_cut_short(run_data: RunData, redirect: TimelineEntry[RedirectDetail]) -> set[str]:

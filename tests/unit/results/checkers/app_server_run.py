@@ -49,6 +49,12 @@ def deserted_desk(run: RunData) -> RunData:
     return replace(run, history=tuple(r for r in run.history if r.desk != idle_client or r.time < NOTICE_AT))
 
 
+def rare_patients(run: RunData) -> RunData:
+    """Let one client's next patient come 20 s after the redirection."""
+    kept = (r for r in run.history if r.desk != "appserver-1 desk-charge" or not NOTICE_AT < r.time < NOTICE_AT + 20)
+    return replace(run, history=tuple(kept))
+
+
 def last_patient(run: RunData) -> RunData:
     """Let the old server answer a client's last request just after the redirection."""
     asked = next(r for r in run.history if r.desk == "appserver-1 desk-charge" and r.phase is ClientRequestState.INVOKE)
@@ -133,6 +139,7 @@ APP_SERVER_CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("desks-moved", FAIL, "a desk that never heard", deaf_desk),
     ("desks-moved", FAIL, "too late", late_desks),
     ("desks-moved", PASS, "a desk without patients", deserted_desk),
+    ("desks-moved", PASS, "a client whose next patient came late", rare_patients),
     ("desks-moved", PASS, "a desk whose last patient was being served", last_patient),
     ("desks-moved", PASS, "and nobody came before it was moved back", moved_back_unseen),
     ("desks-moved", FAIL, "a desk that never heard, though it was moved back", lambda run: moved_back(deaf_desk(run))),
