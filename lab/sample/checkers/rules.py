@@ -290,14 +290,10 @@ def _add_expected_rows_charge_day(context: ExpectedRowsContext, request: Row) ->
         context.require_and_update_row_status("admissions", request["admission_id"], "ADMITTED"),
         list[Cells](),
     )
+    day = context.expected_date(context.value_chosen_by_database("daily_charges", "charged_on", line_no=1))
     for order in sorted(context.expected.find_rows("ward_orders", admission_id=stay["id"]), key=lambda row: row["id"]):
         place = len(lines) + 1
-        cells = {
-            "order_id": order["id"],
-            "charged_on": context.expected_date(
-                context.value_chosen_by_database("daily_charges", "charged_on", line_no=place)
-            ),
-        }
+        cells = {"order_id": order["id"], "charged_on": day}
         if order["status"] == "ACTIVE" and not context.expected.find_rows("daily_charges", **cells):
             item = context.expected.require_row("price_list", id=order["item_id"])
             cells |= context.calculate_item_price(item, order["quantity"], stay["patient_id"])

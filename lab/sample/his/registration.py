@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import datetime
 from typing import Any
 
 import oracledb
@@ -10,7 +11,8 @@ from lab.services.dbclient.operations import Answer, Request
 from lab.services.dbclient.refusals import RequestRefusedError, not_found
 
 UNIQUE_VIOLATED = 1
-SCHEDULE = "SELECT department_id, doctor_id, fee, quota FROM schedules WHERE id = :id"
+# The day is read only here, because midnight may pass between two statements.
+SCHEDULE = "SELECT department_id, doctor_id, fee, quota, TRUNC(SYSDATE) FROM schedules WHERE id = :id"
 BY_ID = "SELECT id, card_no FROM patients WHERE id = :1"
 BY_CARD = "SELECT id, card_no FROM patients WHERE card_no = :1"
 NEW_PATIENT = """
@@ -20,15 +22,15 @@ VALUES (patients_seq.NEXTVAL, 'N' || LPAD(TO_CHAR(cards_seq.NEXTVAL), 9, '0'), :
 RETURNING id, card_no INTO :id, :card_no"""
 NEXT_IN_QUEUE = """
 UPDATE queue_numbers SET issued = issued + 1
-WHERE schedule_id = :schedule_id AND visit_on = TRUNC(SYSDATE)
+WHERE schedule_id = :schedule_id AND visit_on = :today
 RETURNING issued INTO :issued"""
-FIRST_IN_QUEUE = "INSERT INTO queue_numbers (schedule_id, visit_on, issued) VALUES (:schedule_id, TRUNC(SYSDATE), 1)"
+FIRST_IN_QUEUE = "INSERT INTO queue_numbers (schedule_id, visit_on, issued) VALUES (:schedule_id, :today, 1)"
 REGISTER = """
 INSERT INTO registrations (id, op_key, patient_id, schedule_id, department_id, doctor_id, registrar_id, visit_on,
                            queue_no, fee)
 VALUES (registrations_seq.NEXTVAL, :op_key, :patient_id, :schedule_id, :department_id, :doctor_id, :registrar_id,
-        TRUNC(SYSDATE), :queue_no, :fee)
-RETURNING id, TO_CHAR(visit_on, 'YYYY-MM-DD') INTO :id, :visit_on"""
+        :today, :queue_no, :fee)
+RETURNING id INTO :id"""
 
 
 async def register(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
@@ -41,10 +43,10 @@ async def register(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     schedule = await cursor.fetchone()
     if schedule is None:
         raise not_found("schedule", body["schedule_id"])
-    department_id, doctor_id, fee, quota = schedule
+    department_id, doctor_id, fee, quota, today = schedule
     fee = 0 if body.get("free") else fee
     patient_id, card_no = await _find_or_create_patient(cursor, body)
-    queue_no = await _issue_queue_number(cursor, body["schedule_id"])
+    queue_no = await _issue_queue_number(cursor, body["schedule_id"], today)
     if queue_no > quota:
         raise RequestRefusedError(409, "queue_full", "The doctor has no places left for this half-day")
     values = {"schedule_id": body["schedule_id"], "department_id": department_id, "doctor_id": doctor_id, "fee": fee}
@@ -53,10 +55,11 @@ async def register(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
         "patient_id": patient_id,
         "registrar_id": body["registrar_id"],
         "queue_no": queue_no,
+        "today": today,
     }
-    out_binds = {"id": cursor.var(int), "visit_on": cursor.var(str)}
-    await cursor.execute(REGISTER, {**values, **binds, **out_binds})
-    answer = {"id": out_binds["id"].getvalue()[0], "visit_on": out_binds["visit_on"].getvalue()[0], "fee": f"{fee:.2f}"}
+    new_id = cursor.var(int)
+    await cursor.execute(REGISTER, {**values, **binds, "id": new_id})
+    answer = {"id": new_id.getvalue()[0], "visit_on": f"{today:%Y-%m-%d}", "fee": f"{fee:.2f}"}
     return {**values, **answer, "patient_id": patient_id, "card_no": card_no, "queue_no": queue_no}
 
 
@@ -79,7 +82,7 @@ async def _insert_patient(cursor: oracledb.AsyncCursor, patient: dict[str, Any])
     return out_binds["id"].getvalue()[0], out_binds["card_no"].getvalue()[0]
 
 
-async def _issue_queue_number(cursor: oracledb.AsyncCursor, schedule_id: int) -> int:
+async def _issue_queue_number(cursor: oracledb.AsyncCursor, schedule_id: int, today: datetime) -> int:
     """Increase today's patient counter for a doctor's schedule, and return the new queue number.
 
     The first call of the day inserts the counter's row. If another database session inserts that row
@@ -87,11 +90,11 @@ async def _issue_queue_number(cursor: oracledb.AsyncCursor, schedule_id: int) ->
     """
     issued = cursor.var(int)
     for _ in range(2):
-        await cursor.execute(NEXT_IN_QUEUE, schedule_id=schedule_id, issued=issued)
+        await cursor.execute(NEXT_IN_QUEUE, schedule_id=schedule_id, today=today, issued=issued)
         if cursor.rowcount:
             return int(issued.getvalue()[0])
         try:
-            await cursor.execute(FIRST_IN_QUEUE, schedule_id=schedule_id)
+            await cursor.execute(FIRST_IN_QUEUE, schedule_id=schedule_id, today=today)
         except oracledb.IntegrityError as error:
             if error.args[0].code != UNIQUE_VIOLATED:
                 raise

@@ -16,8 +16,10 @@ DEPOSIT = """
 INSERT INTO deposits (id, op_key, admission_id, cashier_id, amount)
 VALUES (deposits_seq.NEXTVAL, :op_key, :admission_id, :cashier_id, :amount)
 RETURNING id INTO :id"""
+# The day is read only here, because midnight may pass between two statements.
 UNCHARGED = """
-SELECT o.id, o.quantity, p.price, o.quantity * p.price, ROUND(o.quantity * p.price * NVL(r.paid_rate, 0), 2)
+SELECT o.id, o.quantity, p.price, o.quantity * p.price, ROUND(o.quantity * p.price * NVL(r.paid_rate, 0), 2),
+       TRUNC(SYSDATE)
 FROM ward_orders o
 JOIN price_list p ON p.id = o.item_id
 LEFT JOIN insured_persons i ON i.patient_id = :patient_id AND (i.valid_to IS NULL OR i.valid_to >= TRUNC(SYSDATE))
@@ -28,7 +30,7 @@ ORDER BY o.id FETCH FIRST 999 ROWS ONLY"""
 CHARGE = """
 INSERT INTO daily_charges (id, op_key, line_no, admission_id, order_id, charged_on, quantity, unit_price, amount,
                            insurance_share)
-VALUES (daily_charges_seq.NEXTVAL, :op_key, :line_no, :admission_id, :order_id, TRUNC(SYSDATE), :quantity,
+VALUES (daily_charges_seq.NEXTVAL, :op_key, :line_no, :admission_id, :order_id, :today, :quantity,
         :unit_price, :amount, :insurance_share)"""
 END_ONCE = """
 UPDATE ward_orders SET status = 'ENDED' WHERE admission_id = :id AND status = 'ACTIVE' AND term = 'ONCE'
@@ -65,12 +67,15 @@ async def charge_day(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     """
     admission_id = request.body["admission_id"]
     patient_id = await lock_admission(cursor, admission_id)
-    lines = await _read_uncharged_orders(cursor, admission_id, patient_id)
-    if not lines:
+    orders = await _read_uncharged_orders(cursor, admission_id, patient_id)
+    if not orders:
         raise RequestRefusedError(
             409, "nothing_to_charge", f"Admission {admission_id} has no order that is still to be charged today"
         )
-    keys = {"op_key": request.key, "admission_id": admission_id}
+    lines = []
+    for order_id, quantity, *money, _today in orders:
+        lines.append(dict(zip(LINE, (order_id, quantity, *map(Decimal, money)), strict=True)))
+    keys = {"op_key": request.key, "admission_id": admission_id, "today": orders[0][-1]}
     await cursor.executemany(CHARGE, [{"line_no": number, **keys, **line} for number, line in enumerate(lines, 1)])
     await cursor.execute(END_ONCE, id=admission_id, op_key=request.key)
     formatted = [{**line, **{name: f"{line[name]:.2f}" for name in LINE[2:]}} for line in lines]
@@ -110,12 +115,9 @@ async def create_final_bill_and_discharge(cursor: oracledb.AsyncCursor, request:
     return {"id": int(new_id.getvalue()[0]), **head, **formatted, "status": "DISCHARGED"}
 
 
-async def _read_uncharged_orders(
-    cursor: oracledb.AsyncCursor, admission_id: int, patient_id: int
-) -> list[dict[str, Any]]:
+async def _read_uncharged_orders(cursor: oracledb.AsyncCursor, admission_id: int, patient_id: int) -> list[Any]:
     await cursor.execute(UNCHARGED, admission_id=admission_id, patient_id=patient_id)
-    rows = await cursor.fetchall()
-    return [dict(zip(LINE, (*row[:2], *(Decimal(value) for value in row[2:])), strict=True)) for row in rows]
+    return await cursor.fetchall()
 
 
 async def _read_money_totals_for_admission(

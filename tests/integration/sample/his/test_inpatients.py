@@ -9,6 +9,8 @@ from typing import Any
 
 import pytest
 
+from lab.sample.his import registration, settlement
+
 from .hospital import Hospital, hospital_of_its_own
 
 STAFF = {
@@ -181,3 +183,19 @@ def test_unknown_ids_and_wrong_staff_are_refused(hospital: Hospital, ids: dict[s
 def test_an_invalid_amount_gets_a_clear_message(hospital: Hospital, ids: dict[str, int], amount: str) -> None:
     refused = deposit(hospital, ids, 1, amount)
     assert code(refused) == (422, "bad_request") and "amount" in refused.json()["error"]["message"]
+
+
+def test_a_transaction_keeps_its_day_when_midnight_passes(
+    hospital: Hospital, ids: dict[str, int], patient: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    for module, insert in ((registration, "REGISTER"), (settlement, "CHARGE")):
+        monkeypatch.setattr(module, insert, getattr(module, insert).replace("SYSDATE", "SYSDATE + 1"))
+    visit = hospital.registered()["id"]
+    stay = admit(hospital, ids, patient).json()["id"]
+    order(hospital, ids, stay)
+    charge_day(hospital, stay)
+    queued = "SELECT COUNT(*) FROM registrations JOIN queue_numbers USING (schedule_id, visit_on) WHERE id = :1"
+    charged = "SELECT COUNT(*) FROM daily_charges WHERE admission_id = :1 AND charged_on <= SYSDATE"
+    with hospital.connect() as session, session.cursor() as cursor:
+        assert cursor.execute(queued, [visit]).fetchone() == (1,)
+        assert cursor.execute(charged, [stay]).fetchone() == (1,)
