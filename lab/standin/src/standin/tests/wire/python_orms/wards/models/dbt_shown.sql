@@ -1,1 +1,0 @@
-select id, upper(name) name from {{ ref('dbt_replaced') }}
