@@ -144,7 +144,7 @@
       his_service_state: started
       when: groups['dbservers'] | map('extract', hostvars, 'database_answers') | map('default') | select | length > 0
 
-- name: 3.1-both-I bring up the emergency server or the desktop emergency system
+- name: 3.1-both-I move outpatient work to a fallback system
   hosts: localhost
   connection: local
   gather_facts: false

@@ -203,7 +203,7 @@
       human_step_what: check that the array is rebuilt and healthy, and that every department can work
       when: groups['dbservers'] | map('extract', hostvars, 'database_answers') | map('default') | select | length > 0
 
-- name: 3.1.1-L bring up the emergency server or the desktop emergency system
+- name: 3.1.1-L move outpatient work to a fallback system
   hosts: localhost
   connection: local
   gather_facts: false

@@ -101,5 +101,5 @@ clauses:
   - id: 3.1-both-I
     kind: step
     who: information-centre
-    en: If the connection or the restart fails, bring up the emergency server or the desktop emergency system.
-    zh: 连不上或重启失败，则启用门诊应急服务器或门诊桌面应急系统。
+    en: Without a working database at this point, outpatient work moves to a fallback, either the emergency server or the cashiers' desktop system.
+    zh: 到这一步数据库仍不可用的，门诊业务改走后备方式，在应急服务器和收费电脑单机运行之间选择一种。

@@ -200,5 +200,5 @@ clauses:
   - id: 3.1.1-L
     kind: step
     who: information-centre
-    en: If it does not come back or something unforeseen happens, bring up the emergency server or the desktop system.
-    zh: 若未能恢复或出现意外，则启用门诊应急服务器或门诊桌面应急系统。
+    en: A repair that fails, or does not go as planned, moves outpatient work to the emergency server or to the cashiers' desktop system.
+    zh: 维修没有成功或偏离计划时，门诊业务改走后备方式，在应急服务器和收费电脑单机运行之间选择一种。

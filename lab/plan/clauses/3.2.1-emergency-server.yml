@@ -134,8 +134,8 @@ clauses:
   - id: 3.2.1-Q
     kind: step
     who: pharmacy
-    en: After that, check the quantities dispensed by hand with the pharmacy and settle them.
-    zh: 随后与药房核对手工发药数量并核销。
+    en: Drugs that were handed out without the system are booked last, once the pharmacy agrees with the amounts.
+    zh: 未经系统发出的药品最后入账，入账前须由药房确认数目无误。
     hand:
       - {at: [emergency], run: lab-emergency takings, added: true}
       - by_hand:
