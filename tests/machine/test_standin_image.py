@@ -93,13 +93,13 @@ def test_the_health_check_fails_when_the_database_is_frozen_or_gone(standin):
 @pytest.mark.parametrize(
     ("variables", "message"),
     [
-        ({"ORACLE_PASSWORD": ""}, "passwords have to be specified at first database startup"),
-        ({"ORACLE_RANDOM_PASSWORD": "yes"}, "mutually exclusive"),
-        ({"ORACLE_PASSWORD_FILE": "/etc/hostname"}, "$ORACLE_PASSWORD and $ORACLE_PASSWORD_FILE are specified"),
+        ({"ORACLE_PASSWORD": ""}, "a new database needs a password"),
+        ({"ORACLE_RANDOM_PASSWORD": "yes"}, "ORACLE_RANDOM_PASSWORD contradict each other"),
+        ({"ORACLE_PASSWORD_FILE": "/etc/hostname"}, "ORACLE_PASSWORD_FILE contradict each other"),
         ({"ORACLE_PASSWORD": "", "ORACLE_PASSWORD_FILE": "/nowhere"}, "/nowhere cannot be read"),
-        ({"APP_USER_PASSWORD": ""}, "$APP_USER has been specified without"),
-        ({"APP_USER": ""}, "has been specified without $APP_USER"),
-        ({"ORACLE_DATABASE": "a b"}, "$ORACLE_DATABASE is not a list of names"),
+        ({"APP_USER_PASSWORD": ""}, "APP_USER needs APP_USER_PASSWORD"),
+        ({"APP_USER": ""}, "APP_USER_PASSWORD needs APP_USER"),
+        ({"ORACLE_DATABASE": "a b"}, "ORACLE_DATABASE is not a list of names"),
     ],
 )
 def test_variables_that_contradict_are_refused_before_anything_is_made(image, volume, variables, message):
@@ -160,8 +160,8 @@ def test_a_new_database_is_set_up_as_asked_and_keeps_it_in_its_volume(image, vol
         assert first.run("createAppUser", "third", "3rd-pw", "NOWHERE").returncode == 1
         first.container.stop()
         assert first.container.attrs["State"]["ExitCode"] == 0
-        assert "CONTAINER: shutdown request received." in first.logs()
-        assert first.logs().rstrip().endswith("CONTAINER: stopping container.")
+        assert "standin: closing the database" in first.logs()
+        assert first.logs().rstrip().endswith("standin: the database is closed")
     finally:
         first.container.remove(force=True)
     another_container_finds_it(image, volume, places)
@@ -187,9 +187,9 @@ def test_a_random_password_is_reported_and_every_variable_has_a_file(image, volu
 
 def check_scripts(output):
     place = "/container-entrypoint-initdb.d"
-    ran = [output.index(f"running {place}/{name} ...") for name in ("01.sql", "02/a.sql", "03.sh", "05.sql.gz")]
-    assert ran == sorted(ran) and f"CONTAINER: sourcing {place}/04.sh" in output
-    assert "ORA-00942" in output and f"CONTAINER: ignoring {place}/07.txt" in output
+    ran = [output.index(f"script {place}/{name}") for name in ("01.sql", "02/a.sql", "03.sh", "05.sql.gz")]
+    assert ran == sorted(ran) and f"script {place}/04.sh" in output
+    assert "ORA-00942" in output and f"{place}/07.txt is left out" in output
 
 
 def another_container_finds_it(image, volume, places):
@@ -197,7 +197,7 @@ def another_container_finds_it(image, volume, places):
     second = start(image, volume, places, user="54321", ORACLE_PASSWORD="ignored", APP_USER_PASSWORD="")
     try:
         second.ready()
-        assert "The password will be ignored" in second.logs() and "initdb.d" not in second.logs()
+        assert "it keeps its passwords" in second.logs() and "initdb.d" not in second.logs()
         assert steps(second) == [1, 2, 3, 4, 5, 6, 100, 100]
         second.connect("system", "another", "ward").close()
         second.connect("second", "2nd-pw").close()

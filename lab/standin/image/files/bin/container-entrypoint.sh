@@ -1,40 +1,54 @@
 #!/bin/bash
-# The container contract of gvenzl/oracle-xe and oracle-free. `--nowait`: start, report, and end.
+# Open the stand-in's database, and set it up if it is new. With `--nowait`, end as soon as it is open.
+# The variables, the folders of scripts and the next three lines are the interface of gvenzl/oracle-xe: programs read them.
+readonly READY_LINE="DATABASE IS READY TO USE!"
+readonly FAILED_LINE="DATABASE STARTUP FAILED!"
+readonly PASSWORD_LINE="ORACLE PASSWORD FOR SYS AND SYSTEM:"
 . /opt/oracle/bin/standin-env.sh
 shopt -s nullglob
 
-refuse() { printf '%s\n' "$@"; exit 1; }
+report() { echo "standin: $*"; }
+refuse() { report "$@" >&2; exit 1; }
 
-# file_env NAME: NAME from its _FILE form.
-file_env() {
-  local file="$1_FILE"
-  [ -n "${!file:-}" ] || return 0
-  [ -z "${!1:-}" ] || refuse "Both \$$1 and \$$file are specified but are mutually exclusive." \
-    "Please specify only one of these variables."
-  printf -v "$1" %s "$(<"${!file}")" && [ -n "${!1}" ] || refuse "\$$file: ${!file} cannot be read, or is empty."
-  export "${1?}"
+close_database() {
+  report "closing the database"
+  /opt/oracle/bin/dbstop && report "the database is closed"
 }
 
-# What is asked of a new database; an existing one heeds none of it.
-check_variables() {
-  local name
-  for name in ORACLE_PASSWORD APP_USER_PASSWORD ORACLE_DATABASE; do file_env "$name"; done
+abort_start() {
+  close_database
+  refuse "$@"
+}
+
+refuse_both() {
+  [ -z "${!1:-}" ] || [ -z "${!2:-}" ] || refuse "$1 and $2 contradict each other. Remove one of them."
+}
+
+require_second() {
+  [ -z "${!1:-}" ] || [ -n "${!2:-}" ] || refuse "$1 needs $2. Set that too."
+}
+
+read_settings_of_new_database() {
+  local name file identifier='[A-Za-z][A-Za-z0-9_]{0,29}'
+  for name in ORACLE_PASSWORD APP_USER_PASSWORD ORACLE_DATABASE; do
+    file=${name}_FILE
+    [ -n "${!file:-}" ] || continue
+    refuse_both "$name" "$file"
+    export "$name=$(cat "${!file}" 2>/dev/null)"
+    [ -n "${!name}" ] || refuse "$file: ${!file} cannot be read, or is empty."
+  done
   [ -n "${ORACLE_PASSWORD:-}${ORACLE_RANDOM_PASSWORD:-}" ] ||
-    refuse "Oracle Database SYS and SYSTEM passwords have to be specified at first database startup." \
-      "Please set ORACLE_PASSWORD or ORACLE_RANDOM_PASSWORD, e.g. '-e ORACLE_PASSWORD=<password>'."
-  [ -z "${ORACLE_PASSWORD:-}" ] || [ -z "${ORACLE_RANDOM_PASSWORD:-}" ] ||
-    refuse "Both \$ORACLE_RANDOM_PASSWORD and \$ORACLE_PASSWORD[_FILE] are specified but are mutually exclusive." \
-      "Please specify only one of these variables."
-  [ -z "${APP_USER:-}" ] || [ -n "${APP_USER_PASSWORD:-}" ] ||
-    refuse "\$APP_USER has been specified without \$APP_USER_PASSWORD[_FILE]." "Both variables are required."
-  [ -z "${APP_USER_PASSWORD:-}" ] || [ -n "${APP_USER:-}" ] ||
-    refuse "\$APP_USER_PASSWORD[_FILE] has been specified without \$APP_USER." "Both variables are required."
-  [ -z "${ORACLE_DATABASE:-}" ] || [[ $ORACLE_DATABASE =~ ^[A-Za-z][A-Za-z0-9_]{0,29}(,[A-Za-z][A-Za-z0-9_]{0,29})*$ ]] ||
-    refuse "\$ORACLE_DATABASE is not a list of names, separated by commas."
+    refuse "a new database needs a password. Set ORACLE_PASSWORD, or ORACLE_RANDOM_PASSWORD=yes."
+  refuse_both ORACLE_PASSWORD ORACLE_RANDOM_PASSWORD
+  require_second APP_USER APP_USER_PASSWORD
+  require_second APP_USER_PASSWORD APP_USER
+  [ -n "${ORACLE_DATABASE:-}" ] || return 0
+  [[ $ORACLE_DATABASE =~ ^$identifier(,$identifier)*$ ]] || refuse "ORACLE_DATABASE is not a list of names, separated by commas."
+  tr ',' '\n' <<<"${ORACLE_DATABASE^^}" >"$ORADATA/services" || refuse "$ORADATA cannot be written."
 }
 
-# The names under which the database is served besides its own are kept beside it.
-serve_databases() {
+# The names of ORACLE_DATABASE are kept on the volume, so that another container serves them too.
+configure_services() {
   [ -e "$ORADATA/services" ] || return 0
   local listed
   listed=$(sed 's/.*/, "&"/' "$ORADATA/services" | tr -d '\n')
@@ -42,41 +56,35 @@ serve_databases() {
     cat "$CONFIG/standin.toml.new" >"$CONFIG/standin.toml" && rm -f "$CONFIG/standin.toml.new"
 }
 
-run_scripts() {
-  [ -d "$1" ] && [ -n "$(ls -A "$1")" ] || return 0
-  printf '\nCONTAINER: Executing user defined scripts...\n'
-  run_directory "$1"
-  printf 'CONTAINER: DONE: Executing user defined scripts.\n\n'
+create_accounts() {
+  local password=${ORACLE_PASSWORD:-$(head -c 12 /dev/urandom | base64 | tr -d '+/=')}
+  /opt/oracle/bin/resetPassword <<<"$password" || return 1
+  [ -n "${ORACLE_PASSWORD:-}" ] || echo "$PASSWORD_LINE $password"
+  [ -z "${APP_USER:-}" ] || /opt/oracle/bin/createAppUser "$APP_USER" <<<"$APP_USER_PASSWORD"
 }
 
-run_directory() {
+run_scripts() {
   local script
-  for script in "$1"/*; do
+  for script; do
     if [ -d "$script" ]; then
-      printf '\nCONTAINER: descending into %s ...\n' "$script"
-      run_directory "$script"
-      printf 'CONTAINER: DONE: descending into %s\n' "$script"
+      run_scripts "$script"/*
+    elif [[ $script =~ \.(sh|sql|sql\.gz|sql\.zip)$ ]]; then
+      report "script $script"
+      run_script "$script" || abort_start "$script failed"
     else
-      run_script "$script" || stop_for "$script failed"
+      report "$script is left out: it is neither SQL nor a shell script"
     fi
   done
 }
 
 run_script() {
-  local verb=running
-  case "$1" in
-    *.sh) [ -x "$1" ] || verb=sourcing ;;
-    *.sql | *.sql.gz | *.sql.zip) ;;
-    *) printf '\nCONTAINER: ignoring %s\n' "$1"; return 0 ;;
+  local as_sys=(/opt/oracle/bin/sqlplus -s / as sysdba)
+  case "${1##*.}" in
+    sh) if [ -x "$1" ]; then "$1"; else . "$1"; fi ;;
+    sql) "${as_sys[@]}" @"$1" ;;
+    gz) (set -o pipefail; gunzip -c "$1" | "${as_sys[@]}") ;;
+    zip) (set -o pipefail; unzip_all "$1" | "${as_sys[@]}") ;;
   esac
-  printf '\nCONTAINER: %s %s ...\n' "$verb" "$1"
-  case "$1" in
-    *.sh) if [ -x "$1" ]; then "$1"; else . "$1"; fi ;;
-    *.sql) /opt/oracle/bin/sqlplus -s / as sysdba @"$1" ;;
-    *.sql.gz) (set -o pipefail; gunzip -c "$1" | /opt/oracle/bin/sqlplus -s / as sysdba) ;;
-    *.sql.zip) (set -o pipefail; unzip_all "$1" | /opt/oracle/bin/sqlplus -s / as sysdba) ;;
-  esac || return 1
-  printf 'CONTAINER: DONE: %s %s\n' "$verb" "$1"
 }
 
 unzip_all() {
@@ -85,67 +93,26 @@ archive = zipfile.ZipFile(sys.argv[1])
 [sys.stdout.buffer.write(archive.read(name)) for name in archive.namelist()]' "$1"
 }
 
-set_up() {
-  echo "CONTAINER: Resetting SYS and SYSTEM passwords."
-  if [ -n "${ORACLE_PASSWORD:-}" ]; then
-    /opt/oracle/bin/resetPassword <<<"$ORACLE_PASSWORD" || return 1
-  else
-    local random
-    random=$(head -c 12 /dev/urandom | base64 | tr -d '+/=')
-    /opt/oracle/bin/resetPassword <<<"$random" || return 1
-    printf '%s\n' "############################################" "ORACLE PASSWORD FOR SYS AND SYSTEM: $random" \
-      "############################################"
-  fi
-  [ -z "${APP_USER:-}" ] || /opt/oracle/bin/createAppUser "$APP_USER" <<<"$APP_USER_PASSWORD"
+open_database() {
+  configure_services || refuse "the server's configuration cannot be written."
+  /opt/oracle/bin/dbstart || { echo "$FAILED_LINE"; exit 1; }
 }
 
-stop_database() {
-  echo "CONTAINER: shutdown request received."
-  echo "CONTAINER: shutting down database!"
-  /opt/oracle/bin/dbstop && echo "CONTAINER: stopping container."
-}
-
-# A start that goes no further leaves a database that was closed in good order.
-stop_for() {
-  echo "CONTAINER: $*" >&2
-  /opt/oracle/bin/dbstop
-  exit 1
-}
-
-trap 'stop_database; exit 0' TERM INT
-echo "CONTAINER: starting up..."
-new=
-[ -e "$PGDATA/PG_VERSION" ] && [ ! -e "$PGDATA/.unconfigured" ] || new=yes
-if [ -n "$new" ]; then
-  check_variables
-  echo "CONTAINER: first database startup, initializing..."
-  if [ -n "${ORACLE_DATABASE:-}" ]; then
-    echo "CONTAINER: Creating pluggable database."
-    tr ',' '\n' <<<"${ORACLE_DATABASE^^}" >"$ORADATA/services" || refuse "CONTAINER: $ORADATA cannot be written."
-    echo "CONTAINER: DONE: Creating pluggable database."
-  fi
+trap 'close_database; exit 0' TERM INT
+if [ -e "$PGDATA/PG_VERSION" ] && [ ! -e "$PGDATA/.unconfigured" ]; then
+  report "opening the database in $ORADATA"
+  [ -z "${ORACLE_PASSWORD:-}" ] || report "it keeps its passwords, whatever ORACLE_PASSWORD says. resetPassword changes them."
+  open_database
 else
-  echo "CONTAINER: database already initialized."
-fi
-serve_databases || refuse "CONTAINER: the server's configuration cannot be written."
-echo "CONTAINER: starting up Oracle Database..."
-if ! /opt/oracle/bin/dbstart; then
-  printf '%s\n' "############################################" "DATABASE STARTUP FAILED!" \
-    "CHECK LOG OUTPUT ABOVE FOR MORE INFORMATION!" "############################################"
-  exit 1
-fi
-if [ -n "$new" ]; then
-  set_up || stop_for "the users could not be made"
-  run_scripts /container-entrypoint-initdb.d
-  run_scripts /docker-entrypoint-initdb.d
+  read_settings_of_new_database
+  report "creating a database in $ORADATA"
+  open_database
+  create_accounts || abort_start "the users could not be made"
+  run_scripts /{container,docker}-entrypoint-initdb.d/*
   rm -f "$PGDATA/.unconfigured"
-elif [ -n "${ORACLE_PASSWORD:-}" ]; then
-  echo "CONTAINER: WARNING: \$ORACLE_PASSWORD has been specified but the database is already initialized." \
-    "The password will be ignored; use the resetPassword command."
 fi
-run_scripts /container-entrypoint-startdb.d
-run_scripts /docker-entrypoint-startdb.d
-printf '\n#########################\nDATABASE IS READY TO USE!\n#########################\n'
+run_scripts /{container,docker}-entrypoint-startdb.d/*
+printf '\n%s\n' "$READY_LINE"
 [ "${1:-}" != --nowait ] || exit 0
 tail -qn0 -F "$LOGS/postgres.log" "$LOGS/server.log" &
 wait $!

@@ -8,11 +8,10 @@ import pytest
 
 from .driver_suite import ledger
 from .driver_suite.__main__ import run_suite
-from .driver_suite.database import statements
 from .driver_suite.ledger import EXPECTED, judge
 from .driver_suite.running import Outcome, run
 from .driver_suite.source import pinned
-from .driver_suite.table import DIFFERS, explain, page
+from .driver_suite.table import page
 
 PASSED, FAILED = Outcome("a.py::one", "passed"), Outcome("a.py::two", "failed", "assert 1 == 2")
 
@@ -41,13 +40,10 @@ def test_lists_are_read_as_they_are_written(tmp_path: Path, monkeypatch: pytest.
     assert ledger.read(EXPECTED) == {"a", "b"}
 
 
-def test_the_page_counts_only_tests_that_need_a_server_and_says_why_they_fail() -> None:
+def test_the_page_counts_only_tests_that_need_a_server() -> None:
     text = page("1.0", [PASSED, FAILED], serverless=[])
-    assert "1 passed, 1 failed, 0 skipped" in text and f"| {DIFFERS} | 1 | a: two |" in text
+    assert "1 passed, 1 failed, 0 skipped" in text and "| 1 | 0 | 0 |" in text
     assert "0 passed, 1 failed, 0 skipped" in page("1.0", [PASSED, FAILED], serverless=["a.py::one"])
-    assert explain("x", "E: ORA-03001: unimplemented feature: type BFILE", {}) == "refused by name: type BFILE"
-    assert explain("x", "oracledb.Error: ORA-00942: no table", {}) == "ORA-00942: no table"
-    assert explain("aq/x.py::y", "ORA-03001: unimplemented feature: z", {"^aq/": "queues"}) == "queues"
 
 
 @pytest.mark.thorough
@@ -86,11 +82,6 @@ def test_a_test_that_kills_the_client_costs_only_itself(tmp_path: Path) -> None:
 def test_a_run_that_never_began_is_told(tmp_path: Path) -> None:
     with pytest.raises(RuntimeError, match="did not run"):
         run(tmp_path, "there", tmp_path / "log", ["--no-such-option"])
-
-
-def test_the_schema_is_put_together() -> None:
-    assert len(list(statements())) > 50
-    assert not any("&" in statement for statement in statements())
 
 
 def test_the_driver_is_taken_as_the_lock_file_pins_it() -> None:

@@ -14,7 +14,7 @@ import tempfile
 from collections.abc import Sequence
 from pathlib import Path
 
-from .database import create_schema, running_standin
+from .database import create_accounts, running_standin
 from .ledger import EXPECTED, SERVERLESS, judge, passed, read, write
 from .running import NO_SERVER, Outcome, run
 from .source import LOCK, driver_tests, pinned
@@ -28,8 +28,7 @@ def run_suite(only: Sequence[str], logs: Path) -> list[Outcome]:
     """All outcomes on a stand-in; chosen tests that fail are tried a second time."""
     tests = driver_tests()
     with running_standin(logs / "standin.log") as dsn:
-        for one in create_schema(dsn):
-            print(f"schema: {one.statement} … {one.error}")
+        create_accounts(dsn)
         outcomes = run(tests, dsn, logs / "tests.log", only)
         failed = [one.test for one in outcomes if one.state == "failed"]
         if not only or not failed or len(failed) > AGAIN:

@@ -1,4 +1,4 @@
-"""A stand-in of the suite's own: a private PostgreSQL, the server as a process, the schema that the tests expect."""
+"""A stand-in of the suite's own: a private PostgreSQL, the server as a process, and two empty accounts."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ import sys
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
 from pathlib import Path
 
 import oracledb
@@ -17,25 +16,10 @@ from standin.tests.paths import SOURCE
 
 from ..postgres import running_postgres
 
-SCHEMA = Path(__file__).with_name("schema")
 # Of a database that lives for one run on the loopback.
 MAIN, PROXY, ADMIN = "pythontest", "pythontestproxy", "system"
 PASSWORD = "Suite-2026"
-_PLACED = {
-    "&main_password": PASSWORD,
-    "&proxy_password": PASSWORD,
-    "&main..": f"{MAIN}.",
-    "&main": MAIN,
-    "&proxy": PROXY,
-}
-
-
-@dataclass(frozen=True)
-class Refused:
-    """A statement of the schema that failed: its first line and the error."""
-
-    statement: str
-    error: str
+PRIVILEGES = "create procedure, create session, create table, create type, select any dictionary, unlimited tablespace"
 
 
 @contextmanager
@@ -59,29 +43,10 @@ def running_standin(log: Path) -> Iterator[str]:
             process.wait(60)
 
 
-def statements() -> Iterator[str]:
-    """The schema's statements, in order."""
-    for script in sorted(SCHEMA.glob("*.sql")):
-        for piece in f"{script.read_text()}\n".split("\n/\n"):
-            text = "\n".join(line for line in piece.splitlines() if not line.startswith("--")).strip()
-            if text:
-                yield _placed(text)
-
-
-def _placed(text: str) -> str:
-    for mark, value in _PLACED.items():
-        text = text.replace(mark, value)
-    return text
-
-
-def create_schema(dsn: str) -> list[Refused]:
-    """Run the scripts; what fails is told and left out, so that the tests of everything else can run."""
-    refused = []
+def create_accounts(dsn: str) -> None:
+    """Create the two users whose names the tests get in their environment. Raises oracledb.Error."""
     with oracledb.connect(user=ADMIN, password=PASSWORD, dsn=dsn) as connection, connection.cursor() as cursor:
-        for statement in statements():
-            try:
-                cursor.execute(statement)
-            except oracledb.Error as error:
-                refused.append(Refused(statement.splitlines()[0], str(error).splitlines()[0]))
-        connection.commit()
-    return refused
+        for user in (MAIN, PROXY):
+            cursor.execute(f'create user {user} identified by "{PASSWORD}"')
+            cursor.execute(f"grant {PRIVILEGES} to {user}")
+        cursor.execute(f"alter user {PROXY} grant connect through {MAIN}")

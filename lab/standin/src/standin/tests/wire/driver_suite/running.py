@@ -17,7 +17,7 @@ from .database import ADMIN, MAIN, PASSWORD, PROXY
 
 # Cloud services' configuration, the driver's C library, queues that it alone has, and what the stand-in leaves out.
 LEFT_OUT = (
-    *("ext", "soda", "stc", "py314"),
+    *("aq", "ext", "soda", "stc", "py314"),
     *("connection/test_1400_tpc.py", "connection/test_1500_tpc_async.py"),
     *("connection/test_2000_direct_path_load.py", "connection/test_2100_direct_path_load_async.py"),
 )
