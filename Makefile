@@ -111,29 +111,26 @@ box: $(READY) ## Build Vagrant boxes in dist/, with a new bundle inside or with 
 test-vm: ## Run the lab in a stock Debian: ARGS="programs trixie" (default), "docker forky", "bundle trixie", "array trixie" or "kernel bookworm"
 	@bash tests/vm/run $(or $(ARGS),programs trixie)
 
-# tests/tiers.py chooses the cases, refuses skips, and omits what has passed on this very code.
-CASES = --rotate
-TIER = $(BIN)/pytest -p tests.tiers -m "" $(CASES)
+# tests/tiers.py refuses skips, and omits what has passed on this very code.
+TIER = $(BIN)/pytest -p tests.tiers -m ""
 SHARD ?= 1/1
+SLICE = --group $(subst /, --splits ,$(SHARD)) $(if $(STORE_DURATIONS),--store-durations)
 
-.PHONY: test-images test-slow-unit test-catalogue all-local all-replica all-rehearsals
-test-all: $(DEVELOPS) ## Every kind of promise once, and the cases that have waited longest; goes on where it was stopped
-	@$(MAKE) --no-print-directory -j 1 --keep-going lint all-local all-replica all-rehearsals
-
-test-catalogue: $(DEVELOPS) ## Every rehearsal, fault, drill and change; SHARD=2/12 runs a part of them
-	@$(MAKE) --no-print-directory -j 1 --keep-going CASES="--group $(subst /, --splits ,$(SHARD))" all-replica all-rehearsals
+.PHONY: test-images test-slow-unit all-local all-replica all-rehearsals
+test-all: $(DEVELOPS) ## Every test; takes many hours, and goes on where it was stopped. SHARD=2/8 runs a part
+	@$(MAKE) --no-print-directory -j 1 --keep-going $(if $(filter 1/%,$(SHARD)),lint all-local) all-replica all-rehearsals
 
 # The thorough ones of these tests mostly wait, so each processor takes two.
 all-local: $(DEVELOPS)
 	@$(TIER) $(SIDE_BY_SIDE) -n $$((2 * $$(nproc))) --timeout 1800 $(UNIT) $(CLIENTS) $(CONTAINERS)
 
 all-replica: $(DEVELOPS)
-	@$(TIER) -v --timeout 3600 --store-durations --durations-path tests/durations.json $(REPLICA)
+	@$(TIER) -v --timeout 3600 $(SLICE) --durations-path tests/durations.json $(REPLICA)
 
 all-rehearsals: export LAB_NAME = rehearsals
 all-rehearsals: export LAB_RUNS = $(CURDIR)/.lab/test-runs/$(shell git rev-parse --short HEAD)
 all-rehearsals: $(DEVELOPS)
-	@trap '$(BIN)/lab down' EXIT; $(TIER) -v --store-durations --durations-path tests/rehearsals/durations.json tests/rehearsals
+	@trap '$(BIN)/lab down' EXIT; $(TIER) -v $(SLICE) --durations-path tests/rehearsals/durations.json tests/rehearsals
 	@$(BIN)/lab bench mutants
 	@$(BIN)/python -m tests.replica.recount "$$LAB_RUNS"/*/2*
 

@@ -1,17 +1,12 @@
-"""The pytest plugin behind `make test-all` and `make test-catalogue`: `pytest -p tests.tiers -m ""`.
+"""The pytest plugin behind `make test-all`: `pytest -p tests.tiers -m ""`.
 
-It fails a skip that is not listed here, omits what has passed on this very code, and records each live test's last
-pass. With --rotate, only those cases of the catalogue run that have waited longest.
+It fails a skip that is not listed here, and omits what has passed on this very code.
 """
 
 from __future__ import annotations
 
-import json
-import math
-import zlib
 from collections import defaultdict
 from collections.abc import Generator
-from datetime import UTC, datetime
 from pathlib import Path
 from subprocess import check_output
 
@@ -19,22 +14,14 @@ import pytest
 
 from lab.core.digest import short_hash
 from lab.core.topology import NO_ENCRYPTION
-from lab.results.store import write_atomically
 
 # What installing a Debian package cannot change.
 ALLOWED_SKIPS = (NO_ENCRYPTION.en, "needs actionlint, which conda-forge has")
-ROTATION = defaultdict(lambda: 12, rehearsal=8, change=14)  # so many runs of `make test-all` try every case of a kind
-# The default suite leaves out this procedure, and several mutants need a run of it.
-ALWAYS_REHEARSED = ("test_emergency_server_serves_outpatients_when_the_main_system_is_lost",)
 LIVE = ("tests/hosts/", "tests/machine/", "tests/rehearsals/", "tests/replica/")
-PASSES = "tests/passes.json"
-WITHOUT_RECORDS = (".", f":!{PASSES}", ":!*/durations.json", ":!tests/unit/verify/recorded")
-CACHE_KEY, RESUMED_KEY = "tiers/outcomes", "tiers/resumed"
+WITHOUT_RECORDS = (".", ":!*/durations.json", ":!tests/unit/verify/recorded")
+CACHE_KEY = "tiers/outcomes"
+RESUMED_KEY = "tiers/resumed"
 Report = pytest.TestReport | pytest.CollectReport
-
-
-def pytest_addoption(parser: pytest.Parser) -> None:
-    parser.addoption("--rotate", action="store_true", help="Of the catalogue, run only what has waited longest.")
 
 
 @pytest.hookimpl(trylast=True)
@@ -69,52 +56,34 @@ def identify_code(root: Path) -> str:
     return git("rev-parse", "--short=8", "HEAD").decode().strip() + (f"+{short_hash(*changes)}" if any(changes) else "")
 
 
-def find_kind(item: pytest.Item) -> str:
-    """Return the kind of promise that a case of the catalogue tests, or "" for a test that always runs."""
-    if item.get_closest_marker("rehearses"):
-        return "" if item.get_closest_marker("daily") or item.name in ALWAYS_REHEARSED else "rehearsal"
-    mark = item.get_closest_marker("catalogue")
-    return (mark.args[0] if mark.args else item.nodeid.partition("[")[0]) if mark else ""
+def is_independent(item: pytest.Item) -> bool:
+    """Tell whether a test is a long case on which no other test of its file depends."""
+    return bool(item.get_closest_marker("rehearses") or item.get_closest_marker("catalogue"))
 
 
 class PassRecord:
-    """What has passed, and when.
+    """What has passed on this very code.
 
     Attributes:
-        outcomes: For each test, whether it passed in each run on this very code. They are kept in pytest's cache.
-        passes: For each live test, the time and commit of its last pass. They are kept in git, and only order the work.
+        outcomes: For each test, whether it passed in each run. They are kept in pytest's cache.
     """
 
     def __init__(self, config: pytest.Config) -> None:
-        self.config, self.code, self.path = config, identify_code(config.rootpath), config.rootpath / PASSES
+        self.config = config
+        self.code = identify_code(config.rootpath)
         self.outcomes: dict[str, list[bool]] = config.cache.get(CACHE_KEY, {}).get(self.code, {})
-        self.passes: dict[str, str] = json.loads(self.path.read_text()) if self.path.exists() else {}
         self._reports: dict[str, dict[str, pytest.TestReport]] = defaultdict(dict)
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
     def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> Generator[None, None, None]:
-        """Deselect the cases that must wait, and what has passed. Other tests than cases are repeated by the file."""
+        """Deselect what has passed. Tests that are not independent are repeated with their whole file."""
         yield
-        waiting = self._list_waiting_cases(items) if self.config.getoption("rotate") else set()
         passed = {item for item in items if self.outcomes.get(item.nodeid, [False])[-1]}
-        unfinished = {item.path for item in {*items} - waiting - passed}
-        omitted = waiting | {item for item in passed if find_kind(item) or item.path not in unfinished}
+        unfinished = {item.path for item in {*items} - passed}
+        omitted = {item for item in passed if is_independent(item) or item.path not in unfinished}
         self.config.hook.pytest_deselected(items=list(omitted))
         items[:] = [item for item in items if item not in omitted]
-        self.config.cache.set(RESUMED_KEY, len(omitted - waiting))  # with pytest-xdist, only the workers collect
-
-    def _list_waiting_cases(self, items: list[pytest.Item]) -> set[pytest.Item]:
-        """Return all but the oldest share of each kind. A run that is continued keeps its choice."""
-
-        def rank(item: pytest.Item) -> tuple[bool, str, int]:
-            name = item.nodeid
-            return name not in self.outcomes, self.passes.get(name, ""), zlib.crc32(name.encode())
-
-        kinds = defaultdict(list)
-        for item in sorted(filter(find_kind, items), key=rank):
-            kinds[find_kind(item)].append(item)
-        later = (item for kind, cases in kinds.items() for item in cases[math.ceil(len(cases) / ROTATION[kind]) :])
-        return {item for item in later if item.nodeid not in self.outcomes}
+        self.config.cache.set(RESUMED_KEY, len(omitted))  # with pytest-xdist, only the workers collect
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         """Record a test's outcome after its teardown."""
@@ -122,10 +91,8 @@ class PassRecord:
         phases[report.when] = report
         if report.when != "teardown" or any(phase.outcome in ("skipped", "rerun") for phase in phases.values()):
             return
-        self.outcomes.setdefault(name, []).append(passed := all(phase.passed for phase in phases.values()))
+        self.outcomes.setdefault(name, []).append(all(phase.passed for phase in phases.values()))
         if name.startswith(LIVE):
-            if passed:
-                self.passes[name] = f"{datetime.now(UTC):%Y-%m-%dT%H:%MZ} {self.code}"
             self._save()  # these tests are long, and the run may be killed
 
     def pytest_sessionfinish(self, session: pytest.Session) -> None:
@@ -138,7 +105,6 @@ class PassRecord:
         """Save the record. A worker of pytest-xdist leaves that to its controller."""
         if not hasattr(self.config, "workerinput"):
             self.config.cache.set(CACHE_KEY, {self.code: self.outcomes})
-            write_atomically(self.path, json.dumps(self.passes, indent=1, sort_keys=True) + "\n")
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
         """Count the omitted tests, and name those that passed only when they were repeated."""

@@ -1,4 +1,4 @@
-# Runs every test every night: the whole catalogue in shards, and what needs no replica on one more runner.
+# Runs every test every night, in shards.
 name: nightly
 on:
   schedule:
@@ -8,13 +8,7 @@ on:
 permissions: {contents: read}
 
 jobs:
-  local:
-    runs-on: ubuntu-24.04
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - run: sudo env "PATH=$PATH" make --keep-going lint all-local CASES=
-
-  catalogue:
+  test-all:
     strategy:
       fail-fast: false
       matrix:
@@ -22,4 +16,4 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-      - run: sudo env "PATH=$PATH" make test-catalogue SHARD=${{ matrix.shard }}/${{ strategy.job-total }}
+      - run: sudo env "PATH=$PATH" make test-all SHARD=${{ matrix.shard }}/${{ strategy.job-total }}

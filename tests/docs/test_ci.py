@@ -95,9 +95,9 @@ def test_a_site_installs_once_and_runs_only_its_pinned_version(tmp_path: Path, b
     assert (result.returncode, result.stdout.count("installed")) == (status, installations)
 
 
-@pytest.mark.parametrize("targets", ["test-all", "all-local test-catalogue"])
-def test_the_full_tests_and_the_nightly_workflow_leave_no_test_file_out(targets: str) -> None:
-    command, environment = ["make", "-n", *targets.split()], {"PATH": os.environ["PATH"]}
+def test_the_full_tests_leave_no_test_file_out() -> None:
+    command = ["make", "-n", "test-all"]
+    environment = {"PATH": os.environ["PATH"]}
     commands = subprocess.check_output(command, cwd=PROJECT, text=True, env=environment)
     words = " ".join(re.findall(r'pytest -p tests.tiers -m "" (.*)', commands)).split()
     covered = {PROJECT / word for word in words}

@@ -28,7 +28,7 @@ def frozen(lab: Lab) -> Iterator[Pair]:
         lab.up()
 
 
-@pytest.mark.catalogue("fencing by storage")
+@pytest.mark.catalogue
 def test_a_server_that_thaws_leaves_the_database_to_the_other_one(lab: Lab, frozen: Pair) -> None:
     since = lab.container(frozen.passive).attrs["State"]["StartedAt"]
     wait_until(lambda: lab.find_active_node() == frozen.passive, 120, "the other node to take over")
@@ -40,7 +40,7 @@ def test_a_server_that_thaws_leaves_the_database_to_the_other_one(lab: Lab, froz
     assert lab.container(frozen.passive).attrs["State"]["StartedAt"] == since, "the thawed node switched it off"
 
 
-@pytest.mark.catalogue("fencing by storage")
+@pytest.mark.catalogue
 def test_a_node_that_is_fenced_alive_restarts_its_cluster_and_rejoins(lab: Lab) -> None:
     pair = find_pair(lab)
     restarted = ["sh", "-c", "[ $(systemctl show --value -p NRestarts pacemaker) -gt 0 ]"]

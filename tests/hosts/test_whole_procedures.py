@@ -69,13 +69,13 @@ def assert_stops_without_the_secrets(lab: Lab, procedure, tmp_path: Path) -> Non
 
 
 @pytest.mark.parametrize("procedure", SWITCHING, ids=lambda procedure: procedure.id)
-@pytest.mark.catalogue("procedure without secrets")
+@pytest.mark.catalogue
 def test_a_procedure_without_the_secrets_changes_nothing(lab: Lab, procedure, tmp_path: Path) -> None:
     assert_stops_without_the_secrets(lab, procedure, tmp_path)
 
 
 @pytest.mark.parametrize("procedure", PROCEDURES, ids=lambda procedure: procedure.id)
-@pytest.mark.catalogue("procedure by hand")
+@pytest.mark.catalogue
 def test_a_procedure_is_run_whole_from_its_headers_command(lab: Lab, procedure) -> None:
     command = playbook_command(procedure, lab.settings.name).replace("NAME", "Dr.Li")
     command = command.replace("failed_server=dbserver-a", f"failed_server={find_pair(lab).passive}")
@@ -108,11 +108,11 @@ def second_site(lab: Lab) -> Iterator[None]:
 class TestWithSecondSite:
     """The standby's procedures."""
 
-    @pytest.mark.catalogue("procedure without secrets")
+    @pytest.mark.catalogue
     def test_a_failover_without_the_secrets_changes_nothing(self, lab: Lab, tmp_path: Path) -> None:
         assert_stops_without_the_secrets(lab, PLAN[FAILOVER], tmp_path)
 
-    @pytest.mark.catalogue("procedure by hand")
+    @pytest.mark.catalogue
     def test_a_switchover_and_back(self, lab: Lab) -> None:
         command = playbook_command(PLAN[SWITCHOVER], lab.settings.name)
         wait_until(lambda: not lab.exec("standby-server", ["lab-standby", "status"]).status, 180, "a current standby")
@@ -120,7 +120,7 @@ class TestWithSecondSite:
             run_to_the_end(command.replace("switch_to=dr", f"switch_to={site}"))
             assert_site_serves(lab, site)
 
-    @pytest.mark.catalogue("procedure by hand")
+    @pytest.mark.catalogue
     def test_a_failover_and_the_reinstatement(self, lab: Lab) -> None:
         lab.restore_site_roles()
         run_to_the_end(playbook_command(PLAN[FAILOVER], lab.settings.name))

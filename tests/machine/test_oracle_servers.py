@@ -60,8 +60,8 @@ class Server:
     scope="module",
     params=[
         ("oracle-xe", {"DOUBLE_SECONDS": "register=3 recover=2 stop=12"}),
-        pytest.param(("oracle-xe", {"DATABASE_UID": "1000"}), marks=pytest.mark.catalogue("another image")),
-        pytest.param(("oracle-free", FREE), marks=pytest.mark.catalogue("another image")),
+        pytest.param(("oracle-xe", {"DATABASE_UID": "1000"}), marks=pytest.mark.catalogue),
+        pytest.param(("oracle-free", FREE), marks=pytest.mark.catalogue),
     ],
 )
 def server(request: pytest.FixtureRequest) -> Iterator[Server]:
@@ -246,7 +246,7 @@ def test_a_second_new_database_can_be_made_on_the_same_server(server: Server) ->
     server.sql(OWNER)
 
 
-@pytest.mark.catalogue("another image")
+@pytest.mark.catalogue
 def test_the_double_with_surprises_lacks_a_view_of_the_snapshot(monkeypatch: pytest.MonkeyPatch) -> None:
     client = docker.from_env()
     monkeypatch.setenv("LAB_ORACLE_IMAGE", build_double(client, **VARIANTS["--surprises"]))

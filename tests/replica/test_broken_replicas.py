@@ -23,7 +23,7 @@ SOUND = {"no-fencing": {"lost-operations"}, "mirror-silently-off": {"lost-operat
 
 
 @pytest.mark.parametrize("mutant", read_live_mutants(), ids=lambda mutant: mutant.name)
-@pytest.mark.catalogue("live mutant")
+@pytest.mark.catalogue
 def test_the_breakage_is_found(lab: Lab, mutant: LiveMutant) -> None:
     result = rehearse_mutant(lab, mutant, say)
     assert result.killed, result.red
@@ -35,7 +35,7 @@ def stumble(hospital: Hospital) -> None:
     raise ZeroDivisionError("a defect of our own")
 
 
-@pytest.mark.catalogue("live mutant")
+@pytest.mark.catalogue
 def test_an_internal_error_gives_unknown_and_leaves_no_fault(lab: Lab) -> None:
     done = run_and_store_rehearsal(lab, one_node(), stumble, say)
     assert done.verdict.verdict is Outcome.UNKNOWN
@@ -43,7 +43,7 @@ def test_an_internal_error_gives_unknown_and_leaves_no_fault(lab: Lab) -> None:
     assert registry.describe_detected_faults(lab) == [] and lab.status().has_containers
 
 
-@pytest.mark.catalogue("live mutant")
+@pytest.mark.catalogue
 def test_a_rehearsal_without_workload_fails(lab: Lab) -> None:
     idle = one_node("kill-database")
     done = run_and_store_rehearsal(

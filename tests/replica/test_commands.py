@@ -153,7 +153,7 @@ def test_a_bundle_is_written_and_read(run: Run) -> None:
 
 
 @pytest.mark.thorough
-@pytest.mark.catalogue("benchmark")
+@pytest.mark.catalogue
 @pytest.mark.usefixtures("lab")
 @pytest.mark.parametrize("name", BENCHMARKS)
 def test_a_benchmark_runs(run: Run, name: str) -> None:
@@ -161,7 +161,7 @@ def test_a_benchmark_runs(run: Run, name: str) -> None:
 
 
 @pytest.mark.thorough
-@pytest.mark.catalogue("benchmark")
+@pytest.mark.catalogue
 @pytest.mark.usefixtures("lab", "run")
 def test_the_nightly_benchmark_gives_every_figure_and_exits_with_its_verdict() -> None:
     """Its budget is an aim, which docs/measurements.md reports. So small a copy misses it."""

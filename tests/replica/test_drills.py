@@ -49,7 +49,7 @@ def test_three_drills_can_be_solved(steady_lab: Lab) -> None:
 
 @pytest.mark.thorough  # more than a minute each
 @pytest.mark.parametrize("name", [drill.id for drill in read_drills() if drill.id not in TOGETHER])
-@pytest.mark.catalogue("drill")
+@pytest.mark.catalogue
 def test_a_drill_can_be_solved(steady_lab: Lab, name: str) -> None:
     drill = get_drill_by_name(name)
     if name == LAGGING_STANDBY and CAPABILITIES[steady_lab.settings.engine].data_guard_views:
@@ -58,7 +58,7 @@ def test_a_drill_can_be_solved(steady_lab: Lab, name: str) -> None:
 
 
 @pytest.mark.thorough
-@pytest.mark.catalogue("drill")
+@pytest.mark.catalogue
 def test_sending_the_engineer_everywhere_does_not_pass(steady_lab: Lab) -> None:
     servers = ("appserver-1", "appserver-2", "other", "struck")
     everywhere = [TraineeAction(call=f"{server} power-supply") for server in servers]

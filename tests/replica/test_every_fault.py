@@ -57,7 +57,7 @@ def reset_afterwards(needs_reset: Event) -> Iterator[None]:
     sorted(load_fault_definitions().values(), key=lambda fault: fault.needs_second_site),
     ids=lambda fault: fault.name,
 )
-@pytest.mark.catalogue("fault")
+@pytest.mark.catalogue
 def test_fault_is_verified_and_heals_without_leftovers(replica: Lab, fault: Fault) -> None:
     if fault.name == "archive-full" and not CAPABILITIES[replica.settings.engine].limits_archive:
         pytest.skip("this engine has no limit for its archive area")
@@ -83,7 +83,7 @@ def test_fault_is_verified_and_heals_without_leftovers(replica: Lab, fault: Faul
 
 
 @pytest.mark.parametrize("name", ["standby-apply-stopped", "archive-gap", "cut-site-link"])
-@pytest.mark.catalogue("fault")
+@pytest.mark.catalogue
 def test_fault_that_is_healed_while_the_standby_is_off_is_gone_after_its_start(replica: Lab, name: str) -> None:
     replica.add_second_site()
     try:

@@ -81,7 +81,7 @@ def findings(lab: Lab) -> tuple[Path, dict[str, tuple[str, ...]]]:
 
 
 @pytest.mark.skipif(not CHROMIUM, reason="no chromium: apt-get install chromium")
-@pytest.mark.catalogue("exercise with people")
+@pytest.mark.catalogue
 def test_ten_desks_fall_back_to_paper_and_return(lab: Lab, new, tmp_path: Path) -> None:
     folder = new(minutes=dict.fromkeys(("served", "notice", "decide", "declare", "switch", "tell"), 60))
     assert main(["exercise", "open", str(folder.path)]) == 0
@@ -138,7 +138,7 @@ async def _afternoon(cards: dict[str, str]) -> None:
         await leaders.end(working)
 
 
-@pytest.mark.catalogue("exercise with people")
+@pytest.mark.catalogue
 def test_sixty_desks_work_at_once_and_a_stranger_gets_nothing(lab: Lab, new) -> None:
     with socket.socket(type=socket.SOCK_DGRAM) as probe:  # this machine's address on the replica's network
         probe.connect((lab.topology.host("appserver-2").addresses["lan"], 9))
@@ -179,7 +179,7 @@ def test_a_trial_keeps_the_limits_and_is_no_evidence(new, level: int) -> None:
     assert main(["evidence"]) == 2
 
 
-@pytest.mark.catalogue("exercise with people")
+@pytest.mark.catalogue
 def test_a_killed_exercise_opens_again_with_the_same_cards_and_closes_half_way(lab: Lab, new, capsys) -> None:
     folder, drill_state = new(level=2), exercise_process_state(lab.settings)
 

@@ -12,7 +12,7 @@ pytestmark = pytest.mark.thorough
 
 
 @pytest.mark.parametrize("command, number", [("raise-sequences", "id "), ("invoice-numbers", "invoice_no ")])
-@pytest.mark.catalogue("live mutant")
+@pytest.mark.catalogue
 def test_a_failover_without_a_reset_hands_out_numbers_twice(lab: Lab, command: str, number: str) -> None:
     lab.add_second_site(say)
     wrap("standby", "lab-failover", f'[ "$1" = {command} ] || exec "$real" "$@"; echo {{}}')(lab)

@@ -84,7 +84,7 @@ def all_gone() -> bool:
     return not processes_of(os.environ["LAB_RUNS"])
 
 
-@pytest.mark.catalogue("interruption")
+@pytest.mark.catalogue
 def test_ctrl_c_in_the_middle_of_the_procedure_heals_at_once(lab: Lab, start: Start, tmp_path: Path) -> None:
     process = start("3.1-one-node", "--trigger", "freeze", "--target", "passive")
     wait_said(tmp_path, process, "step 3.1-one-A")
@@ -98,7 +98,7 @@ def test_ctrl_c_in_the_middle_of_the_procedure_heals_at_once(lab: Lab, start: St
     lab.up()
 
 
-@pytest.mark.catalogue("interruption")
+@pytest.mark.catalogue
 def test_services_that_an_aborted_procedure_stopped_are_started_by_the_next_up(lab: Lab) -> None:
     names = [host.name for host in lab.topology.group("appservers")]
     for name in names:
@@ -125,7 +125,7 @@ def test_kill_9_in_the_middle_is_healed_by_the_next_command(lab: Lab, start: Sta
     assert registry.describe_detected_faults(lab) == [] and wait_for_steady_state(lab) == []
 
 
-@pytest.mark.catalogue("interruption")
+@pytest.mark.catalogue
 def test_a_rehearsal_passes_after_a_killed_one(lab: Lab) -> None:
     active = lab.find_active_node()
     passive = next(host.name for host in lab.topology.group("dbservers") if host.name != active)

@@ -36,7 +36,7 @@ from .conftest import reset_if_needed
 from .test_standby_breakages import switch_over
 from .test_whole_state import DBSQL, plant
 
-pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue("measurement"), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue, pytest.mark.timeout(1800)]
 STANDBY, OPTIONS = "standby-server", (*TABLE, "--rto=120")
 
 

@@ -68,14 +68,14 @@ def make_rehearse_oracle(variant: str, selection: str, runs: Path) -> tuple[int,
     return result.returncode, result.stdout, {verdict["procedure"]: verdict["verdict"] for verdict in verdicts}
 
 
-@pytest.mark.catalogue("a variant of the double")
+@pytest.mark.catalogue
 def test_a_slow_engine_meets_the_time_limits(tmp_path: Path) -> None:
     """Rehearse a failover, a backup under load, a planned stop, log shipping and a switchover."""
     status, _output, verdicts = make_rehearse_oracle("--slow", "power-loss and active or switchover", tmp_path)
     assert (status, verdicts) == (0, {"3.1-one-node": "pass", "dr-switchover": "pass"})
 
 
-@pytest.mark.catalogue("a variant of the double")
+@pytest.mark.catalogue
 def test_one_run_names_three_surprises_and_judges_the_independent_rehearsals(tmp_path: Path) -> None:
     status, output, verdicts = make_rehearse_oracle("--surprises", "kill-database or switchover or main-room", tmp_path)
     summary = output.partition("\nConfiguration\n")[2].lower()
@@ -84,7 +84,7 @@ def test_one_run_names_three_surprises_and_judges_the_independent_rehearsals(tmp
     assert status != 0 and verdicts == {"3.1-one-node": "pass", "dr-switchover": "pass"}
 
 
-@pytest.mark.catalogue("a variant of the double")
+@pytest.mark.catalogue
 def test_a_dropped_index_fails_despite_noise_and_surprises(runs: Path) -> None:
     with use_double("oracle-xe", VARIANTS["--surprises"]) as own:
         own.up(print)

@@ -18,7 +18,7 @@ from tests.conftest import NAME, say
 
 from .test_own_site import OWN_APPLICATION, WORKLOAD, rehearsed
 
-pytestmark = [pytest.mark.thorough, pytest.mark.catalogue("application"), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.thorough, pytest.mark.catalogue, pytest.mark.timeout(1800)]
 LIBRARIES = ("ojdbc", "HikariCP", "slf4j-api")
 APPLICATION = """
 application:

@@ -78,13 +78,13 @@ def test_nothing_is_lost_when_the_server_loses_its_power(run: RunResult) -> None
     assert counted and set(counted.figures) == asked
 
 
-@pytest.mark.catalogue("procedure of a site")
+@pytest.mark.catalogue
 def test_the_clients_of_an_application_server_that_fails_move_to_the_other_one(lab: Lab, run: RunResult) -> None:
     moved = rehearsed(lab, "3.1.2-appservers", "power-loss", "appserver-1").verdict.finding_of_checker("desks-moved")
     assert moved and moved.figures["moves"]
 
 
-@pytest.mark.catalogue("procedure of a site")
+@pytest.mark.catalogue
 def test_emergency_data_is_merged_into_the_main_database(lab: Lab, run: RunResult) -> None:
     done = rehearsed(lab, "3.2.1-emergency-server", "power-loss", "everything")
     there = [
@@ -96,7 +96,7 @@ def test_emergency_data_is_merged_into_the_main_database(lab: Lab, run: RunResul
     assert (opened := done.verdict.finding_of_checker("emergency-opened")) and opened.figures["opening_s"] > 0
 
 
-@pytest.mark.catalogue("procedure of a site")
+@pytest.mark.catalogue
 def test_paper_forms_reach_the_main_database(lab: Lab, run: RunResult) -> None:
     done = rehearsed(lab, "3.3.1-desktop", "cut-lan", "everything")
     assert (
@@ -108,7 +108,7 @@ def test_paper_forms_reach_the_main_database(lab: Lab, run: RunResult) -> None:
     )
 
 
-@pytest.mark.catalogue("procedure of a site")
+@pytest.mark.catalogue
 def test_nightly_faults_still_leave_a_copy_of_the_sites_schema(lab: Lab, run: RunResult) -> None:
     rehearsed(lab, "3.2.1-nightly-copy", "failed copies", "emergency-server")
 
@@ -124,7 +124,7 @@ def test_a_planted_error_is_reported_with_its_operation(run: RunResult) -> None:
 
 
 @pytest.mark.parametrize("name", ["gone-quiet", "closed-door", "quiet-lamp"])
-@pytest.mark.catalogue("procedure of a site")
+@pytest.mark.catalogue
 def test_a_drill_can_be_solved_with_custom_clients(lab: Lab, run: RunResult, name: str) -> None:
     assert try_wrong_actions_then_solution(lab, get_drill_by_name(name), say) == []
 

@@ -19,7 +19,7 @@ from tests.conftest import say
 from tests.replica.test_own_site import WORKLOAD
 from tests.unit.verify.test_pull_request import commit
 
-pytestmark = [pytest.mark.thorough, pytest.mark.catalogue("change"), pytest.mark.timeout(3600)]  # some minutes each
+pytestmark = [pytest.mark.thorough, pytest.mark.catalogue, pytest.mark.timeout(3600)]  # some minutes each
 NAME = "own-verified"
 OWN_APPLICATION = Path(__file__).parent / "own_application"
 CHANGE = "sql: there.sql\nback: {sql: back.sql}\n"

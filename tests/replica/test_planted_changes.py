@@ -21,12 +21,12 @@ from tests.conftest import say
 from tests.docs.examples import save_examples
 from tests.machine.test_migrations import copy_changes_with_tools
 from tests.replica.test_login_application import write_site
-from tests.unit.verify.test_recorded import FIRST_LINES, verify_and_record
+from tests.unit.verify.test_recorded import FIRST_LINES, find_change
 
 pytestmark = [
     pytest.mark.lab,
     pytest.mark.thorough,
-    pytest.mark.catalogue("change"),
+    pytest.mark.catalogue,
     pytest.mark.timeout(3600),
 ]
 CHANGES = Path(__file__).parent / "changes"
@@ -53,7 +53,7 @@ def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: 
 
 @pytest.mark.parametrize("name", FIRST_LINES)
 def test_the_commands_first_line_begins_with_the_cause(name: str, capfd) -> None:
-    verify_and_record(name, "--lab", NAME)
+    main(["verify", str(find_change(name)), "--lab", NAME])
     assert re.match(FIRST_LINES[name], capfd.readouterr().out)
 
 

@@ -15,7 +15,7 @@ from tests.conftest import NAME
 
 from .test_own_jar import create_site_with_jar
 
-pytestmark = [pytest.mark.thorough, pytest.mark.catalogue("change"), pytest.mark.timeout(3600)]
+pytestmark = [pytest.mark.thorough, pytest.mark.catalogue, pytest.mark.timeout(3600)]
 APPLICATION = """
 application:
   start: java -XX:TieredStopAtLevel=1 -Dhikaricp.configurationFile=hikari.properties -cp '*' Postings

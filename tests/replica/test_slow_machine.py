@@ -14,7 +14,7 @@ from lab.results.verdict import Outcome
 from tests.bench.throttle import slow_processors
 from tests.conftest import say
 
-pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue("slow machine"), pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue, pytest.mark.timeout(1800)]
 AGENT = "/usr/lib/ocf/resource.d/lab/storage"
 
 

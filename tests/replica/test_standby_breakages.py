@@ -23,7 +23,7 @@ from tests.conftest import say
 from .conftest import reset_if_needed
 from .test_whole_state import DBSQL, plant
 
-pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue("standby breakage")]
+pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue]
 DATABASE, APPLICATION, WITNESS = "standby-server", "standby-appserver", "emergency-server"
 COPY, START, SETTINGS = "lab-standby create --replace", "/opt/oracle/bin/dbstart", "/etc/his/ce.env"
 FILE = f"""/opt/oracle/oradata/standin/$({DBSQL} "SELECT pg_relation_filepath('his.{{}}')")"""

@@ -18,7 +18,7 @@ from lab.results.verdict import Finding, Outcome, Verdict
 from tests.conftest import say
 from tests.mutants.copies import wrap
 
-pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue("live mutant")]
+pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue]
 ADD_NOTES = "INSERT INTO his.ward_notes SELECT id FROM his.patients WHERE id <= 20"
 OBJECTS = (
     "CREATE USER lis IDENTIFIED BY secret1",

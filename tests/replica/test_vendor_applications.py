@@ -31,7 +31,7 @@ from .test_own_site import OWN_APPLICATION, WORKLOAD, rehearsed
 
 pytestmark = [
     pytest.mark.thorough,
-    pytest.mark.catalogue("application"),
+    pytest.mark.catalogue,
     pytest.mark.timeout(1800),
     pytest.mark.usefixtures("runs"),
 ]

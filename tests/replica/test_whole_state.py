@@ -18,7 +18,7 @@ from lab.results.verdict import Finding, Outcome, Verdict
 from lab.sample.operations import PATHS
 from tests.mutants.replica import before_the_reads, one_node, passive
 
-pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue("whole state")]
+pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue]
 REGISTRATION = {"schedule_id": 1, "registrar_id": 1, "patient_id": 1}
 DBSQL = "/opt/oracle/bin/dbsql"
 CONSOLE = """python3 -c "import socket as s; c = s.socket(s.AF_UNIX); c.connect('/run/haproxy/admin.sock')

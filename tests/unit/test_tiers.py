@@ -1,6 +1,5 @@
 """The plugin of `make test-all`, on a small project of its own."""
 
-import json
 import re
 import subprocess
 import sys
@@ -8,14 +7,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.tiers import ALLOWED_SKIPS, PASSES
+from tests.tiers import ALLOWED_SKIPS
 from tests.unit.verify.test_pull_request import commit
 
 pytestmark = pytest.mark.slow
 CASES = """
 def test_always(): pass
 @pytest.mark.catalogue
-@pytest.mark.parametrize("number", range(16))
+@pytest.mark.parametrize("number", range(2))
 def test_case(number): assert not os.environ.get("BROKEN")
 """
 
@@ -28,7 +27,7 @@ def create_project(root: Path, tests: str) -> None:
 
 def run_tier(root: Path, **environment: str) -> tuple[int, set[str], str]:
     """Return pytest's exit status, the tests that ran, and its output."""
-    command = [sys.executable, "-BPm", "pytest", "--disable-plugin-autoload", "-ptests.tiers", "--rotate", "-v"]
+    command = [sys.executable, "-BPm", "pytest", "--disable-plugin-autoload", "-ptests.tiers", "-v"]
     result = subprocess.run(command, cwd=root, env=environment, capture_output=True, text=True)
     return result.returncode, set(re.findall(r"::(\S+) (?:PASSED|FAILED)", result.stdout)), result.stdout
 
@@ -47,22 +46,20 @@ def test_only_a_listed_skip_is_green_and_none_counts_as_a_pass(tmp_path: Path, t
     create_project(tmp_path, tests)
     status, _ran, output = run_tier(tmp_path)
     assert (status == 0, "not listed" not in output) == (allowed, allowed), output
-    assert json.loads((tmp_path / PASSES).read_text()) == {}
+    assert "have passed" not in run_tier(tmp_path)[2]
 
 
-def test_a_pass_counts_only_for_its_code_and_then_lets_other_cases_go_first(tmp_path: Path) -> None:
+def test_a_pass_counts_only_for_its_code_and_leaves_git_clean(tmp_path: Path) -> None:
     create_project(tmp_path, CASES)
     status, first, _output = run_tier(tmp_path)
     assert (status, len(first)) == (0, 3)
     assert run_tier(tmp_path)[:2] == (0, set())
+    assert subprocess.check_output(["git", "status", "--porcelain"], cwd=tmp_path) == b""
     (tmp_path / "new.py").touch()
-    second = run_tier(tmp_path)[1]
-    commit(tmp_path, "true")
-    third = run_tier(tmp_path)[1]
-    assert first & second & third == {"test_always"} and len(first | second | third) == 7
+    assert run_tier(tmp_path)[1] == first
 
 
-def test_a_failed_case_stays_chosen_and_is_named_if_it_passes_without_a_change(tmp_path: Path) -> None:
+def test_a_failed_case_is_named_if_it_passes_without_a_change(tmp_path: Path) -> None:
     create_project(tmp_path, CASES)
     status, chosen, _output = run_tier(tmp_path, BROKEN="1")
     assert status == 1

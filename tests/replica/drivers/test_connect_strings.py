@@ -96,7 +96,7 @@ def test_a_lost_or_doubled_row_is_noticed() -> None:
     assert client.outage_s == 21
 
 
-@pytest.mark.catalogue("driver")
+@pytest.mark.catalogue
 def test_after_a_power_loss_good_strings_serve_and_bad_ones_fail_as_reviewed(lab: Lab, writers: WriterCommands) -> None:
     def body(hospital: Hospital) -> None:
         node = hospital.active.name
@@ -117,7 +117,7 @@ def test_after_a_power_loss_good_strings_serve_and_bad_ones_fail_as_reviewed(lab
     rehearse(lab, Scenario("drivers", "power-loss", "active"), body)
 
 
-@pytest.mark.catalogue("driver")
+@pytest.mark.catalogue
 def test_under_rac_timing_a_client_without_timeouts_misses_the_limit(lab: Lab, writers: WriterCommands) -> None:
     assert Weakness.NO_TIMEOUT in review_connect_string(parse_connect_string(SCAN))
     recommended = GOOD_STRINGS["recommended"]
@@ -142,7 +142,7 @@ def test_under_rac_timing_a_client_without_timeouts_misses_the_limit(lab: Lab, w
     assert max(client.outage_s for client in both) < min(client.outage_s for client in without)
 
 
-@pytest.mark.catalogue("driver")
+@pytest.mark.catalogue
 def test_the_recommended_string_with_both_sites_follows_a_switchover(lab: Lab, writers: WriterCommands) -> None:
     dsn = propose_connect_string(parse_connect_string(SCAN), has_standby=True)
     both_sites = [Client(driver, "both sites", dsn) for driver in writers]

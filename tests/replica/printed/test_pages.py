@@ -83,7 +83,7 @@ def list_complaints(run: RunResult) -> str:
     return "\n".join(map(str, [run.error, *failed]))
 
 
-@pytest.mark.catalogue("printed runbook")
+@pytest.mark.catalogue
 @pytest.mark.parametrize("rehearsal", REHEARSALS)
 def test_a_procedure_passes_from_its_page(steady_lab: Lab, monkeypatch: pytest.MonkeyPatch, rehearsal: str) -> None:
     pages = print_pages(steady_lab, rehearsal)
@@ -93,7 +93,7 @@ def test_a_procedure_passes_from_its_page(steady_lab: Lab, monkeypatch: pytest.M
     assert finished == set(pages)
 
 
-@pytest.mark.catalogue("misprinted runbook")
+@pytest.mark.catalogue
 @pytest.mark.parametrize(
     "procedure, right, wrong, complaint",
     [pytest.param(*case, id=f"{case[0]}-{'wrong' if case[2] else 'omitted'}") for case in MISPRINTS],

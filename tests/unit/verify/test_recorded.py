@@ -1,6 +1,6 @@
 """The decisions of the live cases in tests/replica/test_planted_changes.py, made again from their measurements.
 
-Each live case writes its recording. To make one without the test: `python -m tests.unit.verify.test_recorded NAME`.
+A recording changes only on request: `python -m tests.unit.verify.test_recorded NAME`.
 """
 
 from __future__ import annotations
