@@ -33,7 +33,7 @@ class EmergencyPlan:
     """The whole emergency plan: all its clauses, procedures and staff roles.
 
     Attributes:
-        hash: A hash of the plan's YAML files, except departures.yml and the lab's traits.yml, which change no rule.
+        hash: A hash of the plan's YAML files, except departures, findings and the lab's traits, which change no rule.
         departures: Where the lab's rehearsals leave the plan's text, by the id of a step or procedure.
         own_departures: The site's entries, which replace those for the same id.
     """
@@ -161,7 +161,8 @@ def _read_plan_files(source: Path, site_plan: Path | None, has_standby: bool) ->
 
 
 def _hash_plan_files(sources: Sequence[Path], has_standby: bool) -> str:
-    ignored = {sources[0] / "traits.yml", *(folder / "departures.yml" for folder in sources)}
+    ignored = {sources[0] / "traits.yml", sources[0] / "findings.yml"}
+    ignored.update(folder / "departures.yml" for folder in sources)
     paths = [path for folder in sources for path in sorted(folder.rglob("*.yml")) if path not in ignored]
     texts = [path.read_bytes() for path in paths if has_standby or not path.name.startswith(f"{STANDBY_SECTION}-")]
     return short_hash(*texts)

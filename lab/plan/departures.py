@@ -11,12 +11,6 @@ from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.core.yamlfile import BilingualTextEntry, Seconds, read_and_validate_yaml
 
-# The replies of simulated staff who confirm a step without performing it.
-NO_DEPARTMENTS = _("not simulated: the lab does not know your departments")
-NO_INVOICES = _("no invoice numbers are simulated")
-SEQUENCES_NOT_RAISED = _("the listed sequences were not raised")
-NOT_PERFORMED_REPLIES = (NO_DEPARTMENTS, NO_INVOICES, SEQUENCES_NOT_RAISED)
-
 
 class DepartureKind(StrEnum):
     """How a rehearsal departs from the plan. An `omitted` entry applies only if no step was performed."""
@@ -33,7 +27,6 @@ class DepartureEntry(BilingualTextEntry):
     kind: DepartureKind
     wait_s: Seconds = Field(0, ge=0, description="The seconds that the step takes as written, if the plan gives them.")
     if_recorded: str = Field("", description="It applies only if the run's timeline has an entry of this kind.")
-    if_reply: str = Field("", description="It applies only if the simulated staff's reply to the step has this text.")
     sample_only: bool = Field(False, description="It applies only to the sample hospital.")
 
 

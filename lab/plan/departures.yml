@@ -36,11 +36,6 @@
   - kind: omitted
     en: The steps that restart the array and both servers were not performed.
     zh: 未执行重启磁盘阵列和两台服务器的各步骤。
-3.1-both-C:
-  - kind: changed
-    if_reply: restarted but presents no disk
-    en: The array is not restarted. The test only reports that the restart did not help.
-    zh: 没有重启磁盘阵列，测试程序只是报告重启无效。
 3.1-both-F:
   - kind: wait
     wait_s: 300

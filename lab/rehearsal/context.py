@@ -32,7 +32,7 @@ from lab.rehearsal.emergency.server import EmergencyServer
 from lab.rehearsal.final_reads import Rows
 from lab.rehearsal.host_checks import run_testinfra_checks
 from lab.rehearsal.ledger import StaffOperationRecorder
-from lab.rehearsal.people import ManualStepResponder
+from lab.rehearsal.people import REPAIRED, ManualStepResponder
 from lab.rehearsal.record import RunTimelineWriter
 from lab.rehearsal.sampler import DatabaseNodeSampler
 from lab.rehearsal.scenario import Scenario
@@ -427,7 +427,7 @@ class RunContext:
                 self.active_faults.remove((fault, server))
             detail = FaultDetail(fault=fault, host=", ".join(hosts))
             self.record.add_timeline_entry(Kind.HEAL, begin, detail, name=fault, until=self.record.now())
-        return "repaired"
+        return REPAIRED
 
     def heal_faults_and_power_on(self) -> None:
         """Heal all faults and power on the servers that are off."""

@@ -13,13 +13,14 @@ from lab.core.text import Text, _
 from lab.core.timing import TimingProfile
 from lab.core.yamlfile import read_and_validate_yaml
 from lab.plan.catalogue import EmergencyPlan, read_base_plan
-from lab.plan.departures import NOT_PERFORMED_REPLIES, DepartureEntry, DepartureKind
+from lab.plan.departures import DepartureEntry, DepartureKind
 from lab.plan.files import ProcedureFile
 from lab.plan.limits import Limits
 from lab.plan.procedure import Procedure
 from lab.rehearsal.scenario import Scenario
 from lab.results.checkers.checker import WITH_PEOPLE, get_run_purpose
 from lab.results.departures import LimitSource
+from lab.results.details import ReplyCode
 from lab.results.metadata import NOT_COMPARED, Departure, RunMetadata
 from lab.results.run_data import RunData
 
@@ -62,7 +63,7 @@ def _find_departures(plan: EmergencyPlan, run_data: RunData) -> Iterator[Departu
         yield from _list_known_departures(plan, run_data, procedure, procedure.id)
         if step.detail.status == "ok":
             yield from _list_known_departures(plan, run_data, procedure, step.clause)
-        if step.detail.said in NOT_PERFORMED_REPLIES:
+        if step.detail.reply_code == ReplyCode.NOT_PERFORMED:
             yield _make_departure(step.clause, DepartureKind.OMITTED, ONLY_CONFIRMED)
 
 
@@ -85,10 +86,9 @@ def _list_known_departures(
 
 
 def _select_entries(plan: EmergencyPlan, run_data: RunData, subject: str) -> Iterator[DepartureEntry]:
-    replies = " ".join(step.detail.said or "" for step in run_data.performed_steps if step.clause == subject)
     for entry in plan.own_departures.get(subject, plan.departures.get(subject, ())):
         is_recorded = not entry.if_recorded or run_data.timeline_entries(entry.if_recorded)
-        if is_recorded and entry.if_reply in replies and not (entry.sample_only and run_data.run.site):
+        if is_recorded and not (entry.sample_only and run_data.run.site):
             yield entry
 
 

@@ -18,7 +18,6 @@ from lab.core.problems import Problem, format_problem_lines, parse_problem_patte
 from lab.core.text import SEMICOLON, _
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.plan.departures import NO_INVOICES
 from lab.rehearsal.cluster_log import record_cluster_events
 from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.disk_array import DiskArray
@@ -27,6 +26,7 @@ from lab.rehearsal.emergency.server import EmergencyServer
 from lab.rehearsal.final_reads import connect_as_schema_owner, connect_as_system
 from lab.rehearsal.offline import OfflineWorkSimulation
 from lab.rehearsal.own_paper import PaperFormsSimulation
+from lab.rehearsal.people import NO_INVOICES, make_reply
 from lab.rehearsal.standby.sampler import dsn_on_management_network
 from lab.rehearsal.standby.site import StandbySite
 from lab.rehearsal.targets import Target, resolve_target_to_host_names
@@ -36,7 +36,7 @@ from lab.replica.docker.status import can_appserver_commit_transaction, http_get
 from lab.replica.faults.registry import get_fault_by_name, start_stopped_servers
 from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.provision import Lab
-from lab.results.details import FaultDetail
+from lab.results.details import FaultDetail, ReplyCode
 from lab.results.timeline import Kind
 from lab.services.standby.state import DR
 
@@ -383,6 +383,10 @@ class Hospital:
             raise StopTestBeforeRunbook
         self.context.variables |= variables
         self.context.run_procedure_playbook(procedure, steps)
+
+    def skip_step(self, reply: str) -> str:
+        """Return the reply for a manual step that the test does not perform. The report lists that departure."""
+        return make_reply(ReplyCode.NOT_PERFORMED, reply)
 
     def redirect_clients(self, *home_servers: Server, use: Server) -> str:
         """Redirect the clients of the application servers `home_servers` to the server `use`.

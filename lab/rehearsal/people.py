@@ -13,10 +13,30 @@ from typing import Any
 
 from lab.core.errors import StepFailed
 from lab.core.interruption import cancel_other_threads
-from lab.core.text import _
+from lab.core.text import Language, Text, _, local
+from lab.results.details import ReplyCode
 from lab.results.store import write_atomically
 
 StepHandler = Callable[[dict[str, Any]], str]
+
+
+class CodedReply(Text):
+    """A reply to a manual step that means more than "done"."""
+
+    code: ReplyCode
+
+
+def make_reply(code: ReplyCode, text: str) -> CodedReply:
+    """Return the text, with the code that checkers and reports read."""
+    reply = CodedReply(text, local(text, Language.ZH))
+    reply.code = code
+    return reply
+
+
+REPAIRED = make_reply(ReplyCode.REPAIRED, "repaired")
+NO_DEPARTMENTS = make_reply(ReplyCode.NOT_PERFORMED, _("not simulated: the lab does not know your departments"))
+NO_INVOICES = make_reply(ReplyCode.NOT_PERFORMED, _("no invoice numbers are simulated"))
+SEQUENCES_NOT_RAISED = make_reply(ReplyCode.NOT_PERFORMED, _("the listed sequences were not raised"))
 
 
 @dataclass

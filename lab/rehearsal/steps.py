@@ -11,9 +11,9 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.text import Text, _
 from lab.plan.clause import CLAUSE_ID
 from lab.plan.procedure import Procedure
-from lab.rehearsal.people import ManualStepResponder
+from lab.rehearsal.people import CodedReply, ManualStepResponder
 from lab.rehearsal.record import RunTimelineWriter
-from lab.results.details import BackupFigures, PlannedStopDetail, StepDetail
+from lab.results.details import BackupFigures, PlannedStopDetail, ReplyCode, StepDetail
 from lab.results.timeline import NO_DETAIL, Kind
 
 BACKUP = "logical_backup_figures"
@@ -112,6 +112,7 @@ class PlaybookStepRecorder:
             human=answer is not None,
             answered_by=answer["answered_by"] if answer else None,
             said=None if reply is None else str(reply),
+            reply_code=reply.code if isinstance(reply, CodedReply) else ReplyCode.DONE,
             backup=self._backup,
             repetition=self.repetition,
         )

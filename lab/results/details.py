@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+from enum import StrEnum
 from typing import Any
 
 from lab.results.records import ALWAYS_WRITTEN, Record
@@ -107,6 +108,14 @@ class BackupFigures(Record):
     missing: Sequence[str] = ()
 
 
+class ReplyCode(StrEnum):
+    """What the staff's reply to a manual step means. Its words are only shown, and decide nothing."""
+
+    DONE = "done"
+    REPAIRED = "repaired"
+    NOT_PERFORMED = "not-performed"
+
+
 @dataclass(frozen=True, kw_only=True)
 class StepDetail(Record):
     """A runbook step.
@@ -117,6 +126,7 @@ class StepDetail(Record):
         human: Whether a person had to confirm it.
         answered_by: Who confirmed it.
         said: That person's reply.
+        reply_code: What the reply means, as a `ReplyCode`. None in runs of 2.2 and older.
         backup: The figures of the backup that the step made.
         repetition: How often the test had already run this procedure on purpose.
     """
@@ -126,6 +136,7 @@ class StepDetail(Record):
     human: bool | None = None
     answered_by: str | None = None
     said: str | None = None
+    reply_code: str | None = None
     backup: BackupFigures | None = None
     repetition: int = 0
 

@@ -7,10 +7,14 @@ from collections import Counter
 import pytest
 
 from lab.core.settings import PROJECT
+from lab.core.text import Language
 from lab.plan.catalogue import read_emergency_plan
+from lab.plan.findings import read_plan_findings
 from lab.rehearsal.suites.session import collect_rehearsals
 
-ENGLISH, CHINESE = ((PROJECT / "docs" / page).read_text(encoding="utf-8") for page in ("findings.md", "zh/findings.md"))
+PAGES = {Language.EN: PROJECT / "docs/findings.md", Language.ZH: PROJECT / "docs/zh/findings.md"}
+ENGLISH = PAGES[Language.EN].read_text(encoding="utf-8")
+CHINESE = PAGES[Language.ZH].read_text(encoding="utf-8")
 CLAUSE = r"`((?:\d|dr-)[^`]+)`"
 COMMAND = r"(?m)^lab rehearse (.+)$"
 FIGURE = r"`[^`\n]+`|\d+(?:[-.,:]\d+)*"  # a clause counts as a whole, not as its digits
@@ -46,3 +50,25 @@ def test_the_summary_has_the_figures_of_each_finding() -> None:
     assert rows
     for row, finding in zip(rows, re.split(r"\n## (?=\d)", ENGLISH)[1:], strict=True):
         assert set(re.findall(FIGURE, row)) <= set(re.findall(FIGURE, finding)), row
+
+
+def render_page(language: Language) -> str:
+    """Return the page with the titles and proposals of findings.yml in its summary."""
+    page = PAGES[language].read_text(encoding="utf-8")
+    for finding in read_plan_findings():
+        row = rf"| {finding.number} | {finding.title.in_(language)} \1 {finding.proposal.in_(language)} |"
+        page = re.sub(rf"(?m)^\| {finding.number} \|[^|]+(\|.*\|)[^|\n]+\|$", row, page)
+    return page
+
+
+@pytest.mark.parametrize("language", PAGES)
+def test_the_page_follows_the_data(language: Language) -> None:
+    page = PAGES[language].read_text(encoding="utf-8")
+    assert page == render_page(language), "run `python -m tests.docs.test_findings`"
+    for finding, section in zip(read_plan_findings(), re.split(r"\n## (?=\d)", page)[1:], strict=True):
+        assert [name for name in finding.subjects if name not in section] == []
+
+
+if __name__ == "__main__":
+    for each, path in PAGES.items():
+        path.write_text(render_page(each), encoding="utf-8")

@@ -7,10 +7,7 @@ from tests.rehearsals.support.checks import PROGRAMS, assert_active, assert_pass
 
 pytestmark = rehearses("3.1-both-trigger")
 UNTIL_I = ("3.1-both-A..G", "3.1-both-I")
-
-
-def restart_in_vain() -> str:
-    return "the array was restarted but presents no disk: it needs the vendor"
+IN_VAIN = "the array presents no disk: it needs the vendor"
 
 
 @rehearses("3.1-both-A..H")
@@ -44,7 +41,8 @@ def test_lost_storage_falls_back_to_the_emergency_server(hospital: Hospital):
     with hospital.emergency_day() as day:
         hospital.inject("storage-lost", "pair")
         hospital.wait_for_outage()
-        hospital.run_runbook("3.1-both-nodes", {"3.1-both-C": restart_in_vain, "3.1-both-I": day.run_procedure})
+        steps = {"3.1-both-C": lambda: hospital.skip_step(IN_VAIN), "3.1-both-I": day.run_procedure}
+        hospital.run_runbook("3.1-both-nodes", steps)
     assert_active(hospital.active)
     assert running_programs(hospital.server("emergency-server")) == ()
 
@@ -64,6 +62,9 @@ def test_lost_storage_falls_back_to_paper(hospital: Hospital):
 
     hospital.inject("storage-lost", "pair")
     hospital.wait_for_outage()
-    steps = {"3.1-both-C": restart_in_vain, "3.1-both-I": lambda: day.run_procedure({"repair": repair})}
+    steps = {
+        "3.1-both-C": lambda: hospital.skip_step(IN_VAIN),
+        "3.1-both-I": lambda: day.run_procedure({"repair": repair}),
+    }
     hospital.run_runbook("3.1-both-nodes", steps, synchronise_patience="5")
     assert_active(hospital.active)

@@ -12,7 +12,6 @@ import oracledb
 from lab.core.errors import LabError, StepFailed
 from lab.core.text import _
 from lab.core.wait import wait_until
-from lab.plan.departures import NO_DEPARTMENTS
 from lab.rehearsal.context import RunContext, Step, Steps
 from lab.rehearsal.emergency.opened_copy import (
     ActivatedCopySummary,
@@ -22,6 +21,7 @@ from lab.rehearsal.emergency.opened_copy import (
 )
 from lab.rehearsal.emergency.server import EmergencyServer
 from lab.rehearsal.final_reads import Rows, connect_as_schema_owner
+from lab.rehearsal.people import NO_DEPARTMENTS
 from lab.rehearsal.steady_state import clear_cluster_failures
 from lab.replica.provision import Lab
 from lab.replica.site.database import read_keys_of_stored_requests

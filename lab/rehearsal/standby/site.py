@@ -10,8 +10,8 @@ from functools import cache, partial
 
 from lab.core.errors import LabError
 from lab.core.text import SEMICOLON, _
-from lab.plan.departures import SEQUENCES_NOT_RAISED
 from lab.rehearsal.context import RunContext, Steps
+from lab.rehearsal.people import REPAIRED, SEQUENCES_NOT_RAISED
 from lab.rehearsal.targets import Target
 from lab.replica.docker.standby import find_primary_site, make_broker_client
 from lab.replica.site.site import DATABASE
@@ -100,7 +100,7 @@ class StandbySite:
 
         def repair() -> str:
             self.context.heal_faults_and_power_on()
-            return "repaired"
+            return REPAIRED
 
         def compare() -> str:
             reply = self.context.standby_losses.compare_with_old_primary()

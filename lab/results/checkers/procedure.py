@@ -18,7 +18,7 @@ from lab.results.checkers.checker import (
     run_uses_offline_pcs_and_paper,
     uses_the_emergency_system,
 )
-from lab.results.details import AttemptDetail, PhaseDetail, StepDetail
+from lab.results.details import AttemptDetail, PhaseDetail, ReplyCode, StepDetail
 from lab.results.history import first_success_per_operation
 from lab.results.run_data import Row, RunData
 from lab.results.timeline import Kind, TimelineEntry
@@ -96,7 +96,7 @@ def _find_steps_out_of_order(steps: Iterable[TimelineEntry]) -> list[Text]:
 
 def _describe_false_repair_report(step: TimelineEntry[StepDetail], run_data: RunData) -> str:
     """Return an error message if a step reported "repaired" before the fault was removed, or else ""."""
-    if step.detail.said != "repaired":
+    if (step.detail.reply_code or step.detail.said) != ReplyCode.REPAIRED:  # older runs have only the word
         return ""
     injected = {mark.name for mark in run_data.timeline_entries(Kind.FAULT) if mark.time < step.time}
     healed = {mark.name for mark in run_data.timeline_entries(Kind.HEAL) if mark.time <= step.end}

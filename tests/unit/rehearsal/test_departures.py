@@ -13,7 +13,6 @@ from lab.core.errors import BadInput
 from lab.core.settings import make_settings
 from lab.core.topology import read_topology
 from lab.plan.catalogue import EmergencyPlan, read_base_plan, read_emergency_plan
-from lab.plan.departures import NO_DEPARTMENTS
 from lab.plan.findings import read_plan_findings
 from lab.plan.limits import Limits
 from lab.rehearsal.departures import add_plan_record
@@ -82,8 +81,8 @@ def test_a_wait_while_clients_are_served_lengthens_no_outage() -> None:
         ([step("3.1.1-D")], []),
         ([step("3.1.1-D"), make_entry(5, "clients_stopped")], ["changed"]),
         ([step("3.1-both-C")], []),
-        ([step("3.1-both-C", said="it was restarted but presents no disk")], ["changed"]),
-        ([step("3.2.1-J", said=NO_DEPARTMENTS)], ["omitted"]),
+        ([step("3.1-both-C", said="it was restarted but presents no disk")], []),
+        ([step("3.2.1-J", said="any words", reply_code="not-performed")], ["omitted"]),
         ([step("dr-switchover-A"), step("dr-switchover-B")], ["added"]),
     ],
 )
