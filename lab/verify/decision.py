@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -28,6 +29,7 @@ from lab.verify.series import (
     is_spoiled,
 )
 
+logger = logging.getLogger(__name__)
 GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
 APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")
 COLUMN_TOO_NARROW_ERRORS = ("ORA-01441", "ORA-12899")
@@ -114,6 +116,7 @@ class ChangeVerificationReport:
         """Add a run to a step. An overload that the change itself causes is no excuse for it."""
         step.series[series].append(run)
         if series == "after" and self.added_load:
+            logger.debug("an overload does not excuse this run: %s", self.added_load)
             step.after[-1] = replace(run, overloaded=False)
         for each in (self.latency, *self.compared):
             each.times_decide = not (self.outage_without_fault or is_spoiled(self.latency.before))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator
@@ -28,6 +29,7 @@ from lab.results.run_data import RunData, load_run_data
 from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Miss, Outcome, Verdict
 
+logger = logging.getLogger(__name__)
 ABORT, HEALTH, OUTAGE, WAIT = "completed", "steady-state", "outage", "wait"  # keys of `Measurement.failures`
 SPLIT_BRAIN = ("one-node-open", "one-primary", "storage-lock")
 MIN_PERIOD_S = 5.0  # over which the CPU pressure is taken
@@ -104,7 +106,11 @@ def measure(perform_run: Callable[[], RunResult]) -> Measurement:
     result = read_measurement(perform_run())
     # A playbook's error or a failed health check does not always say that a time-out caused it.
     is_in_doubt = ABORT in result.failures or HEALTH in result.failures
-    return replace(result, overloaded=True) if is_in_doubt and is_machine_busy() else result
+    if is_in_doubt and is_machine_busy():
+        logger.debug("the run counts as overloaded, because the machine is busy just after: %s", result.reason)
+        result = replace(result, overloaded=True)
+    logger.debug("outage %s s, overloaded: %s, failed: %s", result.outage_s, result.overloaded, list(result.failures))
+    return result
 
 
 def read_measurement(run: RunResult) -> Measurement:

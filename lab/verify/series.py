@@ -155,6 +155,18 @@ class StepComparison:
             return False
         return self._needs_run_with_change(max_runs) if series == "after" else self._needs_run_again()
 
+    def explain_repetition(self, series: Series) -> str:
+        """Say, for the log, why `needs_run` wants another run."""
+        if any(run.overloaded for run in self.series[series][-1:]):
+            return "the last run was overloaded"
+        if series == "before":
+            return "the baseline has too few runs"
+        if self.may_be_repaired:
+            return "the change may repair a failure"
+        if self.reason_to_reject:
+            return f"this must be confirmed: {self.reason_to_reject}"
+        return self.doubt or "the machine's speed may have changed since the first series"
+
     def prefix_with_new_oracle_error(self, reason: str) -> str:
         """Put an Oracle error before `reason`, if the clients got it repeatedly, and only with the change."""
         usual = {error for run in self.baseline for error in run.oracle_errors}

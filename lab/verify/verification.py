@@ -5,6 +5,7 @@ Only one replica works at a time, because two overload a machine with two cores.
 
 from __future__ import annotations
 
+import logging
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
@@ -74,6 +75,7 @@ from lab.verify.sides import (
 )
 from lab.verify.timeouts import describe_site_timeouts_above_rto, describe_timeouts_above_rto
 
+logger = logging.getLogger(__name__)
 UNINDEXED_KEY = _("the foreign key {} has no index: Oracle locks the whole table")
 ONLY_A_REPAIR = _("{}. A GO is possible only if the change repairs that. Otherwise press Ctrl-C")
 DURATION_NOTE = _("this usually takes {} minutes on two cores, and some more if the images have to be built")
@@ -219,6 +221,8 @@ def _count_needed_runs(
 ) -> Iterator[int]:
     """Yield the number of each further run that a series needs. It is also the seed of the run's patients."""
     while step.needs_run(series, report.programme.max_repetitions):
+        if step.series[series] or series == "again":
+            logger.debug("repeating %s: %s", step.name, step.explain_repetition(series))
         number = len(step.after if series == "after" else step.baseline) + 1
         say(_("== {}: {}, run {}").format(SERIES_NAMES[series], step.name, len(step.series[series]) + 1))
         yield number

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import time
 from collections.abc import Callable
 from contextlib import ExitStack, closing
@@ -31,6 +32,8 @@ from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import list_failed_queries
 from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome
+
+logger = logging.getLogger(__name__)
 
 
 class RetryableFailure(pytest.fail.Exception):  # type: ignore[misc,name-defined]
@@ -198,6 +201,8 @@ class RehearsalSuitePlugin:
             raise result.error
         __tracebackhide__ = False  # or pytest would remark that every frame is hidden
         retry = verdict.starved and not isinstance(result.error, BadInput)
+        if retry and len(attempts) == 1 and len(self.rehearsals[item].wanted) > 1:
+            logger.debug("repeating %s once: %s", self.rehearsals[item].name, verdict.findings[0].summary)
         raise (RetryableFailure if retry else pytest.fail.Exception)(text, pytrace=False)
 
     def pytest_unconfigure(self) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -29,6 +30,7 @@ from lab.results.summary import summarise_run
 from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
+logger = logging.getLogger(__name__)
 CHECKERS = collect_checkers(lab.results.checkers) | {
     name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
 }
@@ -60,11 +62,16 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
     findings = tuple(_with_failed_queries(run_checker(name, CHECKERS[name], run_data), run) for name in names)
     figures = _collect_verdict_metrics(run_data, findings)
     if has_no_fault := _has_stopped_before_fault(run_data):
+        logger.debug("the run ended before its fault, so only findings that may explain that count: %s", run.problem)
         findings = tuple(finding for finding in findings if _may_explain_early_stop(finding, run_data))
     findings = (*_findings_for_failed_assertion(run), *findings, *_findings_for_incomplete_run(run))
     outcome = Outcome.FAIL if not figures["operations"] else worst_outcome(finding.verdict for finding in findings)
     overload = None if run.crash else _explain_without_raising(run_data, findings)
-    outcome = Outcome.UNKNOWN if run.crash or overload else outcome
+    if not figures["operations"]:
+        logger.debug("the verdict is fail, because no operation of a client was acknowledged")
+    if excuse := overload.summary if overload else run.crash:
+        logger.debug("the verdict %s becomes unknown: %s", outcome, excuse)
+        outcome = Outcome.UNKNOWN
     return Verdict(
         procedure=run.procedure,
         trigger=run.trigger,
@@ -104,6 +111,7 @@ def _with_failed_queries(finding: Finding, run: RunMetadata) -> Finding:
     """Add the errors of the queries that a checker needed. It can still fail on the rest, but it cannot pass."""
     errors = run.failed_queries.get(finding.checker, ())
     if errors and finding.verdict is Outcome.PASS:
+        logger.debug("%s cannot pass, because a query failed: %s", finding.checker, errors[0])
         summary = _("checked only in part: {}").format(finding.summary)
         return replace(finding, verdict=Outcome.NOT_CHECKED, summary=summary, details=(*errors, *finding.details))
     return replace(finding, details=(*finding.details, *errors))

@@ -6,6 +6,7 @@ A checker of data or of split brain reports none, so its failure is never excuse
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from statistics import median
@@ -15,6 +16,7 @@ from lab.results.run_data import CpuSample, RunData
 from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Miss, Outcome
 
+logger = logging.getLogger(__name__)
 OVERLOAD = "overload"  # the id of the finding that gives the reason
 OVERLOAD_CPU_PRESSURE = 0.8
 MIN_ADDED_CORES = 0.5  # that a fault or a change must use to be the cause of an overload
@@ -40,12 +42,15 @@ def explain_by_overload(run_data: RunData, findings: Sequence[Finding]) -> Findi
         follows_abort = finding.checker == "steps-in-order" and run_data.run.problem
         if finding.verdict is Outcome.FAIL and not follows_abort:
             if not finding.misses:
+                logger.debug("%s has failed, and not by a missed time: no load excuses that", finding.checker)
                 return None
             misses += finding.misses
     if not misses and (given_up := run_data.run.timed_out_s) is not None:
         misses.append(Miss(max(0.0, given_up - LAST_WAIT_S), given_up))
     misses.sort(key=lambda miss: miss.end - miss.start, reverse=True)
     reasons = [explain_miss(run_data, miss) for miss in misses]
+    for miss, reason in zip(misses, reasons, strict=True):
+        logger.debug("the miss from %.1f to %.1f s: %s", miss.start, miss.end, reason or "not the machine's fault")
     return Finding(OVERLOAD, Outcome.UNKNOWN, reasons[0]) if reasons and all(reasons) else None
 
 

@@ -90,3 +90,9 @@ def test_missing_steps_are_excused_only_after_a_time_out(timed_out_s: float | No
     run = with_metadata(on_machine(sound_run(), 0, 60, SATURATED), problem="stopped", timed_out_s=timed_out_s)
     run = replace(run, timeline=tuple(mark for mark in run.timeline if mark.clause != "3.1-one-H"))
     assert compute_run_verdict(run).verdict is expected
+
+
+def test_the_log_says_why_a_verdict_was_changed(caplog: pytest.LogCaptureFixture) -> None:
+    with caplog.at_level("DEBUG", "lab"):
+        compute_run_verdict(on_machine(run_with_outage(60, "default", 0.9), 0, 300, SATURATED), ["outage"])
+    assert "the verdict fail becomes unknown: this machine's processors were saturated" in caplog.text
