@@ -6,12 +6,14 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from fnmatch import fnmatchcase
+from itertools import product
 from pathlib import Path
 from typing import Any
 
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import split_host_pattern
 from ansible.playbook.block import Block
+from ansible.playbook.handler import Handler
 from ansible.playbook.helpers import load_list_of_blocks
 from ansible.template import Templar, trust_as_template
 
@@ -30,6 +32,7 @@ FACTS = {
     "service_mgr": "systemd",
 }
 CHOICE = re.compile(r"""{{ *['"]([\w-]+)['"] if (?:(?! else ).)* else ['"]([\w-]+)['"] *}}""")
+TEMPLATE = re.compile(r"{[{%].*[%}]}")
 Variables = dict[str, Any]
 
 
@@ -45,12 +48,14 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
         self.unmatched_patterns: list[str] = []
         self._may_be_empty: list[str] = list(self._inventory.groups["all"].vars.get("lab_left_out", ()))
         self._filled_when_running: list[str] = []  # both lists have shell patterns for the names of groups
+        self._notified: list[str] = []  # shell patterns too
+        self._handlers: list[tuple[Any, Variables, tuple[str, ...]]] = []
 
     def list_tasks(self) -> Iterator[dict[str, Any]]:
         """Yield the module, arguments, place and target of each task, for each of its hosts and loop items.
 
-        A task is left out only if its `when` is certainly false. A value that depends on a task's result keeps its
-        `{{ }}`. Raises AnsibleError if the playbook cannot be read.
+        A task is left out only if its `when` is certainly false, and a handler if no listed task notifies it.
+        A value that depends on a task's result keeps its `{{ }}`. Raises AnsibleError if the playbook cannot be read.
         """
         facts_by_host: dict[Any, Variables] = {}
         for play in self._load_plays():
@@ -59,6 +64,22 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
                 facts = {"ansible_facts": FACTS, **{f"ansible_{name}": value for name, value in FACTS.items()}}
                 self._play, self._host, self._facts = play, host, facts_by_host.setdefault(host, facts)
                 yield from self._follow(blocks, {}, ())
+                yield from self._follow_notified_handlers()
+
+    def _follow_notified_handlers(self) -> Iterator[Variables]:
+        while due := [entry for entry in self._handlers if self._is_notified(entry[0])]:  # one may notify another
+            self._handlers = [entry for entry in self._handlers if not self._is_notified(entry[0])]
+            for entry in due:
+                yield from self._follow_task(*entry)
+        self._handlers.clear()
+        self._notified.clear()
+
+    def _is_notified(self, handler: Any) -> bool:
+        names = [handler.name or "", handler.get_name(), *_as_list(handler.listen)]
+        for name, notified in product(names, self._notified):
+            if name == notified or fnmatchcase(name, notified) or fnmatchcase(notified, TEMPLATE.sub("*", name)):
+                return True
+        return False
 
     def _list_hosts(self, play: Any) -> list[Any]:
         """Return a play's hosts, with None for those that are known only when it runs."""
@@ -96,21 +117,29 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
             if isinstance(task, Block):
                 yield from self._follow([*task.block, *task.rescue, *task.always], outer_items, parents)
             elif not task.implicit and "never" not in task.tags and task.get_path() not in parents:
-                known = self._context["variable_manager"].get_vars(self._play, self._host, task)
-                known |= {**self._facts, **outer_items, "ansible_search_path": task.get_search_path()}
-                if rules.strip_collection_prefix(task.action) == "group_by":  # also if its `when` is false here
-                    self._may_be_empty += _list_possible_names(str(task.args.get("key")))
-                for item in self._list_loop_items(task, known):
-                    if not any(self._is_false(condition, known | item) for condition in task.when):
-                        module = rules.strip_collection_prefix(self._fill_in(task.action, known | item))
-                        arguments = self._fill_in(task.args, known | item)
-                        place = f"{Path(task.get_path()).name}: {task.get_name()}"
-                        host = self._fill_in(task.delegate_to, known | item) or (self._host and self._host.name)
-                        yield {"module": module, "arguments": arguments, "place": place, "host": str(host or "")}
-                        included = []
-                        with suppress(AnsibleError):  # it can only be read when it runs; later tasks still count
-                            included = self._load_what_task_names(task, module, arguments)
-                        yield from self._follow(included, outer_items | item, (*parents, task.get_path()))
+                if isinstance(task, Handler):
+                    self._handlers.append((task, outer_items, parents))
+                else:
+                    yield from self._follow_task(task, outer_items, parents)
+
+    def _follow_task(self, task: Any, outer_items: Variables, parents: tuple[str, ...]) -> Iterator[Variables]:
+        known = self._context["variable_manager"].get_vars(self._play, self._host, task)
+        known |= {**self._facts, **outer_items, "ansible_search_path": task.get_search_path()}
+        if rules.strip_collection_prefix(task.action) == "group_by":  # also if its `when` is false here
+            self._may_be_empty += _list_possible_names(str(task.args.get("key")))
+        for item in self._list_loop_items(task, known):
+            if not any(self._is_false(condition, known | item) for condition in task.when):
+                module = rules.strip_collection_prefix(self._fill_in(task.action, known | item))
+                arguments = self._fill_in(task.args, known | item)
+                place = f"{Path(task.get_path()).name}: {task.get_name()}"
+                host = self._fill_in(task.delegate_to, known | item) or (self._host and self._host.name)
+                yield {"module": module, "arguments": arguments, "place": place, "host": str(host or "")}
+                for name in _as_list(self._fill_in(task.notify, known | item)):
+                    self._notified += [TEMPLATE.sub("*", str(part)) for part in _as_list(name)]
+                included = []
+                with suppress(AnsibleError):  # it can only be read when it runs; later tasks still count
+                    included = self._load_what_task_names(task, module, arguments)
+                yield from self._follow(included, outer_items | item, (*parents, task.get_path()))
 
     def _list_loop_items(self, task: Any, variables: Variables) -> list[Variables]:
         """Return the loop variable of each iteration. Without a loop, or if it is unknown, there is one iteration."""
@@ -161,7 +190,11 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
         return False
 
 
+def _as_list(value: Any) -> list[Any]:
+    return value if isinstance(value, list) else [value] if value else []
+
+
 def _list_possible_names(template: str) -> list[str]:
     """Return shell patterns for the names that a template can give, such as `uses_*` for `uses_{{ manager }}`."""
     choices = (CHOICE.sub(choice, template) for choice in (r"\1", r"\2"))
-    return [name.strip() for text in choices for name in re.sub(r"{[{%].*[%}]}", "*", text).split(",")]
+    return [name.strip() for text in choices for name in TEMPLATE.sub("*", text).split(",")]

@@ -98,8 +98,12 @@ FILES = {
     - set_fact: {chosen: fact}
     - {apt: {name: "{{ chosen }}", state: "{{ omit }}"}, when: result.changed}
     - {include_vars: "{{ item }}", with_first_found: [missing.yml, late.yml]}
-    - apt: {name: "{{ late }}"}
-  handlers: [{name: last, apt: {name: handler}}]
+    - {block: [apt: {name: "{{ late }}"}], notify: "to{{ 'pic' }}"}
+    - {command: date, when: false, notify: idle}
+  handlers:
+    - {name: idle, apt: {name: never}}
+    - {name: last, apt: {name: handler}}
+    - {name: first, listen: topic, set_fact: {a: b}, notify: "la{{ unknown }}"}
 - import_playbook: sub/p.yml
 """,
     "more.yml": "from_file: file",
