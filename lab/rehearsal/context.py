@@ -57,6 +57,7 @@ from lab.replica.faults import registry
 from lab.replica.playbook import run_playbook
 from lab.replica.provision import Lab
 from lab.replica.site.diagnosis import explain_timeout_with_connect_string
+from lab.replica.site.left_out import list_titles
 from lab.replica.site.site import DATABASE
 from lab.replica.workload.config import RedirectClientsMessage, WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
@@ -241,8 +242,9 @@ class RunContext:
         )
         parameters = WorkloadParameters(run=run, pace=vars(self.scenario.pace), groups=dict(config.areas))
         folder.update_run_json(lambda run: replace(run, parameters=parameters, reads=config.probed and not config.own))
-        if left_out := self.lab.hospital.read_left_out():
-            folder.update_run_json(lambda run: replace(run, left_out=[item.title for item in left_out]))
+        load = self.lab.hospital.read_schema_load()
+        left_out = list_titles(load.left_out)
+        folder.update_run_json(lambda run: replace(run, left_out=left_out, schema_notes=load.describe()))
         clients = WorkloadProcess(config, folder.log_folder / "desks.log", module=self.workload.module or module)
         self.clients = self.workload.start_or_reuse_clients(clients)
         if self.clients is clients and config.probed:

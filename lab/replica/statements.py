@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import logging
-import re
-from collections.abc import Iterable
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import oracledb
@@ -16,11 +15,8 @@ from lab.core.text import _
 from lab.services.dbclient.script import split_statements
 
 logger = logging.getLogger(__name__)
-PROGRAM = re.compile(
-    r"CREATE\s+(?:OR\s+REPLACE\s+)?(?:(?:FORCE|(?:NON)?EDITIONABLE)\s+)*"
-    r"(FUNCTION|PROCEDURE|TRIGGER|VIEW|PACKAGE|TYPE)\s+(BODY\s+)?(?:[\w$#\"]+\.)?(\"[^\"]+\"|[\w$#]+)",
-    re.IGNORECASE,
-)
+INVALID = """SELECT object_type, object_name FROM user_objects WHERE status = 'INVALID' AND object_name NOT LIKE 'BIN$%'
+  AND object_type IN ('FUNCTION', 'PROCEDURE', 'TRIGGER', 'VIEW', 'PACKAGE', 'PACKAGE BODY', 'TYPE', 'TYPE BODY')"""
 ERRORS = "SELECT type, name, line, text FROM user_errors WHERE attribute = 'ERROR' ORDER BY sequence DESC"
 
 
@@ -42,33 +38,28 @@ def format_sql_error_location(script: Path, statement: str) -> str:
     return f"{script.name}: {' '.join(mask_secrets(statement).split())[:60]}"
 
 
-def recompile_and_find_errors(
-    connection: oracledb.Connection, statements: Iterable[tuple[Path, str]]
-) -> dict[str, str]:
-    """Recompile the invalid PL/SQL units and views of the statements, and return the remaining errors.
+@contextmanager
+def require_nothing_newly_invalid(connection: oracledb.Connection, where: str) -> Iterator[None]:
+    """Raise StepFailed if the block leaves a program or view invalid. `where` names the file that it runs."""
+    invalid_before = find_invalid_objects(connection)
+    yield
+    for (kind, name), error in find_invalid_objects(connection).items():
+        if (kind, name) not in invalid_before:
+            raise StepFailed(error, where=_("{}: {} {} does not compile").format(where, kind, name))
 
-    `statements` are pairs of a file and a statement in it.
-    The result maps each object's name to its first error and its file name. Recompiling is needed
-    because an object may depend on another that was created later. Raises oracledb.Error.
+
+def find_invalid_objects(connection: oracledb.Connection) -> dict[tuple[str, str], str]:
+    """Recompile the schema's invalid programs and views. Return the first error of the rest, by kind and name.
+
+    An object may be invalid only because what it needs was created or changed later. Raises oracledb.Error.
     """
     with connection.cursor() as cursor:
-        invalid = {(kind, name) for kind, name, *_ in cursor.execute(ERRORS).fetchall()}
-        files = {program: script for program, script in _list_plsql_units(statements) if program in invalid}
-        for kind, name in files:
+        for kind, name in cursor.execute(INVALID).fetchall():
             object_type, _unused, body = kind.partition(" ")
             with suppress(oracledb.DatabaseError):
                 cursor.execute(f'ALTER {object_type} "{name}" COMPILE {body}')
-        rows = cursor.execute(ERRORS).fetchall()
-    template = _("{} ({}: {} {} does not compile, at its line {})")
-    return {
-        name: template.format(text.strip(), files[kind, name].name, kind, name, line)
-        for kind, name, line, text in rows
-        if (kind, name) in files
-    }
-
-
-def _list_plsql_units(statements: Iterable[tuple[Path, str]]) -> Iterable[tuple[tuple[str, str], Path]]:
-    for script, sql in statements:
-        if head := PROGRAM.match(sql):
-            name = head[3].strip('"') if '"' in head[3] else head[3].upper()
-            yield (head[1].upper() + (" BODY" if head[2] else ""), name), script
+        invalid = {(kind, name): "INVALID" for kind, name in cursor.execute(INVALID).fetchall()}
+        for kind, name, line, text in cursor.execute(ERRORS):
+            if not name.startswith("BIN$"):  # the recycle bin
+                invalid[kind, name] = _("{}, at its line {}").format(text.strip(), line)
+    return invalid

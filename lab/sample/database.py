@@ -14,14 +14,15 @@ from lab.plan.areas import HospitalArea
 from lab.replica.comparison import Contents, PossibleRowChanges
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.faults.fault import LabAccessForFaults
-from lab.replica.site.left_out import LeftOut
+from lab.replica.site.left_out import SchemaLoad
+from lab.replica.site.references import find_references
 from lab.replica.site.site import Site
 from lab.replica.snapshot import Snapshot, read_snapshot
 from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome, post_and_classify
 from lab.results.run_state import TableRows
 from lab.sample.his.audit import Row, diff_snapshots_with_related_rows, rows_for_final_state_file
 from lab.sample.operations import PATHS, REFERENCES
-from lab.sample.writes import OPENING_TABLES, RECOMPUTED, SampleRowChangeRules
+from lab.sample.writes import CASCADING_KEYS, DELETE_TRIGGERS, OPENING_TABLES, RECOMPUTED, SampleRowChangeRules
 from lab.services.emergency.tables import list_transaction_tables
 
 
@@ -49,9 +50,9 @@ class SampleDatabase:
     def prepare_schema(self, say: Say, *, recreate_outdated: bool) -> None:
         """Do nothing, because the sample hospital's schema and data already exist on the shared storage."""
 
-    def read_left_out(self) -> list[LeftOut]:
-        """Return nothing, because the sample's schema is loaded strictly."""
-        return []
+    def read_schema_load(self) -> SchemaLoad:
+        """Return an empty record, because the sample's schema is loaded strictly."""
+        return SchemaLoad()
 
     def check_operations(self, say: Say) -> None:
         """Skip the trial of the business operations, because the sample application has its own tests."""
@@ -84,7 +85,14 @@ class SampleDatabase:
 
     def tables_changed_by_activation(self, connection: oracledb.Connection) -> set[str]:
         """Return the names of the tables that may change when a database copy becomes the emergency system."""
-        return {*map(str.lower, list_transaction_tables(connection)), *OPENING_TABLES}
+        emptied = list_transaction_tables(connection)
+        with connection.cursor() as cursor:  # a schema change may add tables that follow these
+            followers = cursor.execute(CASCADING_KEYS).fetchall()
+            for table, body in cursor.execute(DELETE_TRIGGERS).fetchall():
+                followers += [(table, written) for written in find_references(body).written]
+        for table in emptied:  # the list grows
+            emptied.extend({child for parent, child in followers if parent == table}.difference(emptied))
+        return {*map(str.lower, emptied), *OPENING_TABLES}
 
     def columns_preserved_by_merge(self, connection: oracledb.Connection, copy: Contents) -> dict[str, set[str]]:
         """Return, for each table, the columns that the merge into the main database must copy unchanged."""

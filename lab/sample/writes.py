@@ -8,6 +8,9 @@ from lab.replica.comparison import GROUPED, Contents, PossibleRowChanges, Row
 from lab.sample.emergency.states import STATUS_ORDER
 
 OPENING_TABLES = ("queue_numbers", "emergency_openings", "emergency_sequences", "health_checks")
+CASCADING_KEYS = """SELECT p.table_name, c.table_name FROM user_constraints c
+  JOIN user_constraints p ON p.constraint_name = c.r_constraint_name WHERE c.delete_rule IN ('CASCADE', 'SET NULL')"""
+DELETE_TRIGGERS = "SELECT table_name, trigger_body FROM user_triggers WHERE triggering_event LIKE '%DELETE%'"
 RECOMPUTED = {"queue_no", "on_hand_after", "status"}  # by a merge or after it; the checker `right-data` judges them
 COUNTERS = ("next_no", "issued")
 STATUSES = {**STATUS_ORDER, "ADMISSIONS": ("ADMITTED", "DISCHARGED"), "WARD_ORDERS": ("ACTIVE", "ENDED")}

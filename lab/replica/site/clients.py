@@ -19,7 +19,7 @@ import oracledb
 
 from lab.core.privacy import mask_id_numbers_phones_emails
 from lab.replica.site.logon import SiteConnectionFactory, resolve_only_replica_names
-from lab.replica.site.operation import KEY, LEDGER
+from lab.replica.site.operation import DML, KEY, LEDGER
 from lab.replica.workload.__main__ import main
 from lab.replica.workload.arrivals import PatientArrivalGenerator
 from lab.replica.workload.client_pool import (
@@ -100,9 +100,11 @@ class HttpToSqlTransport(httpx.AsyncBaseTransport):
     async def _execute_operation(self, request: Request) -> Answer:
         async def work(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
             values = {**request.body, KEY: request.key}
+            rows = 0
             for statement, binds in self._statements[request.kind]:
                 await cursor.execute(statement, {name: values[name] for name in binds})
-            return {"values": values}  # stored with the key, for the merge from the emergency server
+                rows += cursor.rowcount if DML.match(statement) else 0
+            return {"values": values, "rows": rows}  # stored with the key, for the merge and for effects.py
 
         return await self._operations.run(request, work)
 

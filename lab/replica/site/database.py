@@ -6,13 +6,11 @@ without knowing anything of the schema.
 
 from __future__ import annotations
 
-import json
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import asdict, dataclass, field, replace
-from itertools import groupby
-from pathlib import Path
+from itertools import chain
 from typing import Any
 
 import httpx
@@ -26,8 +24,8 @@ from lab.replica.comparison import Contents, PossibleRowChanges
 from lab.replica.images.content import hash_values
 from lab.replica.large_tables import choose_summed_tables
 from lab.replica.site.dump import is_data_pump_file_name
-from lab.replica.site.export_runner import run_exported_statements
-from lab.replica.site.left_out import LeftOut, format_warnings, list_mentioned
+from lab.replica.site.effects import PROGRESS, OperationEffects
+from lab.replica.site.left_out import SchemaLoad, list_accepting_names, list_mentioned
 from lab.replica.site.locustfile import require_locustfile_works
 from lab.replica.site.operation import KEY, LEDGER, ClientOperation, read_sql_statements
 from lab.replica.site.reach import (
@@ -39,10 +37,16 @@ from lab.replica.site.reach import (
     read_plsql_source,
     snapshot_never_updated_columns,
 )
-from lab.replica.site.rows import fill_empty_tables
+from lab.replica.site.schema_load import (
+    LOAD_RULES,
+    SCHEMA,
+    DumpImporter,
+    load_schema,
+    read_schema_load,
+    store_schema_load,
+)
 from lab.replica.site.site import DATABASE, Site
 from lab.replica.snapshot import TABLES, Snapshot
-from lab.replica.statements import recompile_and_find_errors
 from lab.replica.workload.locust_users import LocustConfig
 from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome
 from lab.results.history import LOCUST, ClientRequestState
@@ -63,10 +67,6 @@ CREATE TABLE {LEDGER} (
 WRITE = f"INSERT INTO {LEDGER} (op_key, kind) VALUES (:1, :2)"
 KEY_COLUMNS = """SELECT LOWER(column_name) FROM user_cons_columns
   WHERE constraint_name IN (SELECT constraint_name FROM user_constraints WHERE constraint_type IN ('P', 'R'))"""
-# The kind of the rows that a finished load writes: one with the schema's hash, and one for each thing left out.
-SCHEMA = "(schema)"
-WRITE_LEFT_OUT = f"INSERT INTO {LEDGER} (op_key, kind, answer) VALUES (:1, '{SCHEMA}', :2)"
-READ_LEFT_OUT = f"SELECT answer FROM {LEDGER} WHERE kind = '{SCHEMA}' AND answer IS NOT NULL ORDER BY op_key"
 NO_SUCH_TABLE = 942
 MAX_ROWS = 1000  # rows fetched from any of the site's queries
 
@@ -91,7 +91,7 @@ class SiteDatabase:
     password: str = field(repr=False)
     administrator: str = field(repr=False)
     appservers: Mapping[str, str] = field(default_factory=dict)
-    load: Callable[[Path], tuple[list[str], list[LeftOut]]] = field(default=lambda _: ([], []))
+    load: DumpImporter = field(default=lambda _: ([], []))
     create_tables: Callable[[], None] | None = field(default=None, kw_only=True)
     alone: Callable[[], AbstractContextManager[None]] = nullcontext
     logon_config: Mapping[str, Any] = field(default_factory=dict)
@@ -184,34 +184,20 @@ class SiteDatabase:
                     _("Your application has started, but has created no table in the replica's database"),
                     todo=_("Check that `environment` in site.yml leads it there, and that `health` needs the database"),
                 )
-            left_out = []
-            for notes, items in self._load_schema_files(connection):
-                yield from notes
-                left_out += items
-            yield from format_warnings(left_out)
-            if self.site.rows:
-                yield _("{} rows made for its empty tables").format(fill_empty_tables(connection, self.site.rows))
+            load, messages = load_schema(connection, self.site, self.load)
+            yield from messages
             with connection.cursor() as cursor:
                 cursor.execute(TABLE)
-                for number, item in enumerate(left_out):
-                    values = asdict(replace(item, error=item.error[:200]))
-                    cursor.execute(WRITE_LEFT_OUT, [f"left-out-{number:06}", json.dumps(values)])
+                store_schema_load(cursor, load)
                 cursor.execute(WRITE, [version, SCHEMA])
             connection.commit()
 
-    def _load_schema_files(self, connection: oracledb.Connection) -> Iterator[tuple[list[str], list[LeftOut]]]:
-        for are_dumps, group in groupby(self.site.schema, is_data_pump_file_name):
-            if are_dumps:
-                yield from map(self.load, group)
-            else:
-                paths = set(group)
-                statements = [statement for statement in self.site.schema_statements if statement.path in paths]
-                yield run_exported_statements(connection, statements)
-
-    def read_left_out(self) -> list[LeftOut]:
-        """Read what the engine could not create when the schema was loaded. Raises StepFailed."""
+    def read_schema_load(self) -> SchemaLoad:
+        """Read how the schema was loaded, and what is left out. Raises StepFailed."""
         with self.connect() as connection, connection.cursor() as cursor:
-            return [LeftOut(**json.loads(values)) for (values,) in cursor.execute(READ_LEFT_OUT)]
+            if load := read_schema_load(cursor):
+                return load
+        raise StepFailed(_("An earlier release of the lab has loaded this schema"), todo=_("Run `lab reset`"))
 
     def check_operations(self, say: Say) -> None:
         """Test each transaction in the site's operations/ folder, then run the queries in its checks/ folder.
@@ -223,13 +209,14 @@ class SiteDatabase:
                 The message names the file.
         """
         say(_("trying your hospital's operations"))
-        left_out = self.read_left_out()
+        left_out = self.read_schema_load().left_out
         if problems := self.site.find_unmet_needs(left_out):
             raise BadInput(problems[0])
-        for name in sorted(set(map(str.upper, self.site.accept_missing)) - {item.name.upper() for item in left_out}):
+        known = {name.upper() for name in chain(*list_accepting_names(left_out))}
+        for name in sorted(set(map(str.upper, self.site.accept_missing)) - known):
             say(_("warning: site.yml: `accept_missing` has {}, which is not left out").format(name))
         try:
-            self._try_operations_and_checks(say)
+            self._try_operations_and_checks()
         except BadInput as error:
             texts = [sql or "" for file, sql in self.site.list_sql_by_file().items() if file in error.what]
             if suspects := list_mentioned(left_out, "\n".join([*texts, error.what, error.where])):
@@ -237,13 +224,7 @@ class SiteDatabase:
                 raise BadInput(error.what, where=error.where, todo=todo) from None
             raise
 
-    def _try_operations_and_checks(self, say: Say) -> None:
-        with self.connect() as connection:
-            invalid = recompile_and_find_errors(
-                connection, [(statement.path, statement.sql) for statement in self.site.schema_statements]
-            )
-        for problem in invalid.values():
-            say(_("warning: {}").format(problem))
+    def _try_operations_and_checks(self) -> None:
         values, errors = self.read_possible_bind_variable_values(), list[BadInput]()
         for operation in self.site.sql_operations:
             try:
@@ -251,8 +232,7 @@ class SiteDatabase:
                     operation, {name: drawn[0] for name, drawn in values[operation.name].items()}
                 )
             except BadInput as error:
-                named = re.findall(r"[\w$#]+", f"{error} {operation.statements}".upper())
-                errors.append(next((BadInput(invalid[name]) for name in named if name in invalid), error))
+                errors.append(error)
         if errors:
             first, *more = errors
             others = "".join(f"; {error.what}: {error.where}" for error in more)
@@ -388,27 +368,30 @@ class SiteDatabase:
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
         """Read the values of the columns that clients never update, to detect unexpected changes later."""
-        return snapshot_never_updated_columns(
-            connection, find_writable_tables_and_columns(connection, self.site.all_writers)
-        )
+        writable = find_writable_tables_and_columns(connection, self.site.all_writers)
+        effects = OperationEffects(connection, self.site.sql_operations)
+        return snapshot_never_updated_columns(connection, writable) | effects.snapshot()
 
     def compare_snapshots(
         self, before: Snapshot, after: Snapshot, requests: Sequence[Mapping[str, Any]]
     ) -> Mapping[str, TableCounts]:
         """Return, for each table, how many rows were removed and added between the two snapshots."""
+        before = {name: table for name, table in before.items() if name != PROGRESS}
         with self.connect() as connection:
             return count_table_changes(
                 before, after, find_writable_tables_and_columns(connection, self.site.all_writers)
             )
 
     def final_rows(self, before: Snapshot, after: Snapshot) -> dict[str, list[Mapping[str, Any]]]:
-        """Read the database's state at the end of a rehearsal. Both arguments are ignored.
+        """Read the database's state at the end of a rehearsal.
 
         Returns:
-            A dict with two lists. `operations` has the key and name of each committed operation.
-            `questions` has the results of the site's SQL checks.
+            A dict with three lists. `operations` has the key and name of each committed operation.
+            `questions` has the results of the site's SQL checks, and `effects` those of `OperationEffects.compare`.
         """
-        return {"operations": self._read_stored_operations(), "questions": list(self.run_sql_checks())}
+        rows = {"operations": self._read_stored_operations(), "questions": list(self.run_sql_checks())}
+        with self.connect() as connection:
+            return {**rows, "effects": OperationEffects(connection, self.site.sql_operations).compare(before, after)}
 
     def _read_stored_operations(self) -> list[Mapping[str, Any]]:
         # Read first: a SQL operation that commits between the two reads must not be taken for a locustfile's request.
@@ -443,7 +426,7 @@ def hash_schema(site: Site) -> str:
     """Return a hash of all that decides the site's initial schema and data."""
     dumps = [(dump.stat().st_size, dump.stat().st_mtime_ns) for dump in filter(is_data_pump_file_name, site.schema)]
     statements = [statement.sql for statement in site.schema_statements]
-    return hash_values(TABLE, site.rows, site.character_set, statements, dumps)
+    return hash_values(TABLE, LOAD_RULES, site.rows, site.character_set, statements, dumps)
 
 
 def read_keys_of_stored_requests(connection: oracledb.Connection, site: Site) -> list[str]:

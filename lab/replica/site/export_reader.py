@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import codecs
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
@@ -10,10 +11,9 @@ from functools import cached_property, lru_cache
 from itertools import pairwise
 from pathlib import Path
 
-from lab.core.errors import BadInput
 from lab.core.text import COMMA, _
 from lab.replica.site.operation import read_text_file
-from lab.services.dbclient.script import COMMENT_OR_STRING, STORED_CODE, split_statements
+from lab.services.dbclient.script import COMMAND, COMMENT_OR_STRING, STORED_CODE, split_statements
 
 FLAGS = re.IGNORECASE | re.DOTALL
 SCRIPT_SUFFIX = re.compile(
@@ -38,7 +38,8 @@ PARENTHESIS = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|[()]', FLAGS)
 # After a table's or an index's columns, only these clauses change what a session sees. All others are about storage.
 VISIBLE_CLAUSE = re.compile(
     r"\b(SELECT|WITH|EXTERNAL|INDEXTYPE|READ\s+ONLY|UNUSABLE|CONSTRAINT|PRIMARY|UNIQUE|COLLATION|ARCHIVAL"
-    r"|CREATE|ALTER|DROP|INSERT\s+INTO|COMMENT|GRANT)\b",  # or a semicolon is missing
+    r"|CREATE|ALTER|DROP|INSERT\s+INTO|COMMENT|GRANT|REVOKE|RENAME|TRUNCATE|MERGE"  # or a semicolon is missing
+    r"|UPDATE|DELETE(?!\s+ROWS)|BEGIN|DECLARE|CALL|EXEC(UTE)?)\b",
     FLAGS,
 )
 CALL = re.compile(r"@+|START\s", FLAGS)
@@ -85,6 +86,13 @@ ROW_MOVEMENT = re.compile(
 CHINESE_DATE = re.compile(r"(?i)(\bTO_(?:DATE|TIMESTAMP(?:_TZ)?)\('\d+- ?\d+\u6708[^']*',\s*'DD-MON-[^']*')\)")
 UTF16_MARKS = ("\udcff\udcfe", "\udcfe\udcff")
 UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
+THREE_BYTE_CHARACTER = re.compile(r"[\u2000-\ud7ff\uff00-\uffef]")  # in UTF-8: Chinese, its punctuation, and symbols
+NOT_LATIN = re.compile(r"[^\x00-\u017f]")
+ACCENTED_LETTERS = re.compile(
+    rb"(?<=[A-Za-z])[\x80-\xff]{1,2}(?![\x80-\xff])|(?<![\x80-\xff])[\x80-\xff](?=[A-Za-z]{2})"
+)
+TYPE_OID = re.compile(r"^\s*OID\s+'[0-9A-F]{32}'", FLAGS)
+PLACEHOLDER = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>\$\{{[\w.:-]+}})", FLAGS)
 PASSED_OVER = _("passed over ({})")
 NAMES_IN_NOTE = 5
 
@@ -160,6 +168,11 @@ class ExportedStatement:
         return None
 
     @property
+    def placeholders(self) -> list[str]:
+        """The placeholders of a migration tool, such as `${owner}`, outside strings and comments."""
+        return [token["name"] for token in PLACEHOLDER.finditer(self.sql) if token["name"]] if "${" in self.sql else []
+
+    @property
     def is_call(self) -> bool:
         """Whether this is SQL*Plus's command to run another script."""
         return bool(CALL.match(self.sql))
@@ -191,12 +204,13 @@ def normalize_name(name: str) -> str:
 
 def read_export(path: Path, character_set: str) -> list[ExportedStatement]:
     """Read a script in UTF-8, UTF-16 or the site's character set, or else in a guessed encoding. Raises BadInput."""
-    text = _decode_export(path, character_set)
-    if text is not None:
-        return list(_read_statements(path, text))
-    encoding = _guess_encoding(path)
-    statements = _read_statements(path, read_text_file(path, encoding, "replace"))
-    return [replace(statement, guessed_encoding=encoding) for statement in statements]
+    encoding, is_guess = choose_encoding(path, character_set)
+    codec = {"UTF-8": "utf-8-sig", "GBK": "gb18030"}.get(encoding, encoding)
+    statements = []
+    for statement in _read_statements(path, read_text_file(path, codec, "replace")):
+        matters = is_guess and not (statement.sql.isascii() or COMMAND.match(statement.sql))
+        statements.append(replace(statement, guessed_encoding=encoding) if matters else statement)
+    return statements
 
 
 def is_script(path: Path) -> bool:
@@ -215,7 +229,16 @@ def _guess_encoding(path: Path) -> str:
         characters = re.findall(r"[^\x00-\x7f]", read_text_file(path, usual_part, "replace"))
         if characters.count("\N{REPLACEMENT CHARACTER}") <= MAX_DAMAGED_SHARE * len(characters):
             return encoding
-    return "Windows-1252"
+    content = path.read_bytes()
+    accented = sum(map(len, ACCENTED_LETTERS.findall(content)))
+    is_chinese = 2 * accented < sum(byte > 127 for byte in content) and _can_decode(content, "gb18030")
+    return "GBK" if is_chinese else "Windows-1252"  # a name may have a character that GB2312 lacks
+
+
+def _can_decode(content: bytes, encoding: str) -> bool:
+    with suppress(UnicodeDecodeError):
+        return bool(content.decode(encoding))
+    return False
 
 
 @lru_cache(maxsize=10_000)  # a command reads its site several times
@@ -224,10 +247,11 @@ def _read_statements(path: Path, text: str) -> list[ExportedStatement]:
     line = 1
     previous = end = 0
     for sql in _split_export(text):
-        if (begin := text.find(sql, end)) >= 0:  # not an EXEC, which has been rewritten
+        written = sql.removeprefix("BEGIN ").removesuffix("; END;")  # an EXEC has been rewritten
+        if (begin := text.find(written, end)) >= 0:
             line += text.count("\n", previous, begin)
             previous = begin
-            end = begin + len(sql)
+            end = begin + len(written)
         statements += [ExportedStatement(path, part, line) for part in _adapt_statement(sql)]
     return statements
 
@@ -238,28 +262,32 @@ def _adapt_statement(sql: str) -> list[str]:
         return [table[1], f"ALTER TABLE {table[2]} ENABLE ROW MOVEMENT"] if table[3] else [table[1]]
     if re.match(r"CREATE\s+SEQUENCE\b", sql, FLAGS) and (head := HEAD.match(sql)):
         return [head[0] + DEFAULT_OF_SEQUENCE.sub("", sql[head.end() :])]
+    if (head := HEAD.match(sql)) and (head["kind"] or "").upper() == "TYPE":  # impdp's SQLFILE names its OID
+        return [head[0] + TYPE_OID.sub("", sql[head.end() :])]
     if sql[:6].upper() == "INSERT":
         return [CHINESE_DATE.sub(r"\1, 'NLS_DATE_LANGUAGE=''SIMPLIFIED CHINESE''')", sql)]
     return [sql]
 
 
-def _decode_export(path: Path, character_set: str) -> str | None:
-    """Return a script's text, or None if its encoding is unknown.
-
-    Tools write their headings in the PC's encoding, also above statements in UTF-8.
-    """
+def choose_encoding(path: Path, character_set: str) -> tuple[str, bool]:
+    """Return a script's encoding, and whether that is a guess. Raises BadInput."""
     text = read_text_file(path, errors="surrogateescape")
-    if not UNDECODED_BYTE.search(text):
-        return text
     if text.startswith(UTF16_MARKS):
-        return read_text_file(path, "utf-16")
-    sql = "".join(_split_export(text))
-    is_utf8 = not UNDECODED_BYTE.search(sql)
-    # A few words in GBK are valid UTF-8 too, but are then not Chinese.
-    if character_set == "ZHS16GBK" and not (is_utf8 and re.search(r"[\u4e00-\u9fff]", sql)):
-        with suppress(BadInput):
-            return read_text_file(path, "gb18030")
-    return text if is_utf8 else None
+        return "UTF-16", False
+    if UNDECODED_BYTE.search(text):  # tools write their headings in the PC's encoding, also above statements in UTF-8
+        text = "".join(_split_export(text))
+    if text.isascii():
+        return "UTF-8", False
+    content = path.read_bytes()
+    may_be_gbk = character_set == "ZHS16GBK" and _can_decode(content, "gb18030")
+    if UNDECODED_BYTE.search(text):
+        return ("GBK", False) if may_be_gbk else (_guess_encoding(path), True)
+    if content.startswith(codecs.BOM_UTF8):
+        return "UTF-8", False
+    if THREE_BYTE_CHARACTER.search(text):
+        return "UTF-8", may_be_gbk and _can_decode(content, "gb2312")
+    # Some words in GBK are valid UTF-8 too, but are then not Chinese.
+    return ("GBK", True) if may_be_gbk else ("UTF-8", bool(NOT_LATIN.search(text)) and _can_decode(content, "gb2312"))
 
 
 def _split_export(text: str) -> list[str]:

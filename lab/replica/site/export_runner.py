@@ -21,8 +21,9 @@ from lab.replica.site.export_reader import (
     format_notes,
     normalize_name,
 )
-from lab.replica.site.left_out import LeftOut, list_left_out
-from lab.replica.statements import ERRORS, recompile_and_find_errors
+from lab.replica.site.left_out import LeftOut, list_left_out, list_rejected
+from lab.replica.site.references import SchemaReferences
+from lab.replica.statements import find_invalid_objects
 from lab.services.dbclient.script import COMMAND, COMMENT_OR_STRING
 from standin.api import mistake
 
@@ -33,6 +34,7 @@ NO_SUCH_OBJECT = {942, 1418, 1434, 2289, 2441, 2443, 4042, 4043, 4080, 12003}
 NEEDS_ANOTHER_OBJECT = NO_SUCH_OBJECT | {902, 904, 1400, 2268, 2270, 2291, 3001, 4063, 4098, 6550}
 NO_SPACE = {257, 1114, 1536, 1652, 1653, 1654, 1658, 1659, 1691, 4030, 4031, 12953, 12954, 30036}
 ALREADY_EXISTS = {955, 1408, 2260, 2261, 2264, 2275}
+UNIMPLEMENTED = 3001
 NO_SUCH_COLUMN, NAME_IN_USE, NO_SUCH_TABLESPACE, ALREADY_NOT_NULL = 904, 955, 959, 1442
 
 TABLE = rf"(?:{NAME}\.)?({NAME})"
@@ -43,6 +45,9 @@ ONLY_NOT_NULL = re.compile(
 )
 COMPILE = re.compile(rf"ALTER\s+\w+\s+{TABLE}\s+COMPILE\b", FLAGS)
 EMPTY_TABLE = re.compile(r"(DELETE|TRUNCATE)\b(?!.*\bSELECT\b)", FLAGS)
+KEY_OR_INDEX = re.compile(
+    rf"(^CREATE\s+(?:UNIQUE\s+)?INDEX\s+(?:{NAME}\.)?|\bCONSTRAINT\s+)({NAME})(?=\s+(?:ON|PRIMARY|UNIQUE)\b)", FLAGS
+)
 TABLESPACE = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<clause>\bTABLESPACE\s+{NAME})', FLAGS)
 INDEX = re.compile(rf"CREATE\s+(UNIQUE\s+)?INDEX\s+{TABLE}\s+ON\s+{TABLE}\s*\(([^()]*)\)", FLAGS)
 INDEXES = """SELECT i.uniqueness, LISTAGG(c.column_name, ',') WITHIN GROUP (ORDER BY c.column_position)
@@ -52,19 +57,20 @@ INDEXES = """SELECT i.uniqueness, LISTAGG(c.column_name, ',') WITHIN GROUP (ORDE
 
 def run_exported_statements(
     connection: oracledb.Connection, statements: Sequence[ExportedStatement]
-) -> tuple[list[str], list[LeftOut]]:
+) -> tuple[list[str], list[LeftOut], list[LeftOut]]:
     """Run the statements and commit.
 
     Returns:
-        Notes on the statements that were passed over, changed or run later, and what is left out.
+        Notes on the statements that were passed over, changed or run later; what is left out;
+        and all statements that failed at their first attempt.
 
     Raises:
         StepFailed: The database has no space left.
     """
-    runner = _ExportRunner(connection)
+    runner = _ExportRunner(connection, SchemaReferences(statements, is_complete=True))
     left_out = runner.run_all(statements)
     connection.commit()
-    return list(format_notes(runner.notes)), left_out
+    return list(format_notes(runner.notes)), left_out, list_rejected(runner.first_errors)
 
 
 def predict_left_out(statements: Sequence[ExportedStatement]) -> list[LeftOut]:
@@ -96,26 +102,36 @@ class _Failure:
 
 @dataclass
 class _ExportRunner:
+    """`last_read` and `last_written` have, for each table, the position of the last statement that did so."""
+
     connection: oracledb.Connection
+    schema: SchemaReferences
+    first_errors: dict[ExportedStatement, str] = field(default_factory=dict)
+    positions: dict[ExportedStatement, int] = field(default_factory=dict)
+    last_read: dict[str, int] = field(default_factory=dict)
+    last_written: dict[str, int] = field(default_factory=dict)
     notes: list[tuple[ExportedStatement, str]] = field(default_factory=list)
     succeeded: set[str] = field(default_factory=set)
     failures: dict[ExportedStatement, _Failure] = field(default_factory=dict)
 
     def run_all(self, statements: Sequence[ExportedStatement]) -> list[LeftOut]:
-        for statement in statements:
-            if statement.guessed_encoding and not (statement.sql.isascii() or COMMAND.match(statement.sql)):
-                remark = _("read as {}, which is a guess (convert the file to UTF-8 if it is wrong)")
+        for position, statement in enumerate(statements):
+            self.positions[statement] = position
+            if statement.guessed_encoding:
+                remark = _("read as {}, which is a guess (if it is wrong, save the file as UTF-8 with a BOM)")
                 self.notes.append((statement, remark.format(statement.guessed_encoding)))
             if statement.replaces or (statement.verb == "DROP" and statement.kind):
                 self._forget_failed_definition(statement.subject)
             if failure := self._run(statement):
                 self.failures[statement] = failure
         self._retry_failures()
-        invalid = self._find_invalid_triggers(statements)
+        invalid = self._find_invalid_definitions(statements)
         for item in list_left_out(statements, invalid | self._list_errors()):
             if item.kind == "TRIGGER":  # an invalid one would block all writes to its table
                 self._execute(replace(statements[0], sql=f'DROP TRIGGER "{item.name}"'))
         self._retry_failures()
+        invalid = {statement: error for statement, error in invalid.items() if statement.kind == "TRIGGER"}
+        invalid |= self._find_invalid_definitions(statements)
         return list_left_out(statements, invalid | self._list_errors())
 
     def _list_errors(self) -> dict[ExportedStatement, str]:
@@ -141,41 +157,59 @@ class _ExportRunner:
                 if is_definition and statement in self.failures:
                     missing.add(statement.subject)
 
+    def _is_overtaken(self, statement: ExportedStatement) -> bool:
+        """Tell whether later statements have run, so that this one would now give other rows than in its place."""
+        read, written = self.schema.find_row_access(statement)
+        conflicts = [self.last_read.get(table, 0) for table in written]
+        conflicts += [self.last_written.get(table, 0) for table in read]
+        return max(conflicts, default=0) > self.positions[statement] and statement.verb != "CREATE"
+
+    def _note_row_access(self, statement: ExportedStatement) -> None:
+        read, written = self.schema.find_row_access(statement)
+        for tables, last in ((read, self.last_read), (written, self.last_written)):
+            for table in tables:
+                last[table] = max(last.get(table, 0), self.positions[statement])
+
     def _retry(self, statement: ExportedStatement) -> None:
+        if self._is_overtaken(statement):
+            return
         if failure := self._run(statement):
             self.failures[statement] = failure
         else:
             del self.failures[statement]
             self.notes.append((statement, _("run later, after what it refers to")))
 
-    def _find_invalid_triggers(self, statements: Sequence[ExportedStatement]) -> dict[ExportedStatement, str]:
+    def _find_invalid_definitions(self, statements: Sequence[ExportedStatement]) -> dict[ExportedStatement, str]:
+        errors = find_invalid_objects(self.connection)
         definitions = [statement for statement in statements if statement.verb == "CREATE"]
-        recompile_and_find_errors(self.connection, [(statement.path, statement.sql) for statement in definitions])
-        with self.connection.cursor() as cursor:
-            errors = {(kind, name): text for kind, name, _line, text in cursor.execute(ERRORS) if kind == "TRIGGER"}
         return {statement: errors[statement.subject] for statement in definitions if statement.subject in errors}
 
     def _run(self, statement: ExportedStatement) -> _Failure | None:
         reason = statement.reason_not_to_run
-        failure = None if reason else self._execute(statement)
-        for repair in (
-            self._use_default_tablespace,
-            self._remove_storage_clauses,
-            self._quote_index_columns,
-            self._rename_index_of_same_name,
-        ):
+        failure = None if reason else self._adapt_to_replica(self._execute(statement))
+        if failure:
+            self.first_errors.setdefault(statement, failure.message)
+        for repair in (self._remove_storage_clauses, self._quote_index_columns):
             failure = repair(failure) if failure else None
         if failure and not (reason := self._explain_harmless_error(failure)):
             return failure
         if reason:
             self.notes.append((statement, PASSED_OVER.format(reason)))
+        elif self.failures:
+            self._note_row_access(statement)
         return None
+
+    def _adapt_to_replica(self, failure: _Failure | None) -> _Failure | None:
+        """Repair what fails only here, and would not in production."""
+        for repair in (self._use_default_tablespace, self._rename_index_of_same_name, self._rename_new_index):
+            failure = repair(failure) if failure else None
+        return failure
 
     def _remove_storage_clauses(self, failure: _Failure) -> _Failure | None:
         shorter = failure.statement.without_storage_clauses()
         if not shorter or failure.code in ALREADY_EXISTS | NO_SUCH_OBJECT:
             return failure
-        if not (new_failure := self._execute(shorter)):
+        if not (new_failure := self._adapt_to_replica(self._execute(shorter))):
             self.notes.append((shorter, _("created without its clauses for storage and partitions")))
         return new_failure
 
@@ -202,13 +236,31 @@ class _ExportRunner:
         if failure.code != NAME_IN_USE or not head or "INDEX" in head[0].upper().split():
             return failure
         name = normalize_name(head["name"])
-        with self.connection.cursor() as cursor:
-            kinds = cursor.execute("SELECT object_type FROM user_objects WHERE object_name = :1", [name]).fetchall()
         renaming = replace(failure.statement, sql=f'ALTER INDEX "{name}" RENAME TO "{name}_IX"')
-        if kinds != [("INDEX",)] or self._execute(renaming):
+        if self._list_kinds(name) != ["INDEX"] or self._execute(renaming):
             return failure
         self.notes.append((failure.statement, _("an index or key of the same name got the suffix _IX")))
         return self._execute(failure.statement)
+
+    def _rename_new_index(self, failure: _Failure) -> _Failure | None:
+        """Give another name to a new key or index that is named like a table, for the same reason."""
+        statement = failure.statement
+
+        def add_suffix(token: re.Match[str]) -> str:
+            name = normalize_name(token[2])
+            is_taken = statement.subject == ("TABLE", name) or set(self._list_kinds(name)) - {"INDEX"}
+            return f'{token[1]}"{name}_IX"' if is_taken else token[0]
+
+        may_be_taken = failure.code in (NAME_IN_USE, UNIMPLEMENTED)
+        if not may_be_taken or (sql := KEY_OR_INDEX.sub(add_suffix, statement.sql)) == statement.sql:
+            return failure
+        self.notes.append((statement, _("an index or key of the same name got the suffix _IX")))
+        return self._execute(replace(statement, sql=sql))
+
+    def _list_kinds(self, name: str) -> list[str]:
+        with self.connection.cursor() as cursor:
+            cursor.execute("SELECT object_type FROM user_objects WHERE object_name = :1", [name])
+            return [kind for (kind,) in cursor]
 
     def _execute(self, statement: ExportedStatement) -> _Failure | None:
         logger.debug("%s: %s %s %s", statement.place, statement.verb, *statement.subject)

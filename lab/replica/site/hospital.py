@@ -18,7 +18,7 @@ from lab.replica.faults.fault import LabAccessForFaults
 from lab.replica.site.application_servers import let_application_create_schema, temporarily_stop_application
 from lab.replica.site.database import SiteDatabase
 from lab.replica.site.dump import find_active_container, import_dump
-from lab.replica.site.left_out import LeftOut
+from lab.replica.site.left_out import SchemaLoad
 from lab.replica.site.loader import read_site
 from lab.replica.site.locustfile import build_locust_config
 from lab.replica.site.logon import build_logon_config
@@ -52,8 +52,8 @@ class HospitalDatabase(Protocol):
             LabError: The schema cannot be created.
         """
 
-    def read_left_out(self) -> list[LeftOut]:
-        """Read what the engine could not create when the schema was loaded. Raises StepFailed."""
+    def read_schema_load(self) -> SchemaLoad:
+        """Read how the schema was loaded, and what is left out. Raises StepFailed."""
 
     def check_operations(self, say: Say) -> None:
         """Test each type of transaction that the simulated clients will run. Raise LabError if one fails."""

@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 
+from lab.core.digest import short_hash
 from lab.core.text import COMMA, _, escaped
 from lab.replica.site.export_reader import FLAGS, ExportedStatement
 from lab.replica.site.references import (
     CODE_KINDS,
     RELATION_KINDS,
+    ROW_KINDS,
     SchemaReferences,
     find_references,
     list_altered_tables,
@@ -21,9 +24,9 @@ from lab.replica.site.references import (
 NEEDS = _("it needs {}")
 # Statements without which a table behaves differently for its writers.
 AFFECTS_WRITES = re.compile(r"(CREATE|ALTER|DROP) (TABLE|TRIGGER|CONSTRAINT)|INSERT|UPDATE|DELETE|TRUNCATE")
-ROW_KINDS = ("INSERT", "UPDATE", "DELETE", "TRUNCATE", "MERGE", "BEGIN", "DECLARE")
 ANY_TABLE = _("a table")  # in `LeftOut.tables`, if they are unknown
 DEFINE = re.compile(r"(?:DEF|DEFINE|ACC|ACCEPT)\s+(\w+)", FLAGS)
+CREATE_TABLE = re.compile(r"CREATE\s+(GLOBAL\s+TEMPORARY\s+)?TABLE\b", FLAGS)
 UNIQUE_INDEX = re.compile(r"CREATE\s+UNIQUE\b", FLAGS)
 
 
@@ -37,6 +40,8 @@ class LeftOut:
         place: The file and line of the first such statement.
         error: The engine's error; empty if the cause is `needs`, the title of something else that is left out.
         tables: The tables that exist, but lack a trigger, a constraint, a column or rows because of this.
+        count: The number of statements. Only INSERTs of one file, table and error are counted together.
+        digest: What identifies such a statement wherever it stands.
     """
 
     kind: str
@@ -45,6 +50,8 @@ class LeftOut:
     error: str = ""
     needs: str = ""
     tables: Sequence[str] = ()
+    count: int = 1
+    digest: str = ""
 
     @property
     def title(self) -> str:
@@ -53,7 +60,10 @@ class LeftOut:
 
     def describe(self) -> str:
         """Return the title, the place and the cause in one line."""
-        return escaped(_("{} ({}: {})").format(self.title, self.place, self.error or NEEDS.format(self.needs)))
+        cause = self.error or NEEDS.format(self.needs)
+        if self.count > 1:
+            cause = _("{}; {} statements").format(cause, self.count)
+        return escaped(_("{} ({}: {})").format(self.title, self.place, cause))
 
     def is_used_by(self, sql: str) -> bool:
         """Tell whether the SQL refers to this object. A column of the same name does not count."""
@@ -63,6 +73,40 @@ class LeftOut:
         return self.kind in CODE_KINDS and self.name in references.programs
 
 
+@dataclass
+class SchemaLoad:
+    """How a site's `schema/` was loaded.
+
+    Attributes:
+        rejected: Each statement that failed as it was written, even if the lab then repaired or passed over it.
+        tables: The number of tables that were created.
+        guessed_encodings: For each file whose encoding was not certain, the one in which it was read.
+    """
+
+    left_out: list[LeftOut] = field(default_factory=list)
+    rejected: list[LeftOut] = field(default_factory=list)
+    tables: int = 0
+    guessed_encodings: dict[str, str] = field(default_factory=dict)
+
+    def describe_tables(self) -> str:
+        """Return how many of the schema's tables exist, as "N of M tables"."""
+        missing = {item.name for item in self.left_out if item.kind == "TABLE"}
+        return _("{} of {} tables were loaded").format(self.tables, self.tables + len(missing))
+
+    def describe(self) -> list[str]:
+        """Return what a verdict must say about this load, besides the titles of what is left out."""
+        notes = [self.describe_tables()] if self.left_out else []
+        for encoding in dict.fromkeys(self.guessed_encodings.values()):
+            files = [escaped(file) for file, guess in self.guessed_encodings.items() if guess == encoding]
+            notes.append(_("read as {}, which is a guess: {}").format(encoding, COMMA.join(files)))
+        return notes
+
+
+def list_rejected(errors: Mapping[ExportedStatement, str]) -> list[LeftOut]:
+    """List these failed statements, without what depends on them."""
+    return _count_repetitions(_make_item(statement, error=error) for statement, error in errors.items())
+
+
 def list_left_out(statements: Sequence[ExportedStatement], errors: Mapping[ExportedStatement, str]) -> list[LeftOut]:
     """List what is missing because some of the statements failed with `errors`, and all that depends on it."""
     remaining = _without_replaced_definitions(statements, errors)
@@ -70,8 +114,6 @@ def list_left_out(statements: Sequence[ExportedStatement], errors: Mapping[Expor
     items: dict[ExportedStatement, LeftOut] = {}
     for statement in filter(errors.__contains__, remaining):
         items[statement] = _make_item(statement, error=errors[statement], exists=statement.subject in created)
-        if _has_unknown_effect(statement, statements):
-            items[statement] = replace(items[statement], tables=[ANY_TABLE])
     candidates = [statement for statement in remaining if statement.verb == "CREATE" or statement in errors]
     causes = list({item.title: item for item in items.values() if item.kind in RELATION_KINDS | CODE_KINDS}.values())
     for cause in causes:  # the list grows
@@ -85,10 +127,38 @@ def list_left_out(statements: Sequence[ExportedStatement], errors: Mapping[Expor
                 if statement not in items:
                     causes.append(item)
                 items[statement] = item
-    first_by_title: dict[str, LeftOut] = {}
-    for item in sorted(items.values(), key=lambda item: bool(item.needs)):
-        first_by_title.setdefault(item.title, item)
-    return list(first_by_title.values())
+    if items:
+        _add_affected_tables(items, statements)
+    return _count_repetitions(sorted(items.values(), key=lambda item: bool(item.needs)))
+
+
+def _count_repetitions(items: Iterable[LeftOut]) -> list[LeftOut]:
+    counted: dict[tuple[str, str], LeftOut] = {}
+    for item in items:
+        key = (item.place.partition(":")[0], item.digest)
+        counted[key] = replace(counted[key], count=counted[key].count + 1) if key in counted else item
+    return list(counted.values())
+
+
+def _add_affected_tables(items: dict[ExportedStatement, LeftOut], statements: Sequence[ExportedStatement]) -> None:
+    """Add the tables that a failed statement would have filled through programs, triggers or later copies."""
+    schema = SchemaReferences(statements, is_complete=True)
+    tables_by_digest: dict[str, set[str]] = {}
+    for statement in statements:
+        item = items.get(statement)
+        if item and _has_unknown_effect(statement, statements):
+            items[statement] = replace(item, tables=[ANY_TABLE])
+        elif item and item.kind in ROW_KINDS and item.digest not in tables_by_digest:
+            reached = schema.follow(statement.sql)
+            tables = {*item.tables, *reached.written}
+            tables_by_digest[item.digest] = tables if tables or reached.is_complete else {ANY_TABLE}
+        elif not item and tables_by_digest:
+            read, written = schema.find_row_access(statement)
+            for tables in filter(read.intersection, tables_by_digest.values()):
+                tables.update(written)
+    for statement, item in items.items():
+        if item.digest in tables_by_digest:
+            items[statement] = replace(item, tables=sorted(tables_by_digest[item.digest]))
 
 
 def _has_unknown_effect(statement: ExportedStatement, statements: Iterable[ExportedStatement]) -> bool:
@@ -132,7 +202,35 @@ def _make_item(statement: ExportedStatement, *, error: str = "", needs: str = ""
             tables.add(name)
     if not is_missing:
         kind = action if statement.verb in ("CREATE", "ALTER", "DROP") else statement.verb
-    return LeftOut(kind, name or statement.place.rpartition("/")[2], statement.place, error, needs, sorted(tables))
+    if not name and CREATE_TABLE.match(statement.sql):
+        kind = "TABLE"
+    identity = f"{name} {error[:9]}" if statement.verb == "INSERT" and name else " ".join(statement.sql.split())
+    digest = short_hash(identity.encode(errors="replace"))
+    name = name or statement.place.rpartition("/")[2]
+    return LeftOut(kind, name, statement.place, error, needs, sorted(tables), digest=digest)
+
+
+def list_titles(left_out: Sequence[LeftOut]) -> list[str]:
+    """Return a short title for each thing that is left out. Equal titles get their places."""
+    times = Counter(item.title for item in left_out)
+    titles = []
+    for item in left_out:
+        title = f"{item.title} ({item.place})" if times[item.title] > 1 else item.title
+        titles.append(f"{title} \N{MULTIPLICATION SIGN}{item.count}" if item.count > 1 else title)
+    return titles
+
+
+def list_accepting_names(left_out: Sequence[LeftOut]) -> list[list[str]]:
+    """Return, for each item, the names in `accept_missing` that accept it and nothing else; the best comes first."""
+    times = Counter(item.name for item in left_out if item.tables)
+    places = Counter[str]()
+    names = []
+    for item in left_out:
+        place = item.place.removeprefix("schema/")
+        places[place] += 1
+        place += f"#{places[place]}" if places[place] > 1 else ""
+        names.append([item.name, place] if times[item.name] <= 1 else [place])
+    return names
 
 
 def format_warnings(left_out: Iterable[LeftOut]) -> list[str]:
@@ -159,20 +257,21 @@ def find_unmet_needs(
             yield message.format(file, needed[-1].describe())
             continue
         read = set[str]().union(*map(list_words, reached.texts))
-        gaps = []
-        for item in left_out:
+        gaps = {}
+        for item, names in zip(left_out, list_accepting_names(left_out), strict=True):
             tables = set(item.tables) - missing_tables
             if sql is not None and reached.is_complete and ANY_TABLE not in tables:
                 # A check on a table that lacks rows could pass only because of that.
                 tables &= (reached.written | read) if item.kind in ROW_KINDS else reached.written
-            if tables and item.name.upper() not in accepted:
-                gaps.append(item)
+            if tables and accepted.isdisjoint(map(str.upper, names)):
+                gaps[names[0]] = item
         if gaps:
-            names = ", ".join(dict.fromkeys(item.name for item in gaps))
+            tables = set[str]().union(*(item.tables for item in gaps.values()))
+            lacking = COMMA.join(item.describe() for item in gaps.values())
             message = _(
                 "{}: it may use {}, which lacks {}. Correct that, or write `accept_missing: [{}]` into site.yml"
             )
-            yield message.format(file, COMMA.join(gaps[0].tables), gaps[0].describe(), escaped(names))
+            yield message.format(file, COMMA.join(sorted(tables)), lacking, escaped(", ".join(gaps)))
 
 
 def list_mentioned(left_out: Iterable[LeftOut], text: str) -> list[LeftOut]:

@@ -22,7 +22,7 @@ from lab.replica.site.application import SiteApplicationSettings
 from lab.replica.site.connection import load_site_connection
 from lab.replica.site.dump import DUMP, is_data_pump_file_name, require_safe_importable_dump
 from lab.replica.site.export_order import list_skipped_migrations, order_statements, sort_schema_files
-from lab.replica.site.export_reader import ExportedStatement, is_script, read_export, remap_owner
+from lab.replica.site.export_reader import ExportedStatement, choose_encoding, is_script, read_export, remap_owner
 from lab.replica.site.export_runner import predict_left_out
 from lab.replica.site.left_out import LeftOut
 from lab.replica.site.locust_imports import find_import_problems, parse_python_file
@@ -144,6 +144,7 @@ class _SiteLoader:
                 standby, rto_s = values.get("standby", False), values.get("limits", {}).get("rto_s", DEFAULT_RTO_S)
                 connection = load_site_connection(self.folder, **section, has_standby=standby, rto_s=rto_s)
         workload = self._load_workload(values.pop("workload", None))
+        self._refuse_ambiguous_sql_files(character_set)
         schema = tuple(self._list_schema_files())
         statements = self._load_schema(schema, character_set, values.get("owner", ""), values.get("exported", ""))
         return Site(
@@ -248,9 +249,27 @@ class _SiteLoader:
                 scripts[path] = read_export(path, character_set)
         statements, problems = order_statements(self.folder / "schema", scripts)
         self.problems += problems
+        self._refuse_placeholders(statements)
         if owner:
             statements = list(self._mark_other_accounts(statements, owner, exported))
         return remap_owner(statements, exported, owner) if exported else statements
+
+    def _refuse_placeholders(self, statements: Iterable[ExportedStatement]) -> None:
+        places: dict[str, str] = {}
+        for statement in statements:
+            for name in statement.placeholders:
+                if not statement.reason_not_to_run and statement.verb not in ("GRANT", "REVOKE"):
+                    places.setdefault(name, statement.place)
+        message = _("{}: the lab has no value for {}. Replace it with its value in all files of schema/")
+        self.problems += [message.format(place, name) for name, place in places.items()]
+
+    def _refuse_ambiguous_sql_files(self, character_set: str) -> None:
+        """Record a problem for each file that must be UTF-8, and is probably GBK although it can be read."""
+        for folder in ("operations", "checks", "emergency") if character_set == "ZHS16GBK" else ():
+            for path in sorted(self.folder.glob(f"{folder}/*.[sS][qQ][lL]")):
+                with self._record_errors_for_file(f"{folder}/{path.name}"):
+                    if choose_encoding(path, character_set) == ("GBK", True):
+                        raise BadInput(_("it may be GBK or UTF-8"), todo=_("Save it as UTF-8 with a BOM"))
 
     def _mark_other_accounts(
         self, statements: Sequence[ExportedStatement], owner: str, exported: str

@@ -18,6 +18,7 @@ from lab.services.dbclient.script import COMMAND, split_statements
 HEAD = re.compile(r"\s*/\*(.*?)\*/", re.DOTALL)
 BIND = re.compile(r"--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|\"[^\"]*\"|(?<!:):([^\W\d_]\w*)", re.DOTALL)
 QUERY = re.compile(r"(SELECT|WITH)\b", re.IGNORECASE)
+DML = re.compile(r"\s*(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)
 FORBIDDEN_STATEMENT = re.compile(
     r"(COMMIT|ROLLBACK|CREATE|ALTER|DROP|TRUNCATE|RENAME|GRANT|REVOKE|COMMENT)\b", re.IGNORECASE
 )
@@ -37,6 +38,7 @@ class ClientOperation:
         statements: The SQL statements, each paired with the names of its bind variables.
         paper: The staff role that records the operation on paper during an outage, if any.
         title: The title of the paper form.
+        writes: False if it need not change a row, although it can.
     """
 
     name: str
@@ -45,6 +47,7 @@ class ClientOperation:
     statements: tuple[tuple[str, tuple[str, ...]], ...] = ()
     paper: str = ""
     title: str = ""
+    writes: bool = True
 
     @property
     def is_http(self) -> bool:
@@ -59,6 +62,7 @@ class SqlFileHeader(StrictYamlModel):
     binds: dict[str, Any] | None = None
     paper: str = ""
     title: str = ""
+    writes: bool = True
 
     @property
     def bind_sources_by_lowercase_name(self) -> dict[str, Any]:
@@ -91,6 +95,7 @@ def _read_sql_operation(path: Path) -> ClientOperation:
         statements,
         paper=values.paper,
         title=values.title,
+        writes=values.writes,
     )
 
 

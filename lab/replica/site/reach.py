@@ -11,7 +11,7 @@ import oracledb
 
 from lab.replica.comparison import DEFINITIONS, SEQUENCES, PossibleRowChanges
 from lab.replica.large_tables import choose_summed_tables, read_group_sums
-from lab.replica.site.operation import LEDGER, ClientOperation
+from lab.replica.site.operation import DML, LEDGER, ClientOperation
 from lab.replica.snapshot import NO_TABLE, TABLES, Snapshot, TableSnapshot, read_snapshot
 from lab.results.run_state import TableCounts
 from lab.services.emergency.row_hash import read_columns
@@ -26,7 +26,6 @@ SELECT object_name, object_type FROM user_objects WHERE object_type IN ('VIEW', 
 REMARKS = re.compile(r"--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|\"", re.DOTALL)
 TARGET = r"(?=\s+(?:[\w$#]+\.)?([\w$#]+))"
 INSERT = re.compile(r"\s*insert\s+into\s+([\w$#]+)\s*\(([^()]*)\)\s*values\s*\((.*)\)\s*", re.DOTALL)
-DML = re.compile(r"\s*(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)
 UNREADABLE = re.compile(r"EXECUTE\s+IMMEDIATE|DBMS_SQL|\bWRAPPED\b|SET\s+ROW\b|\b(UPDATE|DELETE(\s+FROM)?|INTO)\s*\(")
 
 

@@ -13,6 +13,8 @@ from lab.services.dbclient.script import COMMENT_OR_STRING
 
 RELATION_KINDS = {"TABLE", "VIEW", "MATERIALIZED VIEW", "SYNONYM"}
 CODE_KINDS = {"FUNCTION", "PROCEDURE", "PACKAGE", "PACKAGE BODY", "TYPE", "TYPE BODY", "SEQUENCE", "SYNONYM"}
+ROW_KINDS = ("INSERT", "UPDATE", "DELETE", "TRUNCATE", "MERGE", "BEGIN", "DECLARE", "CALL")
+SELECT = re.compile(r"\bSELECT\b", FLAGS)
 REMARK = re.compile(rf'(?P<name>"[^"]*")|{COMMENT_OR_STRING}', FLAGS)
 OBJECT = rf"(?:{NAME}\s*\.\s*)?({NAME})"
 WRITTEN = re.compile(
@@ -126,6 +128,20 @@ class SchemaReferences:
                 self._run_on_write[name] += [f'UPDATE "{table}"' for table in find_references(sql).relations]
             if kind.endswith("VIEW") or kind in CODE_KINDS:
                 self._run_on_use[name].append(sql)
+
+    def find_row_access(self, statement: ExportedStatement) -> tuple[set[str], set[str]]:
+        """Return the tables on whose rows a statement's result depends, and those whose rows it writes."""
+        own = {statement.subject[1]} if statement.kind in ("TABLE", "MATERIALIZED VIEW") else set()
+        has_query = bool(own and SELECT.search(statement.sql))
+        if statement.verb == "INSERT" and own and not has_query:  # most of an export, so it must be quick
+            return set(), own
+        if statement.verb not in ROW_KINDS and not (statement.verb == "CREATE" and has_query):
+            return set(), set()
+        reached = self.follow(statement.sql)
+        read = set[str]().union(*(find_references(text).relations for text in reached.texts))
+        if statement.verb == "INSERT":
+            read -= own - _find_names(READ, statement.sql)
+        return read, reached.written | own
 
     def follow(self, sql: str) -> ReachedCode:
         """Return all that the SQL can run. A package counts as a whole."""

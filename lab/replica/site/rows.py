@@ -15,8 +15,9 @@ from typing import Any
 
 import oracledb
 
-from lab.core.errors import StepFailed
-from lab.core.text import _
+from lab.core.privacy import mask_data_in_error
+from lab.replica.site.export_runner import NO_SPACE
+from lab.replica.site.left_out import LeftOut
 
 MAX_REJECTED_ROWS = 50  # consecutive rejected rows after which a table is given up
 MAX_PARENT_KEYS = 1000  # parent keys read for each foreign key
@@ -60,24 +61,32 @@ class TableDefinition:
     """
 
     name: str
+    first_column: str = ""
     columns: list[TableColumnDefinition] = field(default_factory=list)
     unique: set[str] = field(default_factory=set)
     foreign_keys: list[tuple[Sequence[str], str, Sequence[str]]] = field(default_factory=list)
     values_to_try: dict[str, list[Any]] = field(default_factory=lambda: defaultdict(list))
 
 
-def fill_empty_tables(connection: oracledb.Connection, rows_per_table: int) -> int:
-    """Insert up to `rows_per_table` generated rows into each empty table, and return the total number inserted.
+def fill_empty_tables(connection: oracledb.Connection, rows_per_table: int) -> tuple[int, list[LeftOut]]:
+    """Insert up to `rows_per_table` generated rows into each empty table.
 
-    Raises:
-        StepFailed: The database rejects every row that is generated for a table.
+    Return the total number inserted, and an item for each table that stays empty. Raises oracledb.Error.
     """
+    inserted = 0
+    left_out = []
     with connection.cursor() as cursor:
-        tables = [table for table in _sort_parent_tables_first(_read_table_definitions(cursor)) if table.columns]
-        empty = [table for table in tables if not _select_rows(cursor, table.name, [], 1)]
-        inserted = sum(_insert_generated_rows(cursor, table, rows_per_table) for table in empty)
+        tables = _sort_parent_tables_first(_read_table_definitions(cursor))
+        for table in [table for table in tables if not _select_rows(cursor, table.name, [], 1)]:
+            try:
+                inserted += _insert_generated_rows(cursor, table, rows_per_table)
+            except oracledb.DatabaseError as error:
+                if not connection.is_healthy() or error.args[0].code in NO_SPACE:
+                    raise
+                reason = mask_data_in_error(str(error).splitlines()[0])
+                left_out.append(LeftOut("INSERT", table.name, "site.yml:rows", reason, tables=[table.name]))
     connection.commit()
-    return inserted
+    return inserted, left_out
 
 
 def _insert_generated_rows(cursor: oracledb.Cursor, table: TableDefinition, rows_per_table: int) -> int:
@@ -85,7 +94,8 @@ def _insert_generated_rows(cursor: oracledb.Cursor, table: TableDefinition, rows
     parent_keys = [_select_rows(cursor, refers, columns, MAX_PARENT_KEYS) for _, refers, columns in table.foreign_keys]
     names = [column.name for column in table.columns]
     binds = ", ".join(f":{place}" for place in range(1, len(names) + 1))
-    insert = f"INSERT INTO {_join_quoted_names([table.name])} ({_join_quoted_names(names)}) VALUES ({binds})"
+    insert = f"INSERT INTO {_join_quoted_names([table.name])} "
+    insert += f"({_join_quoted_names(names or [table.first_column])}) VALUES ({binds or 'DEFAULT'})"
     last_error: oracledb.DatabaseError | None = None
     while inserted < rows_per_table and refused < MAX_REJECTED_ROWS:
         row = _generate_row(table, number, parent_keys, random)
@@ -96,10 +106,7 @@ def _insert_generated_rows(cursor: oracledb.Cursor, table: TableDefinition, rows
         except oracledb.DatabaseError as error:
             last_error, refused = error, refused + 1
     if not inserted and last_error:
-        todo = _("Write its rows into a file of schema/")
-        raise StepFailed(
-            _("No row can be made for {}").format(table.name), where=str(last_error).splitlines()[0], todo=todo
-        )
+        raise last_error
     return inserted
 
 
@@ -114,9 +121,7 @@ def _generate_row(
         elif refers == table.name and not all(
             column.nullable for column in table.columns if column.name in constrained
         ):
-            row |= dict(
-                zip(constrained, (row[name] for name in columns), strict=True)
-            )  # the first one refers to itself
+            row |= dict(zip(constrained, map(row.get, columns), strict=True))  # the first one refers to itself
         else:
             row |= dict.fromkeys(constrained)
     return row
@@ -152,7 +157,7 @@ def _read_table_definitions(cursor: oracledb.Cursor) -> dict[str, TableDefinitio
     """Read the connected user's table definitions, by name."""
     tables: dict[str, TableDefinition] = {}
     for name, column, kind, length, precision, scale, nullable, default, identity in cursor.execute(COLUMNS):
-        table = tables.setdefault(name, TableDefinition(name))
+        table = tables.setdefault(name, TableDefinition(name, column))
         if default is None and identity == "NO":
             digits = max(1, (precision or DIGITS) - max(0, scale or 0))
             table.columns.append(

@@ -63,7 +63,7 @@ def load_on_temporary_server(store: ImageStore, site: Site) -> int:
         dsn = f"{address}:1521/{get_engine(engine).service}"
         database = SiteDatabase(site, dsn, store.secrets["his_password"], store.secrets["oracle_password"], load=load)
         database.ensure_schema(recreate_outdated=True)
-        for warning in format_warnings(database.read_left_out()):
+        for warning in format_warnings(database.read_schema_load().left_out):
             store.say(warning)
         database.check_operations(store.say)
         with database.connect() as connection:

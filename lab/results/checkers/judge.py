@@ -171,6 +171,7 @@ def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> It
         yield _("judged by looser limits than the plan's: {}").format(COMMA.join(other))
     if left_out := run_data.run.left_out:
         yield LEFT_OUT.format(COMMA.join(left_out))
+    yield from run_data.run.schema_notes
     if run_data.run.control:
         yield run_data.run.control.summarise()
     for reason, clauses in run_data.run.unproved:

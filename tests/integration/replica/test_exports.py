@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from dataclasses import replace
@@ -13,12 +14,13 @@ import pytest
 
 from lab.core.errors import BadInput, StepFailed
 from lab.replica.site.database import SiteDatabase
+from lab.replica.site.left_out import list_titles
 from lab.replica.site.loader import read_site
-from lab.replica.site.operation import ClientOperation
+from lab.replica.site.operation import LEDGER, ClientOperation
 from lab.replica.site.scaffold import create_site_folder_from_example
 from lab.replica.statements import run_sql_file_and_commit
 from lab.services.dbclient.script import split_statements
-from lab.verify.verification import refuse_if_change_needs_left_out, refuse_if_more_is_left_out
+from lab.verify.schema_versions import read_loaded_schema, refuse_if_change_needs_left_out, refuse_what_does_not_load
 from standin.tests.wire.server_thread import ServerThread
 
 MakeSite = Callable[..., SiteDatabase]
@@ -111,6 +113,13 @@ HABITS = {
     ),
     "no quotes": ('ALTER TABLE t ADD "Bed" DATE; CREATE INDEX i ON t (Bed, M);', "t", "in quotes"),
     "name of a key": ("CREATE SEQUENCE t_pk;", "user_sequences", "suffix _IX"),
+    "key named as its table": (
+        "CREATE TABLE a (n NUMBER); ALTER TABLE a ADD CONSTRAINT a PRIMARY KEY (n); CREATE INDEX t ON t (m);"
+        "CREATE TABLE b (n NUMBER CONSTRAINT b PRIMARY KEY REFERENCES a);",
+        "user_constraints WHERE constraint_type = 'R'",
+        "suffix _IX",
+    ),
+    "type with an OID": (f"CREATE TYPE bed\n OID '{'0F' * 16}' AS OBJECT (n NUMBER);\n/", "user_types", ""),
     "storage": (
         "CREATE TABLE stays (id NUMBER(9)) LOGGING NO INMEMORY; INSERT INTO stays VALUES (1);",
         "stays",
@@ -153,9 +162,10 @@ HABITS = {
 @pytest.fixture
 def make_site(standin: ServerThread, tmp_path: Path) -> Iterator[MakeSite]:
     def make(scripts: dict[str, str], settings: str = "", encoding: str = "utf-8") -> SiteDatabase:
-        create_site_folder_from_example(tmp_path, {}, ["operations"])
+        if not (tmp_path / "site.yml").exists():
+            create_site_folder_from_example(tmp_path, {}, ["operations"])
         (tmp_path / "site.yml").write_text(f"name: clinic\nowner: STAFF\n{settings}")
-        (tmp_path / "schema").mkdir()
+        (tmp_path / "schema").mkdir(exist_ok=True)
         for name, text in scripts.items():
             (tmp_path / "schema" / name).write_text(text, encoding)
         return SiteDatabase(read_site(tmp_path), standin.dsn, "Secret1", "manager")
@@ -218,7 +228,7 @@ def test_what_is_left_out_is_an_error_only_for_sql_that_needs_it(make_site: Make
     assert "warning: left out: INDEX BY_ID (schema/export.sql:2: it needs TABLE SCANS)" in database.ensure_schema(
         recreate_outdated=False
     )
-    names = {item.name for item in database.read_left_out()}
+    names = {item.name for item in database.read_schema_load().left_out}
     assert names == {"SCANS", "BY_ID", "RECENT", "PICTURES", "OF_PATIENT", "T", "AUDITED", "PURGE_ALL"}
     for sql, error in NEEDS.items():
         with pytest.raises(BadInput, match=error) if error else nullcontext():
@@ -226,11 +236,10 @@ def test_what_is_left_out_is_an_error_only_for_sql_that_needs_it(make_site: Make
     try_operation(database, "INSERT INTO orders VALUES (1); INSERT INTO bills VALUES (1)", "audited", "OF_PATIENT")
     with pytest.raises(BadInput, match="needs TABLE SCANS"):
         try_operation(database, "DELETE FROM scans", "SCANS")
-    assert "AUDITED" in database.site.find_unmet_needs(database.read_left_out(), {"application/": None})[0]
+    assert "AUDITED" in database.site.find_unmet_needs(database.read_schema_load().left_out, {"application/": None})[0]
 
 
-@pytest.mark.thorough
-def test_a_change_may_neither_need_nor_add_what_is_left_out(make_site: MakeSite, tmp_path: Path) -> None:
+def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSite, tmp_path: Path) -> None:
     database = make_site({"export.sql": TABLE + INCOMPLETE})
     database.ensure_schema(recreate_outdated=False)
     script = tmp_path / "change.sql"
@@ -239,13 +248,14 @@ def test_a_change_may_neither_need_nor_add_what_is_left_out(make_site: MakeSite,
         "DROP INDEX by_id": "BY_ID",
         "CREATE TABLE scans (n DATE)": "SCANS",
         "DROP VIEW totals": "",
+        "ALTER TABLE orders DROP COLUMN n": "AUDITED",
+        "ALTER TABLE orders RENAME TO requests": "AUDITED",
+        "ALTER TABLE orders MODIFY (remark VARCHAR2(9))": "",
+        "ALTER TABLE orders ADD remark DATE": "",
     }.items():
         script.write_text(sql)
         refuse_if_change_needs_left_out(report, database)
         assert name in report.refused and bool(name) == bool(report.refused)
-    report.left_out.remove("VIEW RECENT")
-    refuse_if_more_is_left_out(report, database, is_new=True)
-    assert "the change adds VIEW RECENT" in report.refused
 
 
 @pytest.mark.thorough
@@ -263,7 +273,7 @@ def test_every_error_that_leaves_something_missing_is_named_without_values(make_
     }
     database = make_site({"0.sql": TABLE} | {f"{number}.sql": sql for number, sql in enumerate(wrong, 1)})
     summary = database.ensure_schema(recreate_outdated=False)
-    assert [item.title for item in database.read_left_out()] == list(wrong.values())
+    assert [item.title for item in database.read_schema_load().left_out] == list(wrong.values())
     assert "unimplemented feature: type SDO_GEOMETRY" in summary and "Chen" not in summary
 
 
@@ -274,17 +284,15 @@ def test_an_unknown_encoding_is_guessed_aloud(make_site: MakeSite, text: str, en
     database = make_site({"export.txt": script}, "", encoding)
     assert f"read as {encoding}, which is a guess" in database.ensure_schema(recreate_outdated=False)
     assert count(database, f"t WHERE s = '{text}'") == 1
+    assert database.read_schema_load().describe() == [f"read as {encoding}, which is a guess: schema/export.txt"]
 
 
 @pytest.mark.thorough
 def test_commands_of_sqlplus_are_named_without_their_passwords(make_site: MakeSite) -> None:
     database = make_site({"a.sql": "conn scott/tiger@production\nDEFINE password=tiger\nHOST echo tiger\n" + TABLE})
     summary = database.ensure_schema(recreate_outdated=False)
-    assert [item.title for item in database.read_left_out()] == ["DEFINE a.sql:2", "HOST a.sql:3"]
+    assert [item.title for item in database.read_schema_load().left_out] == ["DEFINE a.sql:2", "HOST a.sql:3"]
     assert "all statements run as `owner`" in summary and "tiger" not in summary
-    report = Mock(refused="", left_out=["DEFINE a.sql:8", "HOST a.sql:9"])
-    refuse_if_more_is_left_out(report, database, is_new=True)
-    assert not report.refused, "they have only moved"
 
 
 @pytest.mark.thorough
@@ -292,5 +300,99 @@ def test_commands_of_sqlplus_are_named_without_their_passwords(make_site: MakeSi
 def test_a_check_cannot_pass_for_lack_of_rows(make_site: MakeSite, frame: str) -> None:
     database = make_site({"a.sql": TABLE + frame.format("INSERT INTO t VALUES ('x', -1);")})
     database.ensure_schema(recreate_outdated=False)
-    (problem,) = database.site.find_unmet_needs(database.read_left_out(), {"check": "SELECT n FROM t WHERE m < 0"})
+    (problem,) = database.site.find_unmet_needs(
+        database.read_schema_load().left_out, {"check": "SELECT n FROM t WHERE m < 0"}
+    )
     assert "it may use T, which lacks" in problem
+
+
+GAPS = """CREATE PACKAGE till IS PROCEDURE book; END;
+/
+CREATE PACKAGE BODY till IS PROCEDURE book IS BEGIN UPDATE finance.totals SET n = 1; END; END;
+/
+CREATE PROCEDURE pay IS BEGIN till.book; EXCEPTION WHEN OTHERS THEN NULL; END;
+/
+CREATE TABLE closed (n NUMBER); CREATE PROCEDURE fill IS BEGIN INSERT INTO closed VALUES (3); payroll.tell; END;
+/
+EXEC fill
+CREATE TABLE copied AS SELECT n FROM closed;
+INSERT INTO fees VALUES (5); INSERT INTO fees VALUES (6); CREATE TABLE fees (n NUMBER); UPDATE fees SET n = 8;
+UPDATE rates SET n = 8; CREATE TABLE rates (n NUMBER); INSERT INTO rates VALUES (5);
+ALTER TABLE t ADD SUPPLEMENTAL LOG DATA (ALL) COLUMNS;
+ALTER TABLE t ADD FOREIGN KEY (m) REFERENCES payroll.people (id);
+CREATE TABLE cards (n CHAR(2) PRIMARY KEY CHECK (n <> n)); CREATE TABLE visits (n CHAR(2) NOT NULL REFERENCES cards);
+CREATE TABLE scans (f BFILE); CREATE TABLE stamps (d DATE DEFAULT SYSDATE);
+"""
+
+
+def test_invalid_programs_and_missing_rows_are_left_out_and_accepted_one_by_one(make_site: MakeSite) -> None:
+    database = make_site({"a.sql": TABLE + GAPS}, "rows: 3")
+    assert "8 of 9 tables" in database.ensure_schema(recreate_outdated=False)
+    assert "INSERT FEES \N{MULTIPLICATION SIGN}2" in list_titles(database.read_schema_load().left_out)
+    assert count(database, "stamps") == 3
+    for sql, error in {
+        "BEGIN pay; END;": "needs PACKAGE BODY TILL",
+        "SELECT n FROM closed": "CLOSED.*lacks BEGIN a.sql:10",
+        "SELECT n FROM copied": "COPIED.*lacks BEGIN a.sql:10",
+        "SELECT n FROM fees": "INSERT FEES.*2 statements",
+        "SELECT n FROM rates": "UPDATE RATES",
+        "SELECT n FROM cards": "site.yml:rows: ORA-02290",
+        "SELECT n FROM visits": "site.yml:rows: ORA-01400",
+        "DELETE FROM t": r"accept_missing: \[a.sql:15]",
+    }.items():
+        with pytest.raises(BadInput, match=error):
+            try_operation(database, sql, "T", "a.sql:14")
+    try_operation(database, "DELETE FROM t", "a.sql:14", "a.sql:15")
+
+
+def test_every_new_statement_must_succeed_and_leave_nothing_invalid(make_site: MakeSite) -> None:
+    old = """DROP TABLE wards; CREATE TABLE wards (name VARCHAR2(9), beds NUMBER); INSERT INTO wards VALUES ('east', 1);
+        ALTER TABLE wards ADD SUPPLEMENTAL LOG DATA (ALL) COLUMNS;
+        CREATE PROCEDURE close_beds IS BEGIN UPDATE wards SET beds = 0; END;"""
+    mistakes = {
+        "ALTER TABLE wards MODIFY (name VARCHAR2(3));": "ORA-01441",
+        "ALTER TABLE wrads DROP COLUMN beds;": "WRADS",
+        "CREATE INDEX by_name ON wards (name) UPDATE wards SET beds = 2;": "BY_NAME",
+        "CREATE TABLE typo (n DATE) TABLESPCE users;": "TYPO",
+        "CREATE VIEW early AS SELECT n FROM late; CREATE TABLE late (n DATE);": "EARLY",
+        "ALTER TABLE wards DROP COLUMN beds;": "CLOSE_BEDS",
+        "CREATE PROCEDURE broken IS BEGIN missing; END;": "BROKEN",
+    }
+
+    def load(scripts: dict[str, str]):
+        database = make_site(scripts)
+        database.ensure_schema(recreate_outdated=True)
+        return read_loaded_schema(database)
+
+    before = load({"V1.sql": old})
+    report = Mock(objections=[], unexercised=[])
+    refuse_what_does_not_load(report, before, load({"V1.sql": "\n" + old, "V2.sql": TABLE + "CREATE ROLE clerk;"}))
+    assert not report.refused and "ROLE clerk" in report.unexercised[0]
+    refuse_what_does_not_load(report, before, load({"V2.sql": "\n".join(mistakes)}))
+    assert [word for word in mistakes.values() if word not in report.refused] == []
+
+
+def test_an_operation_that_changes_no_row_is_found_although_others_write_its_table(make_site: MakeSite) -> None:
+    program = "CREATE PROCEDURE book(k NUMBER) IS BEGIN UPDATE t SET m = m + 1 WHERE n = k; END;"
+    database = make_site({"a.sql": TABLE + program})
+    database.ensure_schema(recreate_outdated=False)
+    texts = {
+        "call": "BEGIN book(1); END;",
+        "idle-call": "BEGIN book(2); END;",
+        "update": "UPDATE t SET m = m + 1",
+        "idle-update": "UPDATE t SET m = 0 WHERE n = 2",
+        "read": "SELECT m FROM t",
+    }
+    operations = tuple(ClientOperation(name, 1, {}, ((sql, ()),)) for name, sql in texts.items())
+    database = replace(database, site=replace(database.site, operations=operations))
+    with database.connect() as connection, connection.cursor() as cursor:
+        before = database.snapshot(connection)
+        for name, sql in texts.items():
+            cursor.execute(sql)
+            answer = json.dumps({"values": {}, "rows": int(name == "update")})
+            cursor.execute(f"INSERT INTO {LEDGER} (op_key, kind, answer) VALUES (:1, :2, :3)", [name, name, answer])
+        connection.commit()
+        effects = database.final_rows(before, database.snapshot(connection))["effects"]
+    wrote = {row["operation"]: row["wrote"] for row in effects}
+    assert wrote == {"call": True, "idle-call": False, "update": True, "idle-update": False}
+    assert count(database, "t WHERE m = 3") == 1

@@ -7,7 +7,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 import pytest
 
@@ -112,13 +112,12 @@ def test_generated_rows_fit_narrow_columns_with_chinese_names(database: SiteData
 
 
 def test_a_schema_that_was_left_half_made_is_made_again(database: SiteDatabase) -> None:
-    broken = with_file(database, "schema/015_broken.sql", "CREATE TABLE oops (id NUMBER NOT NULL CHECK (id <> id));")
-    with pytest.raises(StepFailed, match="No row can be made for OOPS"):
-        replace(broken, site=replace(broken.site, rows=1)).ensure_schema(recreate_outdated=False)
-    (broken.site.folder / "schema" / "015_broken.sql").unlink()
-    assert "made the schema" in replace(broken, site=read_site(broken.site.folder)).ensure_schema(
-        recreate_outdated=False
-    )
+    with (
+        patch("lab.replica.site.database.store_schema_load", side_effect=KeyboardInterrupt),
+        pytest.raises(KeyboardInterrupt),
+    ):
+        database.ensure_schema(recreate_outdated=False)
+    assert "made the schema" in database.ensure_schema(recreate_outdated=False)
 
 
 def test_a_key_of_an_sql_operation_is_not_counted_again_through_kept(database: SiteDatabase) -> None:
@@ -254,13 +253,6 @@ def test_empty_tables_get_rows_that_respect_types_keys_and_checks(database: Site
     assert own.ensure_schema(recreate_outdated=False) == "made the schema of STAFF; 150 rows made for its empty tables"
     assert [count(own, table) for table in ("wards", "stays", "notes", "departments")] == [50, 50, 50, 8]
     assert count(own, "(SELECT DISTINCT kind FROM stays)") == 2
-
-
-def test_a_table_that_cannot_be_seeded_is_reported(database: SiteDatabase) -> None:
-    rule = "CREATE TABLE guarded (id NUMBER(9) PRIMARY KEY, CHECK (MOD(id, 97) = 98));"
-    own = with_file(database, "schema/030_guarded.sql", rule)
-    with pytest.raises(StepFailed, match=r"No row can be made for GUARDED \(ORA-02290.*Write its rows into a file"):
-        replace(own, site=replace(own.site, rows=5)).ensure_schema(recreate_outdated=False)
 
 
 def test_only_what_the_operations_and_their_triggers_touch_may_change(database: SiteDatabase) -> None:

@@ -11,6 +11,7 @@ from lab.results.history import ClientRequestState
 from lab.results.run_data import RunData
 from lab.results.run_state import TableCounts
 from lab.results.timeline import Kind
+from lab.results.verdict import Outcome
 from tests.mutants.copies import with_difference
 from tests.mutants.mutant import mutant
 from tests.mutants.mutations import (
@@ -213,6 +214,12 @@ def old_price_list(run: RunData) -> RunData:
     """A cashier's PC charged by an outdated price list."""
     pc = record_of(run, "desktop", "pc")
     return changed_row(run, "desktop", pc, versions={**pc["versions"], "approved": pc["exported"][0] - 1})
+
+
+@mutant("operations-wrote", says=Outcome.UNKNOWN, site=True)
+def operation_without_effect(run: RunData) -> RunData:
+    """A site's operation is acknowledged, and never changes a row."""
+    return changed_row(run, "effects", last((run.final or {}).get("effects", ())), wrote=False)
 
 
 @mutant("own-checks", site=True)

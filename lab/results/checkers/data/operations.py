@@ -267,6 +267,23 @@ def check_data_kept(run_data: RunData) -> Finding:
 
 
 @checker(
+    CheckerCategory.VALIDITY,
+    _("Did each operation that is meant to write change a row?"),
+    when=lambda run: bool((run.final or {}).get("effects")),
+)
+def check_operations_wrote(run_data: RunData) -> Finding:
+    """Check that a site's SQL operations had an effect. One that stores nothing cannot show that nothing is lost.
+
+    The result is "unknown" if no change of a row was found for one of them. See `lab/replica/site/effects.py`.
+    """
+    effects = run_data.final_rows("effects")
+    message = _("`{operation}` ran {runs} times, but no changed row was found. Correct it, or give it `writes: false`")
+    problems = [message.format(**row) for row in effects if not row["wrote"]]
+    summary = _("{} of {} kinds of operation changed rows").format(len(effects) - len(problems), len(effects))
+    return Finding("operations-wrote", Outcome.UNKNOWN if problems else Outcome.PASS, summary, details=tuple(problems))
+
+
+@checker(
     CheckerCategory.DATA,
     _("Do the site's own checks find nothing?"),
     when=lambda run: bool(run.run.site),

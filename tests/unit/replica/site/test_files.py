@@ -144,8 +144,8 @@ def test_statements_keep_their_text_below_a_heading_in_gbk(tmp_path: Path, word:
 def test_a_tablespace_that_oracle_lacks_is_replaced() -> None:
     connection, sql = MagicMock(), "CREATE TABLE t (s CLOB DEFAULT 'tablespace x') "  # the stand-in accepts any name
     execute = connection.cursor().__enter__().execute
-    execute.side_effect = [oracledb.DatabaseError(MagicMock(code=959)), *[MagicMock()] * 4]
-    (note,), _left_out = run_exported_statements(
+    execute.side_effect = [oracledb.DatabaseError(MagicMock(code=959)), *[MagicMock()] * 20]
+    (note,), _left_out, _rejected = run_exported_statements(
         connection, [ExportedStatement(Path("a.sql"), sql + 'tablespace "DATA"')]
     )
     assert "USERS" in note and execute.call_args_list[1].args == (sql + "TABLESPACE USERS",)
@@ -171,3 +171,33 @@ def test_the_check_prints_what_is_not_used(tmp_path: Path, capsys: pytest.Captur
     assert main(["site", "check", str(tmp_path)]) == 0
     _password, note, warning, summary, _next_step = capsys.readouterr().out.splitlines()
     assert note.endswith("CREATE USER lis") and "tables.sql" in warning and "see the warnings" in summary
+
+
+@pytest.mark.parametrize(
+    ("word", "encoding", "character_set", "guess"),
+    [
+        ("住院", "gbk", "ZHS16GBK", "GBK"),
+        ("女", "gbk", "ZHS16GBK", "GBK"),
+        ("急诊科", "gbk", "ZHS16GBK", ""),
+        ("住院", "utf-8", "ZHS16GBK", ""),
+        ("女士", "utf-8", "ZHS16GBK", "UTF-8"),
+        ("µg", "utf-8-sig", "ZHS16GBK", ""),
+        ("µg", "utf-8", "AL32UTF8", ""),
+        ("住院".encode("gbk").decode(), "utf-8", "AL32UTF8", "UTF-8"),
+        ("堃和楼门诊", "gbk", "AL32UTF8", "GBK"),
+        ("王玥", "gbk", "AL32UTF8", "GBK"),
+        ("Ärzte, Größe", "cp1252", "AL32UTF8", "Windows-1252"),
+    ],
+)
+def test_text_is_kept_and_a_guess_is_marked(tmp_path: Path, word: str, encoding: str, character_set, guess) -> None:
+    (tmp_path / "a.sql").write_text(f"INSERT INTO t VALUES ('{word}');", encoding)
+    (statement,) = read_export(tmp_path / "a.sql", character_set)
+    assert word in statement.sql and statement.guessed_encoding == guess
+
+
+def test_a_placeholder_is_refused_by_its_name(tmp_path: Path) -> None:
+    script = "INSERT INTO letters VALUES ('${name}');\nCREATE TABLE ${owner}.a (n DATE); DROP TABLE ${owner}.a;"
+    assert (
+        "z.sql:2: the lab has no value for ${owner}"
+        in check_site(make_site(tmp_path, {"schema/z.sql": script})).problems[0]
+    )

@@ -34,8 +34,9 @@ def sound_own_run() -> RunData:
         {"op_key": record.key, "kind": record.operation} for record in first_success_per_operation(history)
     )
     questions = ({"check": "half-done.sql", "rows": 0, "first": ""},)
+    effects = ({"operation": "hire", "runs": 108, "wrote": True},)
     known = replace(run.run, site="clinic", limits=limits.as_dict())
-    final = {"operations": operations, "questions": questions}
+    final = {"operations": operations, "questions": questions, "effects": effects}
     state = {
         "run": RUN,
         "time": END,

@@ -1,0 +1,99 @@
+"""Whether each of a site's SQL operations has changed a row. A commit alone does not show that."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from pathlib import Path
+from typing import Any
+
+import oracledb
+
+from lab.replica.large_tables import read_group_sums
+from lab.replica.site.export_reader import ExportedStatement
+from lab.replica.site.operation import DML, KEY, LEDGER, QUERY, ClientOperation
+from lab.replica.site.references import SchemaReferences
+from lab.replica.snapshot import TABLES, Snapshot, TableSnapshot
+from lab.services.emergency.row_hash import read_columns
+
+PROGRESS = "(effects)"  # an entry of a snapshot that is not a table
+SOURCE = "SELECT type, name, text FROM user_source ORDER BY type, name, line"
+ANSWERS = f"SELECT answer FROM {LEDGER} WHERE kind = :1 AND answer IS NOT NULL ORDER BY created_at, op_key"
+COUNTS = f"SELECT kind, COUNT(answer) FROM {LEDGER} GROUP BY kind"
+MAX_TRIALS = 10
+Sums = dict[str, tuple[int, int]]
+
+
+class OperationEffects:
+    """The tables that the operations are meant to write, by their statements and the database's programs.
+
+    All methods raise oracledb.Error.
+    """
+
+    def __init__(self, connection: oracledb.Connection, operations: Sequence[ClientOperation]) -> None:
+        self._cursor = connection.cursor()
+        self._cursor.arraysize = self._cursor.prefetchrows = 2_000
+        self._operations = [operation for operation in operations if operation.writes]
+        self._tables: dict[str, set[str]] = defaultdict(set)
+        if any(map(_calls_program, self._operations)):  # plain DML reports its own number of rows
+            schema = SchemaReferences(self._read_programs(), is_complete=True)
+            existing = {name for (name,) in self._cursor.execute(TABLES)}
+            self._columns = read_columns(self._cursor)
+            for operation in self._operations:
+                sql = "\n;".join(text for text, _binds in operation.statements)
+                self._tables[operation.name] = schema.follow(sql).written & existing
+
+    def snapshot(self) -> Snapshot:
+        """Read how often each operation has run, and the checksums of the tables that programs write."""
+        counts = self._cursor.execute(COUNTS).fetchall()
+        tables = set[str]().union(*(self._tables[item.name] for item in self._operations if _calls_program(item)))
+        return {PROGRESS: TableSnapshot({}, Counter([*counts, *self._read_sums(tables).items()]))}
+
+    def compare(self, before: Snapshot, after: Snapshot) -> list[Mapping[str, Any]]:
+        """Return `operation`, `runs` and `wrote` for each operation that is meant to write, and ran in between."""
+        old: dict[str, Any] = dict(list(before[PROGRESS].rows)) if PROGRESS in before else {}
+        changed = (
+            {name for name, value in after[PROGRESS].rows if old.get(name) != value} if PROGRESS in after else set()
+        )
+        results: list[Mapping[str, Any]] = []
+        for operation in self._operations:
+            has_dml = any(DML.match(text) for text, _binds in operation.statements)
+            stored = self._cursor.execute(ANSWERS, [operation.name]).fetchall()
+            answers = [json.loads(answer) for (answer,) in stored[old.get(operation.name, 0) :]]
+            if answers and (has_dml or (_calls_program(operation) and self._tables[operation.name])):
+                wrote = any(answer.get("rows") for answer in answers)
+                wrote = wrote or (_calls_program(operation) and self._has_program_written(operation, changed, answers))
+                results.append({"operation": operation.name, "runs": len(answers), "wrote": wrote})
+        return results
+
+    def _has_program_written(self, operation: ClientOperation, changed: set[str], answers: Sequence[Any]) -> bool:
+        """Look for a changed table. If others write it too, run the operation again, look, and roll it back."""
+        tables = self._tables[operation.name] & changed
+        others = (written for name, written in self._tables.items() if name != operation.name)
+        if not tables or tables.difference(*others):
+            return bool(tables)
+        sums = self._read_sums(tables)
+        try:
+            for number, answer in enumerate(answers[:MAX_TRIALS]):
+                values = {**answer["values"], KEY: f"try-{operation.name}-{number}"}
+                with suppress(oracledb.DatabaseError):  # the application may refuse the same values twice
+                    for text, binds in operation.statements:
+                        self._cursor.execute(text, {name: values[name] for name in binds})
+            return self._read_sums(tables) != sums
+        finally:
+            self._cursor.connection.rollback()
+
+    def _read_sums(self, tables: Iterable[str]) -> Sums:
+        return {table: read_group_sums(self._cursor, table, self._columns[table], 1)[0] for table in tables}
+
+    def _read_programs(self) -> list[ExportedStatement]:
+        lines = defaultdict(list)
+        for kind, name, text in self._cursor.execute(SOURCE):
+            lines[kind, name].append(text or "")
+        return [ExportedStatement(Path(), "CREATE " + "".join(texts)) for texts in lines.values()]
+
+
+def _calls_program(operation: ClientOperation) -> bool:
+    return not all(DML.match(text) or QUERY.match(text) for text, _binds in operation.statements)
