@@ -51,6 +51,7 @@ class PlannedProductionChange:
         groups: For each of production's group names, the replica's groups and servers in it.
         hosts: For each of production's host names, the replica's server.
         is_site_version: Whether this only describes a new version of a site, which is built and not applied.
+        site_parts: For such a version, the files and folders at the top of the site that differ.
     """
 
     title: str = "no change"
@@ -66,6 +67,19 @@ class PlannedProductionChange:
     migration: Migration | None = None
     groups: Mapping[str, list[str]] = field(default_factory=dict)
     hosts: Mapping[str, str] = field(default_factory=dict)
+    site_parts: tuple[str, ...] = ()
+
+    @property
+    def can_break_fallbacks(self) -> bool:
+        """Whether it changes the schema or the programs that the fallback systems copy, open and merge."""
+        site_parts = {"schema", "operations", "emergency"}.intersection(self.site_parts)
+        return bool(self.sql or self.migration or self.release or self.programs or site_parts)
+
+    @property
+    def is_only_sql(self) -> bool:
+        """Whether it changes the schema or its data, and nothing on a server."""
+        touches_servers = self.variables or self.playbook or self.back_playbook or self.release
+        return self.site_parts == ("schema",) or bool((self.sql or self.migration) and not touches_servers)
 
     @property
     def script_paths(self) -> list[Path]:

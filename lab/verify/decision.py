@@ -16,6 +16,7 @@ from lab.results.checkers.judge import LEFT_OUT
 from lab.results.checkers.overload import MIN_ADDED_CORES
 from lab.verify.change import PlannedProductionChange
 from lab.verify.comparison import MIN_RUNS
+from lab.verify.fallbacks import FallbackComparison
 from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
 from lab.verify.series import (
@@ -46,21 +47,26 @@ class BeforeAfterRehearsalPlan:
             the others only while they seem slower with the change.
         max_repetitions: The most runs of one rehearsal in one series.
         once: Further rehearsals that only have to pass.
+        fallbacks: The rehearsals of the fallback systems, which come first.
+        is_first_timed: False if the first of `scenarios` is treated like the others.
     """
 
     scenarios: Sequence[Rehearsal]
     max_repetitions: int
     once: Sequence[Rehearsal] = ()
+    fallbacks: Sequence[Rehearsal] = ()
+    is_first_timed: bool = True
 
     @property
     def rehearsals(self) -> list[Rehearsal]:
-        """All rehearsals, in order."""
+        """The rehearsals that run before and after the change, in order."""
         return [*self.scenarios, *self.once]
 
     @property
     def estimated_minutes(self) -> int:
         """The estimated minutes for a GO, with two CPU cores."""
-        runs = 2 * (min(MIN_RUNS, self.max_repetitions) + len(self.scenarios) - 1 + 4 * len(self.once))
+        repetitions = min(MIN_RUNS, self.max_repetitions) - 1 if self.is_first_timed else 0
+        runs = 2 * (repetitions + len(self.scenarios) + 4 * len(self.once)) + 4 * len(self.fallbacks)
         return round((OVERHEAD_S + runs * RUN_S) / 60)
 
 
@@ -74,9 +80,12 @@ class ChangeVerificationReport:
         rollback_error: The error message if the rollback failed.
         applied: The run during which the change was applied. `taken_back` is that of the rollback.
         compared: The runs of each rehearsal of `programme`. `latency` has those without a fault.
+        fallbacks: The runs of each rehearsal of a fallback system.
         objections: Problems found outside the runs, such as a foreign key without an index.
         doubts: Problems found outside the runs that may not be the change's fault.
         engine_differences: Messages about differences between the stand-in and Oracle that the change touches.
+        not_offered: Messages about the fallback systems that the site lacks.
+        schema_notes: Messages about missing tables and guessed encodings.
         left_out: The titles of what the engine rejected in the site's schema.
         left: What the rollback did not restore: its name, and how it differs.
         looked_at: The number of settings and database objects compared after the rollback.
@@ -94,11 +103,14 @@ class ChangeVerificationReport:
     applied: Measurement | None = None
     taken_back: Measurement | None = None
     compared: list[StepComparison] = field(init=False)
+    fallbacks: list[FallbackComparison] = field(init=False)
     latency: LatencyComparison = field(default_factory=lambda: LatencyComparison(WITHOUT_FAULT))
     objections: list[str] = field(default_factory=list)
     doubts: list[str] = field(default_factory=list)
     unexercised: list[str] = field(default_factory=list)
     engine_differences: list[str] = field(default_factory=list)
+    not_offered: list[str] = field(default_factory=list)
+    schema_notes: list[str] = field(default_factory=list)
     left_out: list[str] = field(default_factory=list)
     left: dict[str, str] = field(default_factory=dict)
     looked_at: int = 0
@@ -108,9 +120,12 @@ class ChangeVerificationReport:
 
     def __post_init__(self) -> None:
         self.compared = [
-            StepComparison(rehearsal.name, is_first=number == 0, may_be_timed=number < len(self.programme.scenarios))
+            StepComparison(rehearsal.name, may_be_timed=number < len(self.programme.scenarios))
             for number, rehearsal in enumerate(self.programme.rehearsals)
         ]
+        if self.programme.scenarios:
+            self.compared[0].is_first = self.programme.is_first_timed
+        self.fallbacks = [FallbackComparison(rehearsal.name) for rehearsal in self.programme.fallbacks]
 
     def add_run(self, step: StepComparison, series: Series, run: Measurement) -> None:
         """Add a run to a step. An overload that the change itself causes is no excuse for it."""
@@ -154,7 +169,8 @@ class ChangeVerificationReport:
     def untested_parts(self) -> list[str]:
         """Messages about the parts of the change that were not applied, not used, or not tried as on Oracle."""
         left_out = [LEFT_OUT.format(COMMA.join(self.left_out))] if self.left_out else []
-        return [*map(mask_secrets, (*self.unexercised, *self.engine_differences, *left_out))]
+        parts = (*self.unexercised, *self.engine_differences, *self.not_offered, *left_out, *self.schema_notes)
+        return [*map(mask_secrets, parts)]
 
     @property
     def modifications(self) -> list[StepComparison]:
@@ -177,7 +193,7 @@ class ChangeVerificationReport:
         if self.is_machine_too_busy:
             return True
         broke_off = any(run and ABORT in run.failures for run in (self.applied, self.taken_back))
-        is_broken = any(step.breakage for step in (self.latency, *self.compared))
+        is_broken = any(step.breakage for step in (*self.fallbacks, self.latency, *self.compared))
         problems = (self.refused, self.rollback_error, self.servers_left_down, self.doubts, broke_off, is_broken)
         return any((*problems, *self._list_objections(), *(step.reason_to_reject for step in self.modifications)))
 
@@ -186,6 +202,7 @@ class ChangeVerificationReport:
         """The names of the planned steps and rehearsals that were not run. A GO has none."""
         has_steps = bool(self.applied or (self.change.description_lines and not self.change.is_site_version))
         was_run = {
+            **{step.name: step.after for step in self.fallbacks},
             APPLYING: not has_steps or (self.applied and self.applied.has_begun),
             **{step.name: step.before and step.after for step in (self.latency, *self.compared)},
             ROLLING_BACK: not has_steps or (self.taken_back and self.taken_back.has_begun),
@@ -255,6 +272,7 @@ class ChangeVerificationReport:
                 for rehearsal, step in zip(self.programme.rehearsals, self.compared, strict=True)
                 if step.after
             ],
+            "fallbacks": {step.name: step.as_dict() for step in self.fallbacks if step.after},
             "latency": {operation.name: operation.as_dict() for operation in self.latency.operations},
             "not_tried": self.skipped_steps,
             "applied_s": self.applied and self.applied.outage_s,
@@ -267,7 +285,7 @@ class ChangeVerificationReport:
 
     @property
     def _steps(self) -> list[StepComparison]:
-        return [*self.modifications[:1], self.latency, *self.compared, *self.modifications[1:]]
+        return [*self.fallbacks, *self.modifications[:1], self.latency, *self.compared, *self.modifications[1:]]
 
     @property
     def _repairs(self) -> list[str]:
@@ -284,7 +302,7 @@ class ChangeVerificationReport:
         return message.format(late[0].reason) if late and not is_repaired else ""
 
     def _describe_failed_runs(self) -> Iterator[str]:
-        for step in (*self.compared, self.latency):
+        for step in (*self.fallbacks, *self.compared, self.latency):
             yield from (CAUSE_AND_PLACE.format(text, step.name) for text in _describe_failures(step))
 
     def _list_objections(self) -> Iterator[str]:

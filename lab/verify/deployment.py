@@ -21,8 +21,7 @@ from lab.replica.images.payload import pack_code_for_ansible_role
 from lab.replica.playbook import Event, PlannedTask, list_tasks_and_find_problem
 from lab.replica.provision import Lab
 from lab.replica.site.operation import read_sql_statements
-from lab.replica.statements import format_sql_error_location, recompile_and_find_errors, run_sql_file_and_commit
-from lab.services.dbclient.script import split_statements
+from lab.replica.statements import format_sql_error_location, require_nothing_newly_invalid, run_sql_file_and_commit
 from lab.verify.change import SITE, PlannedProductionChange
 from lab.verify.inventory import temporary_inventory
 from lab.verify.migrations import apply_migration, roll_back_last_liquibase_update
@@ -214,6 +213,15 @@ def _format_ansible_limit(lab: Lab, *groups: str) -> str:
     return ",".join([*groups, *(["standby_appservers"] if lab.settings.standby and "appservers" in groups else [])])
 
 
+def install_release_on_emergency_server(lab: Lab, change: PlannedProductionChange) -> None:
+    """Give the emergency server the change's release, if it has one. Raise StepFailed if that fails."""
+    playbook = ANSIBLE / "emergency_release.yml"
+    if change.release and (payload := pack_code_for_ansible_role("app_server", change.release)):
+        lab.apply(playbook, payload.ansible_variables())
+    elif change.programs:
+        lab.apply(playbook, lab.hospital.site.ansible_variables_for_release(change.programs))
+
+
 def _install_release(lab: Lab, release: Path) -> None:
     """Install an application release on the application servers, updating one instance at a time."""
     payload = pack_code_for_ansible_role("app_server", release)
@@ -231,10 +239,7 @@ def _run_sql_script_and_recompile(lab: Lab, script: Path) -> None:
     Raise StepFailed if a statement or a compilation fails. Earlier statements are not undone.
     """
     try:
-        with connect_as_schema_owner(lab) as connection:
+        with connect_as_schema_owner(lab) as connection, require_nothing_newly_invalid(connection, script.name):
             run_sql_file_and_commit(connection, script)
-            statements = [(script, sql) for sql in split_statements(script.read_text(encoding="utf-8"))]
-            for problem in recompile_and_find_errors(connection, statements).values():
-                raise StepFailed(problem)
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=script.name) from None

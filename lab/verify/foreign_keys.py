@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
+from lab.core.text import _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.provision import Lab
 
@@ -17,6 +18,7 @@ KEYS = """SELECT c.table_name || '.' || c.constraint_name, k.position, c.table_n
           WHERE c.constraint_type = 'R'"""
 INDEXES = "SELECT index_name, column_position, table_name, column_name FROM user_ind_columns"
 Row = tuple[str, int, str, str]  # key or index name, position, table, column
+UNINDEXED_KEY = _("the foreign key {} has no index: Oracle locks the whole table")
 
 
 def query_unindexed_foreign_keys(lab: Lab) -> set[str]:

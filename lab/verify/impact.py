@@ -16,12 +16,63 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals, first_rehearsal_of_procedure
 from lab.replica.playbook import list_tasks_and_find_problem
+from lab.replica.site.site import Site
 from lab.verify.change import PlannedProductionChange
+from lab.verify.decision import BeforeAfterRehearsalPlan
 from lab.verify.inventory import temporary_inventory
 
 TABLE = Path(__file__).with_name("impact.yml")
 DATABASE, STANDBY = "dbservers", "standby"
 USUAL_GROUPS = (DATABASE, "appservers")  # if it is not known which servers a change reaches
+
+
+def plan_rehearsals(
+    change: PlannedProductionChange,
+    max_runs: int,
+    procedures: Sequence[str] = (),
+    trigger: str | None = None,
+    *,
+    standby: bool = False,
+) -> BeforeAfterRehearsalPlan:
+    """Plan the rehearsals of the fallback systems, and those that are compared.
+
+    The filters and the errors are those of `select_rehearsals_for_change`.
+    """
+    fallbacks = []
+    for rehearsal in _find_fallback_rehearsals(change).values():
+        if rehearsal and rehearsal.matches_filters(procedures, trigger):
+            fallbacks.append(rehearsal)
+    covered = {rehearsal.procedure for rehearsal in fallbacks}
+    selected = select_rehearsals_for_change(change, procedures, trigger, standby=standby)
+    scenarios = [rehearsal for rehearsal in selected if rehearsal.procedure not in covered]
+    if change.is_only_sql and not procedures:
+        scenarios = scenarios[:1]
+    return BeforeAfterRehearsalPlan(scenarios, max_runs, fallbacks=fallbacks, is_first_timed=not change.is_only_sql)
+
+
+def describe_missing_fallbacks(change: PlannedProductionChange, site: Site) -> list[str]:
+    """Return a message for each fallback that the change could break, but that the site does not offer."""
+    rehearsals = _find_fallback_rehearsals(change)
+    missing = [procedure for procedure, rehearsal in rehearsals.items() if not rehearsal]
+    messages: list[str] = [_("your site does not offer {}").format(procedure) for procedure in missing]
+    if rehearsals and not site.package:
+        if not site.opening:
+            messages.append(_("your own scripts for opening the emergency server are not in emergency/"))
+        if not site.merge:
+            messages.append(_("your own script for the merge is not in emergency/merge.sql"))
+        messages.append(_("the import from your own cashiers' PCs cannot be rehearsed"))
+    return messages
+
+
+def _find_fallback_rehearsals(change: PlannedProductionChange) -> dict[str, Rehearsal | None]:
+    """Return the rehearsal of each fallback procedure that the change can break; None if the site lacks it."""
+    if not change.can_break_fallbacks:
+        return {}
+    offered = collect_rehearsals()
+    rehearsals = {}
+    for procedure, *label in _read_rehearsals_by_changed_item()["fallbacks"]:
+        rehearsals[procedure] = next((item for item in offered if item.matches_filters([procedure], *label)), None)
+    return rehearsals
 
 
 def rehearsals_for_untested_procedures(rehearsals: Sequence[Rehearsal]) -> list[Rehearsal]:

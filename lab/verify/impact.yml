@@ -1,5 +1,5 @@
 # Which rehearsals show what a change of these servers may do, the most telling first: [procedure, trigger, target].
-# The database's tables (a change's `sql`) concern everybody who commits: as for dbservers.
+# SQL gets those of dbservers; SQL alone only the first.
 dbservers:
   - [3.1-one-node, power-loss, active]
   - [3.1-one-node, freeze, active]
@@ -24,6 +24,11 @@ standby: &second_site
   - [dr-switchover, switchover and back]
   - [dr-failover, power-loss, main-room]
 standby_appservers: *second_site
+
+# For SQL, a migration or a release, before all others: the nightly copy, the opening, work and the merge; the cashiers' import.
+fallbacks:
+  - [3.2.1-emergency-server, power-loss, everything]
+  - [3.3.1-desktop, power-loss, everything]
 
 # Settings that only another rehearsal brings into play, which then comes first.
 probe_interval: &hung

@@ -60,6 +60,7 @@ class Measurement:
         cpu_pressure: The machine's CPU pressure (0 to 1) during a wait above the RTO, or else during the fault.
         overloaded: Whether the machine's load or slowness may explain the run's times and failures.
         has_begun: Whether the run reached its fault, or the change that it was to make.
+        failed_step: The id of the plan's step that failed, if one did.
         oracle_errors: How often the clients got each error, the most frequent first.
         phases_s: The seconds from the fault to each event of the recovery.
         times_ms: Without a fault, each operation's response times. `errors` counts its failed requests.
@@ -73,6 +74,7 @@ class Measurement:
     cpu_pressure: float | None = None
     overloaded: bool = False
     has_begun: bool = True
+    failed_step: str = ""
     diagnosis: str = ""
     oracle_errors: dict[str, int] = field(default_factory=dict)
     phases_s: dict[str, float] = field(default_factory=dict)
@@ -147,6 +149,7 @@ def read_measurement(run: RunResult) -> Measurement:
         overloaded=verdict.starved
         or (is_about_time and verdict.verdict is not Outcome.FAIL and bool(explain_miss(data, timed))),
         has_begun=bool(data.timeline_entries(Kind.FAULT)),
+        failed_step=next((step.clause for step in data.performed_steps if step.detail.status == "failed"), ""),
         diagnosis=next(iter(verdict.diagnosis), "") if failures else "",
         oracle_errors=dict(Counter(mask_data_in_error(error[0].strip()) for error in errors if error).most_common()),
         phases_s=phases,

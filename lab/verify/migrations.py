@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -18,7 +18,7 @@ from lab.core.text import _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.execution import run_in_container
 from lab.replica.provision import Lab
-from lab.replica.statements import ERRORS
+from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.tool_container import TIMEOUT_S, TOOL_USER, WORK_FOLDER, temporary_tool_container
 
 MAIN_CLASSES = {
@@ -122,17 +122,12 @@ def _open_tool_and_check_compilation(
     files = {"tool": migration.tool, "migrations": migration.folder}
     files |= {f"config{migration.config.suffix}": migration.config} if migration.config else {}
     try:
-        with temporary_tool_container(lab, files) as container, connect_as_schema_owner(lab) as connection:
-            cursor = connection.cursor()
-            old_errors = set(cursor.execute(ERRORS))
-            yield partial(_run_tool, lab, migration, container), cursor
-            for kind, name in {row[:2] for row in set(cursor.execute(ERRORS)) - old_errors}:
-                object_type, _unused, body = kind.partition(" ")
-                with suppress(oracledb.DatabaseError):  # what it lacked may have been created after it
-                    cursor.execute(f'ALTER {object_type} "{name}" COMPILE {body}')
-            for kind, name, line, text in sorted(set(cursor.execute(ERRORS)) - old_errors):
-                template = _("{} ({}: {} {} does not compile, at its line {})")
-                raise StepFailed(template.format(text.strip(), migration.folder.name, kind, name, line))
+        with (
+            temporary_tool_container(lab, files) as container,
+            connect_as_schema_owner(lab) as connection,
+            require_nothing_newly_invalid(connection, migration.folder.name),
+        ):
+            yield partial(_run_tool, lab, migration, container), connection.cursor()
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=migration.folder.name) from None
 

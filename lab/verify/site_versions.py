@@ -16,7 +16,7 @@ from lab.verify.change import PlannedProductionChange
 from lab.verify.git import list_differing_files, run_git, temporary_checkout
 
 BUILT_FROM = ("schema", "application", "production")  # these may hold files that Git ignores, such as a dump
-NOT_COMPARED = ("plan", "rehearsals", "drills", "faults", "emergency")
+NOT_COMPARED = ("plan", "rehearsals", "drills", "faults")
 
 
 @contextmanager
@@ -63,10 +63,15 @@ def describe_site_difference(commit: str, before: LabSettings, after: LabSetting
     files = list_differing_files(site, commit)
     if any(file.parts[0] != "application" for file in files):
         variables = {"dbservers": {}, **variables}
-    names = ", ".join(dict.fromkeys(file.parts[0] for file in files))
+    parts = tuple(dict.fromkeys(file.parts[0] for file in files))
+    names = ", ".join(parts)
     title = _("this checkout instead of {}").format(commit) + (f" ({names})" if names else "")
     return PlannedProductionChange(
-        title, variables, programs=site / "application" if has_new_release else None, is_site_version=True
+        title,
+        variables,
+        programs=site / "application" if has_new_release else None,
+        is_site_version=True,
+        site_parts=parts,
     )
 
 

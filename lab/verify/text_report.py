@@ -17,6 +17,7 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.privacy import mask_secrets
 from lab.core.text import COLON, COMMA, SEMICOLON, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
+from lab.rehearsal.emergency.day import PROCEDURE as EMERGENCY_PROCEDURE
 from lab.replica.site.operation import read_sql_statements
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
@@ -128,7 +129,8 @@ def _latency_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str,
 
 
 def _comparison_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str, ...]]:
-    rows = [(step, _describe_comparison_outcome(step)) for step in report.compared if step.after]
+    rehearsals = (*report.fallbacks, *report.compared)
+    rows = [(step, _describe_comparison_outcome(step)) for step in rehearsals if step.after]
     rows += [(step, SEMICOLON.join(_describe_modification(report, step.name))) for step in report.modifications]
     for step, outcome in rows:
         counts = " / ".join(str(len(runs)) for runs in step.series.values())
@@ -166,7 +168,9 @@ def _list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:
     if report.skipped_steps:
         yield _("; ").join(report.skipped_steps)
     yield from report.untested_parts
-    rehearsed = {item.procedure for item in report.programme.rehearsals}
+    rehearsed = {item.procedure for item in (*report.programme.fallbacks, *report.programme.rehearsals)}
+    if EMERGENCY_PROCEDURE in rehearsed:  # it begins with a nightly copy
+        rehearsed.add("3.2.1-nightly-copy")
     if others := [
         name for name, item in read_emergency_plan().procedures.items() if item.steps and name not in rehearsed
     ]:

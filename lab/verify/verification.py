@@ -6,8 +6,6 @@ Only one replica works at a time, because two overload a machine with two cores.
 from __future__ import annotations
 
 import logging
-import re
-from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -19,11 +17,10 @@ import oracledb
 
 from lab.core.errors import StepFailed, TimedOut
 from lab.core.privacy import mask_data_in_error
-from lab.core.settings import PROJECT, LabSettings, state_root_folder
+from lab.core.settings import LabSettings
 from lab.core.text import COLON, Say, Text, _
 from lab.rehearsal.control import read_control_result
 from lab.rehearsal.final_reads import connect_as_schema_owner, fail_permanently_if_logon_denied
-from lab.rehearsal.headroom import choose_load_share
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.states import without_changes_by_application
 from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs
@@ -31,23 +28,21 @@ from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.pressure import is_machine_busy
 from lab.replica.provision import Lab
-from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.loader import read_site
 from lab.results.control import mark_noise_harmless
 from lab.results.store import create_dated_folder, ensure_private_runs_folder
 from lab.verify.change import PlannedProductionChange
-from lab.verify.checkouts import ComparedGitCheckout
 from lab.verify.coverage import describe_untested_parts
 from lab.verify.decision import APPLYING, ROLLING_BACK, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.deployment import (
     apply_change_to_replica,
     check_change_and_fetch_packages,
+    install_release_on_emergency_server,
     offer_packages_of_change,
     roll_back,
 )
 from lab.verify.engine_differences import describe_engine_differences
-from lab.verify.foreign_keys import query_unindexed_foreign_keys
-from lab.verify.git import temporary_checkout
+from lab.verify.foreign_keys import UNINDEXED_KEY, query_unindexed_foreign_keys
 from lab.verify.leftovers import (
     DATABASE_SETTINGS,
     GONE,
@@ -64,6 +59,9 @@ from lab.verify.leftovers import (
 from lab.verify.maintenance import measure_time_without_redundancy, simulate_staff_who_move_clients
 from lab.verify.measurement import ORACLE_ERROR, WITHOUT_FAULT, FailureKind, Measurement, measure
 from lab.verify.reboots import ServerStateTracker
+from lab.verify.schema_versions import (
+    refuse_if_change_needs_left_out,
+)
 from lab.verify.series import ALSO_WITHOUT_CHANGE, CAUSE_AND_PLACE, OVERLOADED, SERIES_NAMES, Series, StepComparison
 from lab.verify.sides import (
     ComparedReplica,
@@ -73,10 +71,9 @@ from lab.verify.sides import (
     run_at_low_priority,
     temporary_replica,
 )
-from lab.verify.timeouts import describe_site_timeouts_above_rto, describe_timeouts_above_rto
+from lab.verify.timeouts import describe_timeouts_above_rto
 
 logger = logging.getLogger(__name__)
-UNINDEXED_KEY = _("the foreign key {} has no index: Oracle locks the whole table")
 ONLY_A_REPAIR = _("{}. A GO is possible only if the change repairs that. Otherwise press Ctrl-C")
 DURATION_NOTE = _("this usually takes {} minutes on two cores, and some more if the images have to be built")
 
@@ -98,78 +95,55 @@ def verify_change_and_rollback(
     if report.objections:
         return report
     with lab_lock(settings.settings_for_second_lab("verify")):
-        _prepare_machine(report, say)
+        prepare_machine(report, say)
         own = settings.settings_for_second_lab("after")
         with temporary_replica(own, report.folder / "before", say, keep=keep_replicas) as replica:
             refuse_if_change_needs_left_out(report, replica.lab.hospital)
-            if not report.refused:
+            if report.fallbacks and not report.must_stop:
+                try_fallbacks(report, replica, say, keep=keep_replicas)
+            if not report.must_stop:
                 ChangeTrial(report, replica, say, keep_replicas).run()
     return report
 
 
-def refuse_if_change_needs_left_out(report: ChangeVerificationReport, database: HospitalDatabase) -> None:
-    """Note what the replica's schema lacks, and refuse a change that needs it. Raises StepFailed."""
-    left_out = database.read_left_out()
-    report.left_out = [item.title for item in left_out]
-    scripts = {path.name: path.read_text(encoding="utf-8", errors="replace") for path in report.change.script_paths}
-    report.refused = next(iter(database.site.find_unmet_needs(left_out, scripts)), "")
+def try_fallbacks(report: ChangeVerificationReport, replica: LocallyBuiltReplica, say: Say, *, keep: bool) -> None:
+    """Make the change, and rehearse the fallback systems. If one is broken, try it on a replica without the change.
 
-
-def refuse_if_more_is_left_out(report: ChangeVerificationReport, database: HospitalDatabase, *, is_new: bool) -> None:
-    """Note what the old version's schema lacks. What the new version adds is a change, so it must load."""
-    left_out = database.read_left_out()
-    if not is_new:
-        report.left_out = [item.title for item in left_out]
-        return
-    known = Counter(map(_without_line_number, report.left_out))  # a statement without a name may have moved
-    for item in sorted(left_out, key=lambda item: item.title not in report.left_out):
-        title = _without_line_number(item.title)
-        if not known[title]:
-            report.refused = _("the change adds {}, which does not load").format(item.describe())
-            return
-        known[title] -= 1
-
-
-def _without_line_number(title: str) -> str:
-    return re.sub(r":\d+$", "", title)
-
-
-def compare_working_tree_with_commit(
-    commit: str,
-    rehearsal_plan: BeforeAfterRehearsalPlan,
-    settings: LabSettings,
-    say: Say,
-    *,
-    keep_replicas: bool = False,
-) -> ChangeVerificationReport:
-    """Compare the working tree with a Git commit, and return the report.
-
-    Each version builds a replica and runs the rehearsals with its own code. Raise LabError on failure.
+    Unless the answer is then certain, the replica is built anew, because these rehearsals alter its data.
     """
-    title = _("this checkout instead of {}").format(commit)
-    report = ChangeVerificationReport(
-        PlannedProductionChange(title), settings, rehearsal_plan, create_comparison_folder()
-    )
-    with (
-        lab_lock(settings.settings_for_second_lab("verify")),
-        temporary_checkout(PROJECT, commit, state_root_folder() / f"{settings.name}-commit") as old_code,
-    ):
-        _compare_versions(report, old_code, settings, say, keep=keep_replicas)
-    return report
+    say(_("== the fallback systems come first, with the change"))
+    replica.runs = report.folder / "after"
+    if error := _run_and_return_error_message(partial(_apply_without_measuring, report.change, replica, say)):
+        say(error)  # `ChangeTrial` finds out what harm that does
+    else:
+        measure_fallbacks(report, replica, "after", say)
+    if any(step.is_broken_with_change for step in report.fallbacks):
+        replica.workload.close()
+        settings = report.settings.settings_for_second_lab("before" if keep else "after")
+        with temporary_replica(settings, report.folder / "again", say) as unchanged:
+            measure_fallbacks(report, unchanged, "again", say)
+    if not report.must_stop:
+        replica.runs = report.folder / "before"
+        replica.build()
 
 
-def compare_site_versions(
-    report: ChangeVerificationReport, old_settings: LabSettings, say: Say, *, keep_replicas: bool = False
-) -> None:
-    """Compare the site of `report` with an older version of it, and add the results to the report.
+def _apply_without_measuring(change: PlannedProductionChange, replica: LocallyBuiltReplica, say: Say) -> None:
+    lab = replica.lab
 
-    Each version's replica has that version's settings, schema, application and clients. Raise LabError on failure.
-    """
-    site, old_site = read_site(report.settings.site), read_site(old_settings.site)
-    report.engine_differences = describe_engine_differences(report.change, old_site, report.settings.engine)
-    report.objections += describe_site_timeouts_above_rto(report.change, old_site, site)
-    if not report.objections:
-        _compare_versions(report, PROJECT, old_settings, say, keep=keep_replicas)
+    def apply_with_staff(hospital: Hospital) -> None:
+        with simulate_staff_who_move_clients(hospital.context, change.hosts) as variables:
+            apply_change_to_replica(lab, change, variables)
+
+    if change.playbook:  # it may have manual steps
+        offer_packages_of_change(lab, change, say)
+        scenario = replace(make_scenario_without_fault(lab.hospital.site, APPLYING), steady=0)
+        run = replica.run_rehearsal_function(apply_with_staff, scenario)
+        replica.workload.close()  # the next run needs a new snapshot
+        if run.error:
+            raise StepFailed(str(run.error))
+    else:
+        apply_change_to_replica(lab, change)
+    install_release_on_emergency_server(lab, change)
 
 
 def measure_response_times(
@@ -196,6 +170,15 @@ def measure_rehearsals(report: ChangeVerificationReport, replica: ComparedReplic
             return
 
 
+def measure_fallbacks(report: ChangeVerificationReport, replica: ComparedReplica, series: Series, say: Say) -> None:
+    """Add this series' runs of the fallback systems to the report, until one is broken. Raise LabError."""
+    for rehearsal, step in zip(report.programme.fallbacks, report.fallbacks, strict=True):
+        for _number in _count_needed_runs(report, step, series, say):
+            report.add_run(step, series, measure(partial(replica.rehearse, rehearsal)))
+        if step.is_broken_with_change:  # it may have left the replica unfit for the next one
+            return
+
+
 def create_comparison_folder() -> Path:
     """Create and return a dated folder for the results of one `lab verify` command.
 
@@ -204,7 +187,8 @@ def create_comparison_folder() -> Path:
     return create_dated_folder(ensure_private_runs_folder() / "verify", datetime.now(UTC))
 
 
-def _prepare_machine(report: ChangeVerificationReport, say: Say) -> None:
+def prepare_machine(report: ChangeVerificationReport, say: Say) -> None:
+    """Remove the replicas of an earlier comparison, warn of other labs, and say how long this one takes."""
     others = list_running_labs(connect(say))
     for kept in map(report.settings.settings_for_second_lab, ("before", "after")):
         if kept.name in others:
@@ -226,35 +210,6 @@ def _count_needed_runs(
         number = len(step.after if series == "after" else step.baseline) + 1
         say(_("== {}: {}, run {}").format(SERIES_NAMES[series], step.name, len(step.series[series]) + 1))
         yield number
-
-
-def _compare_versions(
-    report: ChangeVerificationReport, old_code: Path, old_settings: LabSettings, say: Say, *, keep: bool
-) -> None:
-    """Build and measure the old version, the new one, and the old one again. With `keep`, the new one stays."""
-    _prepare_machine(report, say)
-    have_same_timing = read_site(old_settings.site).timing == read_site(report.settings.site).timing
-    keys = {}
-    load_share = choose_load_share()
-    for series, name in SERIES_NAMES.items():
-        steps = (report.latency, *report.compared)
-        if report.must_stop or not any(step.needs_run(series, report.programme.max_repetitions) for step in steps):
-            return
-        code, settings = (PROJECT, report.settings) if (is_new := series == "after") else (old_code, old_settings)
-        settings, runs = settings.settings_for_second_lab("after" if is_new else "before"), report.folder / series
-        version = ComparedGitCheckout(name, code, say, runs.with_suffix(".log"), runs, settings.site)
-        version.is_told_timing = bool(settings.site) and have_same_timing
-        with version.running_replica(settings, keep=keep and is_new):
-            if not version.can_limit_load:  # the old version comes first, and all series need one rate
-                load_share = 1.0
-            version.load_share = load_share
-            if settings.site:
-                refuse_if_more_is_left_out(report, Lab(settings).hospital, is_new=is_new)
-                keys[series] = query_unindexed_foreign_keys(Lab(settings))
-                report.objections += map(UNINDEXED_KEY.format, sorted(keys[series] - keys["before"]))
-            if version.can_serve_without_fault and not report.must_stop:
-                measure_response_times(report, version, series, say)
-            measure_rehearsals(report, version, series, say)
 
 
 @dataclass

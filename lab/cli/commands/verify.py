@@ -31,9 +31,10 @@ from lab.verify.comparison import MIN_RUNS
 from lab.verify.decision import GO, NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.impact import (
     add_second_site_if_needed,
+    describe_missing_fallbacks,
     describe_untested_settings,
+    plan_rehearsals,
     rehearsals_for_untested_procedures,
-    select_rehearsals_for_change,
 )
 from lab.verify.pull_request import select_for_pull_request
 from lab.verify.site_versions import (
@@ -44,11 +45,10 @@ from lab.verify.site_versions import (
 )
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 from lab.verify.verification import (
-    compare_site_versions,
-    compare_working_tree_with_commit,
     create_comparison_folder,
     verify_change_and_rollback,
 )
+from lab.verify.versions import compare_site_versions, compare_working_tree_with_commit
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.
 
@@ -197,14 +197,16 @@ class Verifier:
         self, change: PlannedProductionChange, settings: LabSettings
     ) -> tuple[BeforeAfterRehearsalPlan, LabSettings]:
         """Return the rehearsals for a change, and the settings with the second site if they need it."""
-        scenarios = select_rehearsals_for_change(change, self.procedures, self.trigger, standby=settings.keep_standby)
-        others = rehearsals_for_untested_procedures(scenarios) if self.everything else []
-        settings = add_second_site_if_needed(settings, change, [*scenarios, *others])
-        return BeforeAfterRehearsalPlan(scenarios, self.runs, others), settings
+        plan = plan_rehearsals(change, self.runs, self.procedures, self.trigger, standby=settings.keep_standby)
+        if self.everything:
+            plan = replace(plan, once=rehearsals_for_untested_procedures([*plan.fallbacks, *plan.scenarios]))
+        return plan, add_second_site_if_needed(settings, change, plan.rehearsals)
 
     def _print_answer(self, report: ChangeVerificationReport) -> int:
+        site = read_site(selected_site_folder())
+        report.not_offered = describe_missing_fallbacks(report.change, site)
         figures = json.dumps(report.as_dict(), indent=1)
-        page = write_decision_html(report, read_site(selected_site_folder()).title)
+        page = write_decision_html(report, site.title)
         write_atomically(page.with_suffix(".json"), figures + "\n")
         last = local(_("{}  for the change board: {}").format(report.decision, page))
         click.echo(figures if self.options.json else "\n".join([*format_report_for_terminal(report), last]))

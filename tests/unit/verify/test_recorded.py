@@ -54,6 +54,10 @@ FIRST_LINES = {
     "no-fencing": "NO-GO  .*fencing is switched off",
     "late-cluster": "NO-GO  the outage is too long",
     "dropped-index": "NO-GO  .*CHARGES.* has no index",
+    "e-invoices": "NO-GO  step 3.2.1-G fails: ORA-02292",
+    "cascading-e-invoices": "GO  ",
+    "merge-approver": "NO-GO  step 3.2.1-P fails: ORA-01400",
+    "known-sources": "NO-GO  step 3.3.1-H fails: .*ORA-02290",
 }
 # The first answers that were not the right ones. They stay counted, although the recording is of a later run.
 FIRST_ANSWERS = {"slow-trigger": NO_GO, "new-package": UNDECIDED}

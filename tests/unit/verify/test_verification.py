@@ -23,7 +23,7 @@ from lab.core.wait import wait_until
 from lab.plan.limits import FailoverExpectation
 from lab.rehearsal.scenario import Scenario
 from lab.results.store import stored_runs
-from lab.verify import sides, verification
+from lab.verify import sides, verification, versions
 from lab.verify.change import PlannedProductionChange
 from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.deployment import ansible_task_error_message
@@ -346,7 +346,7 @@ def test_other_labs_are_named_and_a_kept_replica_is_removed(tmp_path: Path, monk
     monkeypatch.setattr(verification, "connect", print)
     monkeypatch.setattr(verification, "list_running_labs", lambda client: {"drills", "verified-after"})
     with patch.object(verification, "Lab") as lab:
-        verification._prepare_machine(compared(tmp_path, [5], [5]), (said := list[str]()).append)
+        verification.prepare_machine(compared(tmp_path, [5], [5]), (said := list[str]()).append)
     assert [call.args[0].name for call in lab.call_args_list] == ["verified-after"]
     assert "removing verified-after" in said[0] and "the lab drills is running too" in said[1]
 
@@ -373,10 +373,10 @@ def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: py
     (worker := tmp_path / "worker.py").write_text(WORKER)
     monkeypatch.setenv("EVENTS", str(events := tmp_path / "events"))
     monkeypatch.setattr("lab.verify.checkouts.PERFORMER", str(worker))
-    monkeypatch.setattr(verification, "_prepare_machine", print)
+    monkeypatch.setattr(versions, "prepare_machine", print)
     monkeypatch.setattr(verification, "measure", lambda run: make_run(5))
     settings, plan = make_settings("v"), BeforeAfterRehearsalPlan([POWER], 6)
     report = ChangeVerificationReport(PlannedProductionChange(), settings, plan, tmp_path)
-    verification.compare_site_versions(report, settings, print)
+    versions.compare_site_versions(report, settings, print)
     expected = [f"{event} v-{side}" for side in ("before", "after", "before") for event in ("up", "down")]
     assert events.read_text().splitlines() == expected and report.compared[0].outages.conclusion == "same"

@@ -1,0 +1,120 @@
+"""`lab verify --against`: build and measure the old version, the new one, and the old one again."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+from pathlib import Path
+
+from lab.core.errors import StepFailed
+from lab.core.privacy import mask_data_in_error
+from lab.core.settings import PROJECT, LabSettings, state_root_folder
+from lab.core.text import Say, _
+from lab.rehearsal.headroom import choose_load_share
+from lab.replica.docker.lock import lab_lock
+from lab.replica.provision import Lab
+from lab.replica.site.loader import read_site
+from lab.verify.change import PlannedProductionChange
+from lab.verify.checkouts import ComparedGitCheckout
+from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.engine_differences import describe_engine_differences
+from lab.verify.foreign_keys import query_unindexed_foreign_keys
+from lab.verify.git import temporary_checkout
+from lab.verify.measurement import ORACLE_ERROR
+from lab.verify.schema_versions import (
+    LoadedSchema,
+    read_loaded_schema,
+    refuse_what_does_not_load,
+)
+from lab.verify.series import SERIES_NAMES, Series
+from lab.verify.timeouts import describe_site_timeouts_above_rto
+from lab.verify.verification import (
+    create_comparison_folder,
+    measure_fallbacks,
+    measure_rehearsals,
+    measure_response_times,
+    prepare_machine,
+)
+
+
+def compare_working_tree_with_commit(
+    commit: str,
+    rehearsal_plan: BeforeAfterRehearsalPlan,
+    settings: LabSettings,
+    say: Say,
+    *,
+    keep_replicas: bool = False,
+) -> ChangeVerificationReport:
+    """Compare the working tree with a Git commit, and return the report.
+
+    Each version builds a replica and runs the rehearsals with its own code. Raise LabError on failure.
+    """
+    title = _("this checkout instead of {}").format(commit)
+    report = ChangeVerificationReport(
+        PlannedProductionChange(title), settings, rehearsal_plan, create_comparison_folder()
+    )
+    with (
+        lab_lock(settings.settings_for_second_lab("verify")),
+        temporary_checkout(PROJECT, commit, state_root_folder() / f"{settings.name}-commit") as old_code,
+    ):
+        _compare_versions(report, old_code, settings, say, keep=keep_replicas)
+    return report
+
+
+def compare_site_versions(
+    report: ChangeVerificationReport, old_settings: LabSettings, say: Say, *, keep_replicas: bool = False
+) -> None:
+    """Compare the site of `report` with an older version of it, and add the results to the report.
+
+    Each version's replica has that version's settings, schema, application and clients. Raise LabError on failure.
+    """
+    site, old_site = read_site(report.settings.site), read_site(old_settings.site)
+    report.engine_differences = describe_engine_differences(report.change, old_site, report.settings.engine)
+    report.objections += describe_site_timeouts_above_rto(report.change, old_site, site)
+    if not report.objections:
+        _compare_versions(report, PROJECT, old_settings, say, keep=keep_replicas)
+
+
+def _compare_versions(
+    report: ChangeVerificationReport, old_code: Path, old_settings: LabSettings, say: Say, *, keep: bool
+) -> None:
+    """Build and measure the old version, the new one, and the old one again. With `keep`, the new one stays."""
+    prepare_machine(report, say)
+    have_same_timing = read_site(old_settings.site).timing == read_site(report.settings.site).timing
+    schemas: dict[Series, LoadedSchema] = {}
+    load_share = choose_load_share()
+    for series, name in SERIES_NAMES.items():
+        steps = (*report.fallbacks, report.latency, *report.compared)
+        if report.must_stop or not any(step.needs_run(series, report.programme.max_repetitions) for step in steps):
+            return
+        code, settings = (PROJECT, report.settings) if (is_new := series == "after") else (old_code, old_settings)
+        settings, runs = settings.settings_for_second_lab("after" if is_new else "before"), report.folder / series
+        version = ComparedGitCheckout(name, code, say, runs.with_suffix(".log"), runs, settings.site)
+        version.is_told_timing = bool(settings.site) and have_same_timing
+        with ExitStack() as stack:
+            try:
+                stack.enter_context(version.running_replica(settings, keep=keep and is_new))
+            except StepFailed as error:
+                if not (is_new and ORACLE_ERROR.search(error.format_one_line())):
+                    raise
+                report.refused = mask_data_in_error(error.format_one_line())  # the operations need what did not load
+                return
+            if not version.can_limit_load:  # the old version comes first, and all series need one rate
+                load_share = 1.0
+            version.load_share = load_share
+            if settings.site:
+                schemas[series] = read_loaded_schema(
+                    Lab(settings).hospital, query_unindexed_foreign_keys(Lab(settings))
+                )
+            if settings.site and is_new:
+                refuse_what_does_not_load(report, schemas["before"], schemas["after"])
+            _measure_version(report, version, series, say)
+
+
+def _measure_version(report: ChangeVerificationReport, version: ComparedGitCheckout, series: Series, say: Say) -> None:
+    if not report.must_stop:
+        measure_fallbacks(report, version, series, say)
+    if report.must_stop or any(step.is_broken_with_change for step in report.fallbacks):
+        return
+    if version.can_serve_without_fault:
+        measure_response_times(report, version, series, say)
+    measure_rehearsals(report, version, series, say)

@@ -1,0 +1,1 @@
+ALTER TABLE merged_operations DROP COLUMN approved_by;

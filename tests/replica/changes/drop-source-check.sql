@@ -1,0 +1,1 @@
+ALTER TABLE invoices DROP CONSTRAINT invoices_known_source;
