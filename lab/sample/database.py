@@ -22,7 +22,14 @@ from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome, post
 from lab.results.run_state import TableRows
 from lab.sample.his.audit import Row, diff_snapshots_with_related_rows, rows_for_final_state_file
 from lab.sample.operations import PATHS, REFERENCES
-from lab.sample.writes import CASCADING_KEYS, DELETE_TRIGGERS, OPENING_TABLES, RECOMPUTED, SampleRowChangeRules
+from lab.sample.writes import (
+    CASCADING_KEYS,
+    DELETE_TRIGGERS,
+    OPENING_TABLES,
+    RECOMPUTED,
+    SampleRowChangeRules,
+    list_own_tables,
+)
 from lab.services.emergency.tables import list_transaction_tables
 
 
@@ -90,8 +97,9 @@ class SampleDatabase:
             followers = cursor.execute(CASCADING_KEYS).fetchall()
             for table, body in cursor.execute(DELETE_TRIGGERS).fetchall():
                 followers += [(table, written) for written in find_references(body).written]
+        own_tables = list_own_tables()  # their master data must survive the opening
         for table in emptied:  # the list grows
-            emptied.extend({child for parent, child in followers if parent == table}.difference(emptied))
+            emptied.extend({child for parent, child in followers if parent == table}.difference(emptied, own_tables))
         return {*map(str.lower, emptied), *OPENING_TABLES}
 
     def columns_preserved_by_merge(self, connection: oracledb.Connection, copy: Contents) -> dict[str, set[str]]:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from pathlib import Path
 from typing import Any
 
 from lab.replica.comparison import GROUPED, Contents, PossibleRowChanges, Row
@@ -14,6 +16,12 @@ DELETE_TRIGGERS = "SELECT table_name, trigger_body FROM user_triggers WHERE trig
 RECOMPUTED = {"queue_no", "on_hand_after", "status"}  # by a merge or after it; the checker `right-data` judges them
 COUNTERS = ("next_no", "issued")
 STATUSES = {**STATUS_ORDER, "ADMISSIONS": ("ADMITTED", "DISCHARGED"), "WARD_ORDERS": ("ACTIVE", "ENDED")}
+
+
+def list_own_tables() -> set[str]:
+    """Return the tables that the sample has without any change, in upper case."""
+    scripts = (path.read_text(encoding="utf-8") for path in Path(__file__).parent.glob("his/schema/*.sql"))
+    return set(re.findall(r"CREATE TABLE (\w+)", "\n".join(scripts).upper()))
 
 
 class SampleRowChangeRules(PossibleRowChanges):

@@ -23,6 +23,7 @@ from lab.replica.provision import Lab
 from lab.replica.site.operation import read_sql_statements
 from lab.replica.statements import format_sql_error_location, require_nothing_newly_invalid, run_sql_file_and_commit
 from lab.verify.change import SITE, PlannedProductionChange
+from lab.verify.hidden_effects import find_hidden_effects, read_names
 from lab.verify.inventory import temporary_inventory
 from lab.verify.migrations import apply_migration, roll_back_last_liquibase_update
 from lab.verify.packages import fetch_package_repository, list_packages, offer_repository_to_servers
@@ -95,8 +96,10 @@ def apply_change_to_replica(
     """Apply a planned change to a running replica, and describe the plays and tasks that ran on no server.
 
     Set the Ansible variables, run the playbook, the SQL script and the migrations, and install the application release,
-    in this order. Raise StepFailed if a step fails.
+    in this order. Raise StepFailed if a step fails, or may break an object that the replica has left out.
     """
+    left_out = lab.hospital.read_schema_load().left_out if change.sql or change.migration else []
+    names = read_names(lab.hospital) if left_out else set()
     if change.variables:
         _set_variables_and_rerun_roles(
             lab, merge_ansible_group_variables(lab.settings.variables, change.variables), change
@@ -106,6 +109,10 @@ def apply_change_to_replica(
         _run_sql_script_and_recompile(lab, change.sql)
     if change.migration:
         apply_migration(lab, change.migration)
+    if left_out:
+        gone = names - read_names(lab.hospital)
+        for problem in find_hidden_effects(gone, left_out, lab.hospital.site.schema_statements):
+            raise StepFailed(problem)
     if change.release:
         _install_release(lab, change.release)
     return not_applied

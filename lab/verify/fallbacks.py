@@ -6,7 +6,7 @@ from lab.core.text import COLON, SEMICOLON, _
 from lab.verify.measurement import ABORT, ORACLE_ERROR, FailureKind, Measurement
 from lab.verify.series import ALSO_WITHOUT_CHANGE, OVERLOADED, WITHOUT_CHANGE, Series, StepComparison
 
-MAX_RUNS = 2  # a run that an overload has spoiled is repeated once
+MAX_RUNS = 2  # a run that an overload or a time-out has spoiled is repeated once
 
 
 class FallbackComparison(StepComparison):
@@ -50,7 +50,8 @@ class FallbackComparison(StepComparison):
         if series == "before" or self.breakage or (series == "again" and not self.is_broken_with_change):
             return False
         runs = self.series[series]
-        return not runs or (_is_spoiled(runs[-1]) and len(runs) < min(MAX_RUNS, max_runs))
+        may_repeat = len(runs) < min(MAX_RUNS, max_runs)
+        return not runs or (may_repeat and (_is_spoiled(runs[-1]) or _was_aborted_without_cause(runs[-1])))
 
     def _describe(self, run: Measurement, check: str) -> str:
         text = self.prefix_with_new_oracle_error(run.failures[check][1])
@@ -66,6 +67,10 @@ def _list_certain_failures(run: Measurement) -> list[str]:
         return []
     checks += run.list_failed_checks(FailureKind.DATA)
     return checks if run.overloaded else checks + run.list_failed_checks(FailureKind.STATE)
+
+
+def _was_aborted_without_cause(run: Measurement) -> bool:
+    return ABORT in run.failures and not (run.failed_step or ORACLE_ERROR.search(run.failures[ABORT][1]))
 
 
 def _is_spoiled(run: Measurement) -> bool:

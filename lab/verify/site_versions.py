@@ -14,6 +14,7 @@ from lab.replica.docker.lock import lab_lock
 from lab.replica.images.application_files import copy_application_entry, list_application_entries
 from lab.verify.change import PlannedProductionChange
 from lab.verify.git import list_differing_files, run_git, temporary_checkout
+from lab.verify.pull_request import CHANGES, WITHOUT_EFFECT
 
 BUILT_FROM = ("schema", "application", "production")  # these may hold files that Git ignores, such as a dump
 NOT_COMPARED = ("plan", "rehearsals", "drills", "faults")
@@ -63,15 +64,15 @@ def describe_site_difference(commit: str, before: LabSettings, after: LabSetting
     files = list_differing_files(site, commit)
     if any(file.parts[0] != "application" for file in files):
         variables = {"dbservers": {}, **variables}
-    parts = tuple(dict.fromkeys(file.parts[0] for file in files))
-    names = ", ".join(parts)
+    parts = {file.parts[0] for file in files if not WITHOUT_EFFECT.fullmatch(str(file))} - {CHANGES}
+    names = ", ".join(dict.fromkeys(file.parts[0] for file in files))
     title = _("this checkout instead of {}").format(commit) + (f" ({names})" if names else "")
     return PlannedProductionChange(
         title,
         variables,
         programs=site / "application" if has_new_release else None,
         is_site_version=True,
-        site_parts=parts,
+        site_parts=tuple(sorted(parts)),
     )
 
 

@@ -101,7 +101,7 @@ def verify_change_and_rollback(
             refuse_if_change_needs_left_out(report, replica.lab.hospital)
             if report.fallbacks and not report.must_stop:
                 try_fallbacks(report, replica, say, keep=keep_replicas)
-            if not report.must_stop:
+            if not (report.refused or any(step.breakage for step in report.fallbacks)):
                 ChangeTrial(report, replica, say, keep_replicas).run()
     return report
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from contextlib import ExitStack
 from pathlib import Path
 
@@ -34,6 +35,8 @@ from lab.verify.verification import (
     measure_response_times,
     prepare_machine,
 )
+
+SQL_ERROR = re.compile(rf"{ORACLE_ERROR.pattern}|PLS-\d{{5}}")
 
 
 def compare_working_tree_with_commit(
@@ -94,7 +97,7 @@ def _compare_versions(
             try:
                 stack.enter_context(version.running_replica(settings, keep=keep and is_new))
             except StepFailed as error:
-                if not (is_new and ORACLE_ERROR.search(error.format_one_line())):
+                if not (is_new and SQL_ERROR.search(error.format_one_line())):
                     raise
                 report.refused = mask_data_in_error(error.format_one_line())  # the operations need what did not load
                 return

@@ -369,7 +369,7 @@ class SiteDatabase:
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
         """Read the values of the columns that clients never update, to detect unexpected changes later."""
         writable = find_writable_tables_and_columns(connection, self.site.all_writers)
-        effects = OperationEffects(connection, self.site.sql_operations)
+        effects = OperationEffects(connection, self.site, self.read_possible_bind_variable_values)
         return snapshot_never_updated_columns(connection, writable) | effects.snapshot()
 
     def compare_snapshots(
@@ -391,7 +391,8 @@ class SiteDatabase:
         """
         rows = {"operations": self._read_stored_operations(), "questions": list(self.run_sql_checks())}
         with self.connect() as connection:
-            return {**rows, "effects": OperationEffects(connection, self.site.sql_operations).compare(before, after)}
+            effects = OperationEffects(connection, self.site, self.read_possible_bind_variable_values)
+            return {**rows, "effects": effects.compare(before, after)}
 
     def _read_stored_operations(self) -> list[Mapping[str, Any]]:
         # Read first: a SQL operation that commits between the two reads must not be taken for a locustfile's request.

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import json
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
+from random import Random
 from typing import Any
 
 import oracledb
 
+from lab.core.errors import BadInput
 from lab.replica.large_tables import read_group_sums
 from lab.replica.site.export_reader import ExportedStatement
 from lab.replica.site.operation import DML, KEY, LEDGER, QUERY, ClientOperation
 from lab.replica.site.references import SchemaReferences
+from lab.replica.site.site import Site
 from lab.replica.snapshot import TABLES, Snapshot, TableSnapshot
 from lab.services.emergency.row_hash import read_columns
 
@@ -23,6 +26,7 @@ SOURCE = "SELECT type, name, text FROM user_source ORDER BY type, name, line"
 ANSWERS = f"SELECT answer FROM {LEDGER} WHERE kind = :1 AND answer IS NOT NULL ORDER BY created_at, op_key"
 COUNTS = f"SELECT kind, COUNT(answer) FROM {LEDGER} GROUP BY kind"
 MAX_TRIALS = 10
+BindValues = Mapping[str, Mapping[str, Sequence[Any]]]  # by operation and bind variable
 Sums = dict[str, tuple[int, int]]
 
 
@@ -32,18 +36,20 @@ class OperationEffects:
     All methods raise oracledb.Error.
     """
 
-    def __init__(self, connection: oracledb.Connection, operations: Sequence[ClientOperation]) -> None:
+    def __init__(self, connection: oracledb.Connection, site: Site, read_binds: Callable[[], BindValues]) -> None:
+        self._read_binds = read_binds
         self._cursor = connection.cursor()
         self._cursor.arraysize = self._cursor.prefetchrows = 2_000
-        self._operations = [operation for operation in operations if operation.writes]
+        self._operations = [operation for operation in site.sql_operations if operation.writes]
         self._tables: dict[str, set[str]] = defaultdict(set)
         if any(map(_calls_program, self._operations)):  # plain DML reports its own number of rows
-            schema = SchemaReferences(self._read_programs(), is_complete=True)
-            existing = {name for (name,) in self._cursor.execute(TABLES)}
+            schema = SchemaReferences([*site.schema_statements, *self._read_programs()], is_complete=True)
+            existing = {name for (name,) in self._cursor.execute(TABLES)} - {LEDGER.upper()}
             self._columns = read_columns(self._cursor)
             for operation in self._operations:
                 sql = "\n;".join(text for text, _binds in operation.statements)
-                self._tables[operation.name] = schema.follow(sql).written & existing
+                reached = schema.follow(sql)
+                self._tables[operation.name] = reached.written & existing if reached.is_complete else existing
 
     def snapshot(self) -> Snapshot:
         """Read how often each operation has run, and the checksums of the tables that programs write."""
@@ -74,10 +80,16 @@ class OperationEffects:
         others = (written for name, written in self._tables.items() if name != operation.name)
         if not tables or tables.difference(*others):
             return bool(tables)
+        trials = [answer["values"] for answer in answers[:MAX_TRIALS]]
+        random = Random(0)
+        with suppress(BadInput):  # values that the run has used may have no effect a second time
+            choices = self._read_binds()[operation.name]
+            for _number in range(MAX_TRIALS):
+                trials.append({name: random.choice(values) for name, values in choices.items()})
         sums = self._read_sums(tables)
         try:
-            for number, answer in enumerate(answers[:MAX_TRIALS]):
-                values = {**answer["values"], KEY: f"try-{operation.name}-{number}"}
+            for number, trial in enumerate(trials):
+                values = {**trial, KEY: f"try-{operation.name}-{number}"}
                 with suppress(oracledb.DatabaseError):  # the application may refuse the same values twice
                     for text, binds in operation.statements:
                         self._cursor.execute(text, {name: values[name] for name in binds})

@@ -87,6 +87,7 @@ CHINESE_DATE = re.compile(r"(?i)(\bTO_(?:DATE|TIMESTAMP(?:_TZ)?)\('\d+- ?\d+\u67
 UTF16_MARKS = ("\udcff\udcfe", "\udcfe\udcff")
 UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
 THREE_BYTE_CHARACTER = re.compile(r"[\u2000-\ud7ff\uff00-\uffef]")  # in UTF-8: Chinese, its punctuation, and symbols
+UNIT_SIGN = re.compile("[°±²³µμ×÷]")
 NOT_LATIN = re.compile(r"[^\x00-\u017f]")
 ACCENTED_LETTERS = re.compile(
     rb"(?<=[A-Za-z])[\x80-\xff]{1,2}(?![\x80-\xff])|(?<![\x80-\xff])[\x80-\xff](?=[A-Za-z]{2})"
@@ -286,6 +287,8 @@ def choose_encoding(path: Path, character_set: str) -> tuple[str, bool]:
         return "UTF-8", False
     if THREE_BYTE_CHARACTER.search(text):
         return "UTF-8", may_be_gbk and _can_decode(content, "gb2312")
+    if UNIT_SIGN.sub("", text).isascii():
+        return "UTF-8", may_be_gbk
     # Some words in GBK are valid UTF-8 too, but are then not Chinese.
     return ("GBK", True) if may_be_gbk else ("UTF-8", bool(NOT_LATIN.search(text)) and _can_decode(content, "gb2312"))
 

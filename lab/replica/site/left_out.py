@@ -154,7 +154,7 @@ def _add_affected_tables(items: dict[ExportedStatement, LeftOut], statements: Se
             tables_by_digest[item.digest] = tables if tables or reached.is_complete else {ANY_TABLE}
         elif not item and tables_by_digest:
             read, written = schema.find_row_access(statement)
-            for tables in filter(read.intersection, tables_by_digest.values()):
+            for tables in filter(read.intersection, tables_by_digest.values()) if read and read != written else ():
                 tables.update(written)
     for statement, item in items.items():
         if item.digest in tables_by_digest:

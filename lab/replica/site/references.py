@@ -74,9 +74,20 @@ def list_defined_names(sql: str) -> set[str]:
     return _find_names(DEFINED, _without_remarks(sql))
 
 
+@cache
 def list_words(sql: str) -> set[str]:
     """Return all names and keywords of the SQL, outside comments and strings."""
     return _find_names(re.compile(NAME), _without_remarks(sql))
+
+
+@cache
+def _list_read_tables(sql: str) -> set[str]:
+    return find_references(re.sub(r"(?i)\bINSERT\s+INTO\b", " ", sql)).relations
+
+
+@cache
+def _has_dynamic_sql(sql: str) -> bool:
+    return bool(DYNAMIC_SQL.search(_without_remarks(sql)))
 
 
 def _without_remarks(sql: str) -> str:
@@ -110,6 +121,7 @@ class SchemaReferences:
         self._is_complete = is_complete
         self._run_on_use: dict[str, list[str]] = defaultdict(list)
         self._run_on_write: dict[str, list[str]] = defaultdict(list)
+        self._cascades: dict[str, list[str]] = defaultdict(list)
         definitions = {}
         for statement in statements:
             if statement.verb == "CREATE":
@@ -119,7 +131,7 @@ class SchemaReferences:
             if statement.verb in ("CREATE", "ALTER"):
                 for parent in _find_names(CASCADE, statement.sql):
                     children = list_altered_tables(statement.sql) or {statement.subject[1]}
-                    self._run_on_write[parent] += [f'DELETE "{child}"' for child in children]
+                    self._cascades[parent] += [f'DELETE "{child}"' for child in children]
         for (kind, name), sql in definitions.items():
             if kind == "TRIGGER":
                 for table in list_altered_tables(sql):
@@ -132,28 +144,25 @@ class SchemaReferences:
     def find_row_access(self, statement: ExportedStatement) -> tuple[set[str], set[str]]:
         """Return the tables on whose rows a statement's result depends, and those whose rows it writes."""
         own = {statement.subject[1]} if statement.kind in ("TABLE", "MATERIALIZED VIEW") else set()
-        has_query = bool(own and SELECT.search(statement.sql))
+        has_query = bool(own and SELECT.search(statement.sql) and "SELECT" in list_words(statement.sql))
         if statement.verb == "INSERT" and own and not has_query:  # most of an export, so it must be quick
             return set(), own
         if statement.verb not in ROW_KINDS and not (statement.verb == "CREATE" and has_query):
             return set(), set()
-        reached = self.follow(statement.sql)
-        read = set[str]().union(*(find_references(text).relations for text in reached.texts))
-        if statement.verb == "INSERT":
-            read -= own - _find_names(READ, statement.sql)
-        return read, reached.written | own
+        reached = self.follow(statement.sql, cascades=False)
+        return set[str]().union(*map(_list_read_tables, reached.texts)), reached.written | own
 
-    def follow(self, sql: str) -> ReachedCode:
-        """Return all that the SQL can run. A package counts as a whole."""
+    def follow(self, sql: str, *, cascades: bool = True) -> ReachedCode:
+        """Return all that the SQL can run. A package counts as a whole. `cascades` includes ON DELETE rules."""
         reached = ReachedCode([sql], is_complete=self._is_complete)
         for text in reached.texts:  # the list grows
             further = set[str]()
-            for name in list_words(text):
-                further.update(self._run_on_use.get(name, ()))
+            for name in list_words(text) & self._run_on_use.keys():
+                further.update(self._run_on_use[name])
             for table in find_references(text).written:
                 reached.written.add(table)
-                further.update(self._run_on_write.get(table, ()))
+                further.update(self._run_on_write.get(table, ()), self._cascades.get(table, ()) if cascades else ())
             reached.texts += sorted(further.difference(reached.texts))
-            if DYNAMIC_SQL.search(_without_remarks(text)):
+            if _has_dynamic_sql(text):
                 reached.is_complete = False
         return reached

@@ -117,7 +117,7 @@ async def create_final_bill_and_discharge(cursor: oracledb.AsyncCursor, request:
 
 async def _read_uncharged_orders(cursor: oracledb.AsyncCursor, admission_id: int, patient_id: int) -> list[Any]:
     await cursor.execute(UNCHARGED, admission_id=admission_id, patient_id=patient_id)
-    return await cursor.fetchall()
+    return list(await cursor.fetchall())
 
 
 async def _read_money_totals_for_admission(

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
-from unittest.mock import Mock
+from unittest.mock import Mock, patch
 
 import oracledb
 import pytest
@@ -20,6 +20,8 @@ from lab.replica.site.operation import LEDGER, ClientOperation
 from lab.replica.site.scaffold import create_site_folder_from_example
 from lab.replica.statements import run_sql_file_and_commit
 from lab.services.dbclient.script import split_statements
+from lab.verify.change import PlannedProductionChange
+from lab.verify.deployment import apply_change_to_replica
 from lab.verify.schema_versions import read_loaded_schema, refuse_if_change_needs_left_out, refuse_what_does_not_load
 from standin.tests.wire.server_thread import ServerThread
 
@@ -98,6 +100,13 @@ HABITS = {
         "CREATE TABLE a (n NUMBER REFERENCES b); INSERT INTO a VALUES (1);"
         "CREATE TABLE b (n NUMBER PRIMARY KEY); INSERT INTO b VALUES (1);",
         "a",
+        "run later",
+    ),
+    "cascading child first": (
+        "CREATE TABLE b (n NUMBER PRIMARY KEY, s CHAR(6)); CREATE TABLE a (n NUMBER REFERENCES b ON DELETE CASCADE);"
+        "INSERT INTO a VALUES (1); DELETE FROM b; INSERT INTO b VALUES (1, 'select');"
+        "BEGIN INSERT INTO a VALUES (NULL); END;",
+        "a WHERE n = 1",
         "run later",
     ),
     "row movement": (
@@ -248,14 +257,24 @@ def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSit
         "DROP INDEX by_id": "BY_ID",
         "CREATE TABLE scans (n DATE)": "SCANS",
         "DROP VIEW totals": "",
-        "ALTER TABLE orders DROP COLUMN n": "AUDITED",
-        "ALTER TABLE orders RENAME TO requests": "AUDITED",
-        "ALTER TABLE orders MODIFY (remark VARCHAR2(9))": "",
-        "ALTER TABLE orders ADD remark DATE": "",
     }.items():
         script.write_text(sql)
         refuse_if_change_needs_left_out(report, database)
         assert name in report.refused and bool(name) == bool(report.refused)
+    lab = Mock(hospital=database)
+    for sql, error in {
+        "ALTER TABLE orders ADD (a DATE, b DATE); ALTER TABLE orders MODIFY n NUMBER(20)": "",
+        "ALTER TABLE orders DROP COLUMN a": "",
+        "DROP VIEW open_orders; BEGIN EXECUTE IMMEDIATE 'ALTER TABLE orders DROP COLUMN n'; END;": "ORDERS.N.*AUDITED",
+        "RENAME orders TO requests": "without ORDERS,.*AUDITED",
+        "DROP TABLE bills": "BILL does not compile",
+    }.items():
+        script.write_text(sql)
+        with (
+            patch("lab.verify.deployment.connect_as_schema_owner", lambda lab: database.connect()),
+            pytest.raises(StepFailed, match=error) if error else nullcontext(),
+        ):
+            apply_change_to_replica(lab, PlannedProductionChange(sql=script))
 
 
 @pytest.mark.thorough
@@ -366,7 +385,9 @@ def test_every_new_statement_must_succeed_and_leave_nothing_invalid(make_site: M
 
     before = load({"V1.sql": old})
     report = Mock(objections=[], unexercised=[])
-    refuse_what_does_not_load(report, before, load({"V1.sql": "\n" + old, "V2.sql": TABLE + "CREATE ROLE clerk;"}))
+    refuse_what_does_not_load(
+        report, before, load({"V1.sql": "\n" + old, "V2.sql": TABLE + "CREATE ROLE clerk; GRANT SELECT ON t TO clerk;"})
+    )
     assert not report.refused and "ROLE clerk" in report.unexercised[0]
     refuse_what_does_not_load(report, before, load({"V2.sql": "\n".join(mistakes)}))
     assert [word for word in mistakes.values() if word not in report.refused] == []
@@ -379,6 +400,7 @@ def test_an_operation_that_changes_no_row_is_found_although_others_write_its_tab
     texts = {
         "call": "BEGIN book(1); END;",
         "idle-call": "BEGIN book(2); END;",
+        "dynamic": "BEGIN EXECUTE IMMEDIATE 'DELETE FROM t WHERE n = 2'; END;",
         "update": "UPDATE t SET m = m + 1",
         "idle-update": "UPDATE t SET m = 0 WHERE n = 2",
         "read": "SELECT m FROM t",
@@ -394,5 +416,5 @@ def test_an_operation_that_changes_no_row_is_found_although_others_write_its_tab
         connection.commit()
         effects = database.final_rows(before, database.snapshot(connection))["effects"]
     wrote = {row["operation"]: row["wrote"] for row in effects}
-    assert wrote == {"call": True, "idle-call": False, "update": True, "idle-update": False}
+    assert wrote == {"call": True, "idle-call": False, "dynamic": False, "update": True, "idle-update": False}
     assert count(database, "t WHERE m = 3") == 1

@@ -33,6 +33,7 @@ LOST = replace(PASSED, failures={"emergency-merged": (FailureKind.DATA, "3 missi
         ([REJECTED, REJECTED], UNDECIDED, "happens without the change"),
         ([REJECTED, TIMED_OUT, TIMED_OUT], UNDECIDED, "Waited 60 s"),
         ([LOST, PASSED], NO_GO, "3 missing"),
+        ([replace(TIMED_OUT, overloaded=False)] * 2 + [PASSED], NO_GO, "Waited 60 s"),
         ([LATE], UNDECIDED, "too long"),
         ([TIMED_OUT, PASSED], GO, "did not pass 1 of 2"),
         ([TIMED_OUT, TIMED_OUT], UNDECIDED, "overloaded"),

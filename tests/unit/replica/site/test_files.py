@@ -181,6 +181,7 @@ def test_the_check_prints_what_is_not_used(tmp_path: Path, capsys: pytest.Captur
         ("急诊科", "gbk", "ZHS16GBK", ""),
         ("住院", "utf-8", "ZHS16GBK", ""),
         ("女士", "utf-8", "ZHS16GBK", "UTF-8"),
+        ("37 °C", "utf-8", "ZHS16GBK", "UTF-8"),
         ("µg", "utf-8-sig", "ZHS16GBK", ""),
         ("µg", "utf-8", "AL32UTF8", ""),
         ("住院".encode("gbk").decode(), "utf-8", "AL32UTF8", "UTF-8"),

@@ -1,0 +1,46 @@
+"""What a change may break among the objects that production has, and that the replica has left out."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence, Set
+
+import oracledb
+
+from lab.core.errors import StepFailed
+from lab.core.text import _
+from lab.replica.site.export_reader import FLAGS, ExportedStatement
+from lab.replica.site.hospital import HospitalDatabase
+from lab.replica.site.left_out import LeftOut
+from lab.replica.site.references import find_references, list_words
+
+Names = Set[tuple[str, str]]  # an object with one of its columns, or with ""
+NAMES = "SELECT table_name, column_name FROM user_tab_columns UNION ALL SELECT object_name, NULL FROM user_objects"
+ALL_COLUMNS = re.compile(r"(SELECT\s*|\.)\*|%ROWTYPE|\bINTO\s+[^\s(]+\s+(VALUES|SELECT)\b", FLAGS)
+
+
+def read_names(database: HospitalDatabase) -> Names:
+    """Read the schema's objects and columns from the data dictionary. Raises StepFailed."""
+    user, password = database.account
+    try:
+        with oracledb.connect(user=user, password=password, dsn=database.dsn, tcp_connect_timeout=3) as connection:
+            return {(name, column or "") for name, column in connection.cursor().execute(NAMES)}
+    except oracledb.Error as error:
+        raise StepFailed(str(error).splitlines()[0]) from None
+
+
+def find_hidden_effects(
+    gone: Names, left_out: Sequence[LeftOut], statements: Sequence[ExportedStatement]
+) -> Iterator[str]:
+    """Yield a message for each left-out object that uses a name which the change has dropped or renamed."""
+    definitions = {statement.subject: statement.sql for statement in statements if statement.verb == "CREATE"}
+    for item in left_out:
+        definition = definitions.get((item.kind, item.name), "")  # that of a Data Pump file is unknown
+        references = find_references(definition)
+        used = references.relations | references.programs | set(item.tables if item.kind == "TRIGGER" else ())
+        uses_all_columns = not definition or ALL_COLUMNS.search(definition)
+        for name, column in sorted(gone):
+            if name in used and (not column or uses_all_columns or column in list_words(definition)):
+                message = _("without {}, the left-out {} may no longer work")
+                yield message.format(f"{name}.{column}".rstrip("."), item.describe())
+                break
