@@ -35,7 +35,9 @@ SPLIT_BRAIN = ("one-node-open", "one-primary", "storage-lock")
 MIN_PERIOD_S = 5.0  # over which the CPU pressure is taken
 WITHOUT_FAULT = _("serving without a fault")
 # An Oracle error with its text, except those that only say that the database cannot be reached.
-ORACLE_ERROR = re.compile(r"ORA-(?!125|121[57]|031|0103[34]|01089|01109|01013)\d{5}(?:[^();\n]|; logon|\([^()]*\))*")
+ORACLE_ERROR = re.compile(
+    r"ORA-(?!125|121[57]|031|0103[34]|01089|01109|01013)\d{5}(?:(?! Help: )[^();\n]|; logon|\([^()]*\))*"
+)
 
 
 class FailureKind(StrEnum):

@@ -33,7 +33,13 @@ from lab.results.control import mark_noise_harmless
 from lab.results.store import create_dated_folder, ensure_private_runs_folder
 from lab.verify.change import PlannedProductionChange
 from lab.verify.coverage import describe_untested_parts
-from lab.verify.decision import APPLYING, ROLLING_BACK, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import (
+    APPLYING,
+    COLUMN_TOO_NARROW_ERRORS,
+    ROLLING_BACK,
+    BeforeAfterRehearsalPlan,
+    ChangeVerificationReport,
+)
 from lab.verify.deployment import (
     apply_change_to_replica,
     check_change_and_fetch_packages,
@@ -101,7 +107,9 @@ def verify_change_and_rollback(
             refuse_if_change_needs_left_out(report, replica.lab.hospital)
             if report.fallbacks and not report.must_stop:
                 try_fallbacks(report, replica, say, keep=keep_replicas)
-            if not (report.refused or any(step.breakage for step in report.fallbacks)):
+                if report.must_stop:
+                    return report
+            if not report.refused:
                 ChangeTrial(report, replica, say, keep_replicas).run()
     return report
 
@@ -113,8 +121,14 @@ def try_fallbacks(report: ChangeVerificationReport, replica: LocallyBuiltReplica
     """
     say(_("== the fallback systems come first, with the change"))
     replica.runs = report.folder / "after"
-    if error := _run_and_return_error_message(partial(_apply_without_measuring, report.change, replica, say)):
+    keys = query_unindexed_foreign_keys(replica.lab)
+    error = _run_and_return_error_message(partial(_apply_without_measuring, report.change, replica, say))
+    if any(code in error for code in COLUMN_TOO_NARROW_ERRORS):
+        report.refused = error
+    elif error:
         say(error)  # `ChangeTrial` finds out what harm that does
+    elif unindexed := query_unindexed_foreign_keys(replica.lab) - keys:
+        report.objections += map(UNINDEXED_KEY.format, sorted(unindexed))
     else:
         measure_fallbacks(report, replica, "after", say)
     if any(step.is_broken_with_change for step in report.fallbacks):
