@@ -250,7 +250,8 @@ def test_empty_tables_get_rows_that_respect_types_keys_and_checks(database: Site
         """,
     )
     own = replace(own, site=replace(own.site, rows=50))
-    assert own.ensure_schema(recreate_outdated=False) == "made the schema of STAFF; 150 rows made for its empty tables"
+    summary = own.ensure_schema(recreate_outdated=False)
+    assert summary == "made the schema of STAFF; 6 of 6 tables were loaded; 150 rows made for its empty tables"
     assert [count(own, table) for table in ("wards", "stays", "notes", "departments")] == [50, 50, 50, 8]
     assert count(own, "(SELECT DISTINCT kind FROM stays)") == 2
 
@@ -301,14 +302,11 @@ def test_an_export_is_taken_and_a_package_that_does_not_compile_is_blamed_on_its
     chinese = (
         "\ufeff/*\nevery: 1\ntitle: 改名\nbinds: {姓名: [王芳]}\n*/\nUPDATE employees SET name = :姓名 WHERE id = 1;"
     )
-    exported, messages = (
-        with_file(with_file(database, "schema/030_pay.sql", EXPORT), "operations/name.sql", chinese),
-        [],
-    )
-    exported.ensure_schema(recreate_outdated=False)
-    exported.check_operations(messages.append)
-    assert len(messages) == 2 and "PACKAGE BODY PAY" in messages[1]
-    with pytest.raises(BadInput, match="ORA-00904.*030_pay.sql"):
+    exported = with_file(with_file(database, "schema/030_pay.sql", EXPORT), "operations/name.sql", chinese)
+    summary = exported.ensure_schema(recreate_outdated=False)
+    assert summary.count("left out") == 1 and "PACKAGE BODY PAY" in summary
+    exported.check_operations(print)
+    with pytest.raises(BadInput, match="030_pay.sql.*ORA-00904"):
         with_file(exported, "operations/pay.sql", "/* every: 1 */ BEGIN pay.run; END;").check_operations(print)
 
 

@@ -11,7 +11,6 @@ from lab.results.history import ClientRequestState
 from lab.results.run_data import RunData
 from lab.results.run_state import TableCounts
 from lab.results.timeline import Kind
-from lab.results.verdict import Outcome
 from tests.mutants.copies import with_difference
 from tests.mutants.mutant import mutant
 from tests.mutants.mutations import (
@@ -216,10 +215,10 @@ def old_price_list(run: RunData) -> RunData:
     return changed_row(run, "desktop", pc, versions={**pc["versions"], "approved": pc["exported"][0] - 1})
 
 
-@mutant("operations-wrote", says=Outcome.UNKNOWN, site=True)
+@mutant("operations-wrote", site=True)
 def operation_without_effect(run: RunData) -> RunData:
     """A site's operation is acknowledged, and never changes a row."""
-    return changed_row(run, "effects", last((run.final or {}).get("effects", ())), wrote=False)
+    return changed_row(run, "effects", last((run.final or {}).get("effects", ())), runs=110, wrote=False)
 
 
 @mutant("own-checks", site=True)

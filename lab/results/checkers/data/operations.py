@@ -38,6 +38,7 @@ from lab.results.run_state import TableCounts
 from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome
 
+MIN_RUNS_WITHOUT_EFFECT = 20  # fewer runs of a conditional UPDATE may find no row by chance
 IN_DOUBT = _("{in_doubt} requests in doubt: {stored} are stored, {without_key} cannot be looked up")
 NO_KEYS = _("the application's data were not checked: site.yml has no `workload: kept`")
 NOT_MERGED = "not merged"  # the record with the keys on the emergency server, for a site without a merge script
@@ -274,13 +275,16 @@ def check_data_kept(run_data: RunData) -> Finding:
 def check_operations_wrote(run_data: RunData) -> Finding:
     """Check that a site's SQL operations had an effect. One that stores nothing cannot show that nothing is lost.
 
-    The result is "unknown" if no change of a row was found for one of them. See `lab/replica/site/effects.py`.
+    It fails if one changed no row, and is "unknown" if that one ran only a few times.
+    See `lab/replica/site/effects.py`.
     """
     effects = run_data.final_rows("effects")
     message = _("`{operation}` ran {runs} times, but no changed row was found. Correct it, or give it `writes: false`")
     problems = [message.format(**row) for row in effects if not row["wrote"]]
     summary = _("{} of {} kinds of operation changed rows").format(len(effects) - len(problems), len(effects))
-    return Finding("operations-wrote", Outcome.UNKNOWN if problems else Outcome.PASS, summary, details=tuple(problems))
+    is_certain = any(not row["wrote"] and row["runs"] >= MIN_RUNS_WITHOUT_EFFECT for row in effects)
+    outcome = Outcome.FAIL if is_certain else Outcome.UNKNOWN if problems else Outcome.PASS
+    return Finding("operations-wrote", outcome, summary, details=tuple(problems))
 
 
 @checker(

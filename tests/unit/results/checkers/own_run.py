@@ -85,5 +85,13 @@ OWN_CASES: list[tuple[str, Outcome, str, Spoil, str]] = [
         "employees: 9",
     ),
     ("data-kept", UNKNOWN, "not compared", lambda run: replace(run, state=None), ""),
+    ("operations-wrote", FAIL, "no row", table("effects", lambda rows: ({**rows[0], "wrote": False},)), "`hire`"),
+    (
+        "operations-wrote",
+        UNKNOWN,
+        "few runs",
+        table("effects", lambda rows: ({**rows[0], "wrote": False, "runs": 2},)),
+        "",
+    ),
     ("own-checks", UNKNOWN, "nobody asked", lambda run: replace(run, final=None), ""),
 ]
