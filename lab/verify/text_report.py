@@ -17,7 +17,7 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.privacy import mask_secrets
 from lab.core.text import COLON, COMMA, SEMICOLON, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.emergency.day import PROCEDURE as EMERGENCY_PROCEDURE
+from lab.rehearsal.emergency.day import INCLUDED_PROCEDURES
 from lab.replica.site.operation import read_sql_statements
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
@@ -169,8 +169,7 @@ def _list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:
         yield _("; ").join(report.skipped_steps)
     yield from report.untested_parts
     rehearsed = {item.procedure for item in (*report.programme.fallbacks, *report.programme.rehearsals)}
-    if EMERGENCY_PROCEDURE in rehearsed:  # it begins with a nightly copy
-        rehearsed.add("3.2.1-nightly-copy")
+    rehearsed |= {INCLUDED_PROCEDURES.get(name, name) for name in rehearsed}
     if others := [
         name for name, item in read_emergency_plan().procedures.items() if item.steps and name not in rehearsed
     ]:

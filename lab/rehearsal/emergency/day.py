@@ -34,6 +34,7 @@ from lab.results.details import DecisionDetail
 from lab.results.timeline import Kind
 
 PROCEDURE = "3.2.1-emergency-server"
+INCLUDED_PROCEDURES = {PROCEDURE: "3.2.1-nightly-copy"}  # its rehearsal begins with a copy
 DECLARER = "Zhao of the information centre"
 BATCH = "rehearsal"
 DEPARTMENT_STEPS = tuple(f"3.2.1-{letter}" for letter in "JKLNOQ")
