@@ -16,7 +16,7 @@ from lab.core.errors import BadInput
 from lab.replica.large_tables import read_group_sums
 from lab.replica.site.export_reader import ExportedStatement
 from lab.replica.site.operation import DML, KEY, LEDGER, QUERY, ClientOperation
-from lab.replica.site.references import SchemaReferences
+from lab.replica.site.references import SchemaReferences, find_references
 from lab.replica.site.site import Site
 from lab.replica.snapshot import TABLES, Snapshot, TableSnapshot
 from lab.services.emergency.row_hash import read_columns
@@ -42,6 +42,7 @@ class OperationEffects:
         self._cursor.arraysize = self._cursor.prefetchrows = 2_000
         self._operations = [operation for operation in site.sql_operations if operation.writes]
         self._tables: dict[str, set[str]] = defaultdict(set)
+        self._lookups: set[str] = set()  # operations whose code reads tables, and writes none
         if any(map(_calls_program, self._operations)):  # plain DML reports its own number of rows
             schema = SchemaReferences([*site.schema_statements, *self._read_programs()], is_complete=True)
             existing = {name for (name,) in self._cursor.execute(TABLES)} - {LEDGER.upper()}
@@ -50,6 +51,8 @@ class OperationEffects:
                 sql = "\n;".join(text for text, _binds in operation.statements)
                 reached = schema.follow(sql)
                 self._tables[operation.name] = reached.written & existing if reached.is_complete else existing
+                if not self._tables[operation.name] and any(find_references(text).relations for text in reached.texts):
+                    self._lookups.add(operation.name)
 
     def snapshot(self) -> Snapshot:
         """Read how often each operation has run, and the checksums of the tables that programs write."""
@@ -58,7 +61,10 @@ class OperationEffects:
         return {PROGRESS: TableSnapshot({}, Counter([*counts, *self._read_sums(tables).items()]))}
 
     def compare(self, before: Snapshot, after: Snapshot) -> list[Mapping[str, Any]]:
-        """Return `operation`, `runs` and `wrote` for each operation that is meant to write, and ran in between."""
+        """Return `operation`, `runs` and `wrote` for each operation with DML or PL/SQL that ran in between.
+
+        `wrote` is None if its code only reads. Code that neither reads nor writes is a stub, and counts as False.
+        """
         old: dict[str, Any] = dict(list(before[PROGRESS].rows)) if PROGRESS in before else {}
         changed = (
             {name for name, value in after[PROGRESS].rows if old.get(name) != value} if PROGRESS in after else set()
@@ -68,7 +74,9 @@ class OperationEffects:
             has_dml = any(DML.match(text) for text, _binds in operation.statements)
             stored = self._cursor.execute(ANSWERS, [operation.name]).fetchall()
             answers = [json.loads(answer) for (answer,) in stored[old.get(operation.name, 0) :]]
-            if answers and (has_dml or (_calls_program(operation) and self._tables[operation.name])):
+            if answers and not has_dml and _calls_program(operation) and operation.name in self._lookups:
+                results.append({"operation": operation.name, "runs": len(answers), "wrote": None})
+            elif answers and (has_dml or _calls_program(operation)):
                 wrote = any(answer.get("rows") for answer in answers)
                 wrote = wrote or (_calls_program(operation) and self._has_program_written(operation, changed, answers))
                 results.append({"operation": operation.name, "runs": len(answers), "wrote": wrote})

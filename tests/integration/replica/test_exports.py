@@ -401,6 +401,8 @@ def test_an_operation_that_changes_no_row_is_found_although_others_write_its_tab
         "call": "BEGIN book(1); END;",
         "idle-call": "BEGIN book(2); END;",
         "dynamic": "BEGIN EXECUTE IMMEDIATE 'DELETE FROM t WHERE n = 2'; END;",
+        "lookup": "DECLARE k NUMBER; BEGIN SELECT COUNT(*) INTO k FROM t; END;",
+        "stub": "BEGIN NULL; END;",
         "update": "UPDATE t SET m = m + 1",
         "idle-update": "UPDATE t SET m = 0 WHERE n = 2",
         "read": "SELECT m FROM t",
@@ -416,5 +418,13 @@ def test_an_operation_that_changes_no_row_is_found_although_others_write_its_tab
         connection.commit()
         effects = database.final_rows(before, database.snapshot(connection))["effects"]
     wrote = {row["operation"]: row["wrote"] for row in effects}
-    assert wrote == {"call": True, "idle-call": False, "dynamic": False, "update": True, "idle-update": False}
+    assert wrote == {
+        "call": True,
+        "idle-call": False,
+        "dynamic": False,
+        "stub": False,
+        "lookup": None,
+        "update": True,
+        "idle-update": False,
+    }
     assert count(database, "t WHERE m = 3") == 1

@@ -278,10 +278,13 @@ def check_operations_wrote(run_data: RunData) -> Finding:
     It fails if one changed no row, and is "unknown" if that one ran only a few times.
     See `lab/replica/site/effects.py`.
     """
-    effects = run_data.final_rows("effects")
+    effects = [row for row in run_data.final_rows("effects") if row["wrote"] is not None]
+    lookups = [row["operation"] for row in run_data.final_rows("effects") if row["wrote"] is None]
     message = _("`{operation}` ran {runs} times, but no changed row was found. Correct it, or give it `writes: false`")
     problems = [message.format(**row) for row in effects if not row["wrote"]]
     summary = _("{} of {} kinds of operation changed rows").format(len(effects) - len(problems), len(effects))
+    if lookups:
+        summary = _("{}; not counted, because their code only reads: {}").format(summary, ", ".join(lookups))
     is_certain = any(not row["wrote"] and row["runs"] >= MIN_RUNS_WITHOUT_EFFECT for row in effects)
     outcome = Outcome.FAIL if is_certain else Outcome.UNKNOWN if problems else Outcome.PASS
     return Finding("operations-wrote", outcome, summary, details=tuple(problems))
