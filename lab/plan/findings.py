@@ -26,5 +26,5 @@ class PlanFinding:
 
 @cache
 def read_plan_findings() -> tuple[PlanFinding, ...]:
-    """Read all findings, the most serious first. Raises BadInput."""
+    """Read all findings in the order of their numbers. Raises BadInput."""
     return read_and_validate_yaml(Path(__file__).with_suffix(".yml"), tuple[PlanFinding, ...])

@@ -1,4 +1,4 @@
-# The gaps that rehearsals showed in the plan, the most serious first. Reports and the dossier show these entries.
+# The gaps that rehearsals showed in the plan, by number: signed papers cite the numbers. Reports and the dossier show these entries.
 # docs/findings.md explains them; `python -m tests.docs.test_findings` copies the titles and proposals to its summary.
 - number: 1
   subjects: [3.1-both-I, 3.1.1-L, 3.2.1-P]
@@ -112,3 +112,19 @@
   proposal:
     en: check instead of waiting
     zh: 以检查代替等待
+- number: 15
+  subjects: [3.2.1-D, 3.2.1-P]
+  title:
+    en: The night and the return endanger the emergency's work
+    zh: 夜间拷贝和切回主系统都会危及应急业务
+  proposal:
+    en: suspend the copy; raise the main system's numbers
+    zh: 暂停拷贝；调高主系统的号码
+- number: 16
+  subjects: []
+  title:
+    en: Nothing covers ransomware, overload or the insurer's outage
+    zh: 未涉及勒索软件、过载和医保系统中断
+  proposal:
+    en: add a section for each
+    zh: 各新增一节

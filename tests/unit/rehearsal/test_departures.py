@@ -145,7 +145,7 @@ def test_a_limit_is_the_plans_or_the_sites_only_if_their_value_applied(tmp_path:
 def test_every_finding_is_read_in_both_languages_with_its_clauses() -> None:
     plan = read_base_plan()
     findings = read_plan_findings()
-    assert [finding.number for finding in findings if not finding.subjects] == [2]
+    assert [finding.number for finding in findings if not finding.subjects] == [2, 16]
     for number, finding in enumerate(findings, 1):
         assert finding.number == number
         assert finding.title.zh != finding.title.en
