@@ -154,5 +154,5 @@
       human_step_clause: 3.1-both-I
       human_step_timeout: 3600 # a procedure of its own
       human_step_who: information-centre
-      human_step_what: declare that the main database does not come back, and start 3.2.1 or 3.3.1
+      human_step_what: declare that the main database does not come back, and start dr-failover, 3.2.1 or 3.3.1
       when: groups['dbservers'] | map('extract', hostvars, 'database_answers') | map('default') | select | length == 0

@@ -86,6 +86,7 @@
   roles:
     - role: server_power
       server_power_state: "Off"
+      server_power_graceful: true
 
 - name: 3.1.1-F shut down the disk array and the fibre switches
   hosts: localhost
@@ -213,5 +214,5 @@
       human_step_clause: 3.1.1-L
       human_step_timeout: 3600 # a procedure of its own
       human_step_who: information-centre
-      human_step_what: declare that the main database does not come back, and start 3.2.1 or 3.3.1
+      human_step_what: declare that the main database does not come back, and start dr-failover, 3.2.1 or 3.3.1
       when: groups['dbservers'] | map('extract', hostvars, 'database_answers') | map('default') | select | length == 0

@@ -17,11 +17,13 @@ from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.settings import selected_site_folder
 from lab.core.text import Text, _
 from lab.core.yamlfile import load_yaml_unvalidated, read_and_validate_yaml, validate_as_type
-from lab.plan.clause import STANDBY_SECTION, Clause
+from lab.plan.clause import STANDBY_SECTION, Clause, Instruction, ManualCommand
 from lab.plan.departures import DeparturesFile, read_departures
 from lab.plan.files import ClausesFile, ExclusionsFile, ProcedureFile, RolesFile
+from lab.plan.guarantees import find_guarantee
 from lab.plan.limits import Limits, limits_from_dict
 from lab.plan.procedure import EMPTY_TEXT, Procedure
+from lab.plan.runbook_words import DESTROYS
 from lab.plan.traits import Traits, TraitsFile
 
 PLAN_FOLDER = Path(__file__).parent
@@ -169,11 +171,25 @@ def _hash_plan_files(sources: Sequence[Path], has_standby: bool) -> str:
 
 
 def _keep_behaviour(reworded: Clause, original: Clause) -> Clause:
-    """Give a site's clause the original's commands, checks and simulated person, where it has none of its own."""
-    hand = reworded.hand if reworded.has_own_hand else original.hand
-    if reworded.has_own_hand and not reworded.checks:
-        hand = (*original.checks[:1], *hand)  # a later check is about the result of the original's commands
+    """Give a site's clause the original's commands and simulated person, where it has none of its own."""
+    hand = _add_safeguards(reworded, original) if reworded.has_own_hand else original.hand
     return replace(reworded, hand=hand, person=reworded.person or original.person)
+
+
+def _add_safeguards(reworded: Clause, original: Clause) -> tuple[ManualCommand | Instruction, ...]:
+    """Return a site's own commands for a step, with the check, guarantees and warning of those that they replace."""
+    hand: list[ManualCommand | Instruction] = []
+    if not reworded.checks:
+        hand += original.checks[:1]  # a later check is about the result of the original's commands
+    replaced = original.list_commands("servers")
+    own = reworded.list_commands("servers")
+    printed = {find_guarantee(command.run) for command in own}
+    for guarantee in dict.fromkeys(find_guarantee(command.run) for command in replaced):
+        if guarantee and guarantee not in printed:
+            hand.append(Instruction("guarantee", guarantee, page="servers"))
+    if any(command.destructive for command in replaced) and not any(command.destructive for command in own):
+        hand.append(Instruction("note", DESTROYS))
+    return (*hand, *reworded.hand)
 
 
 def _find_plan_files(sources: Sequence[Path], pattern: str) -> list[Path]:

@@ -53,9 +53,11 @@ class ManualCommand:
         power: `On` or `Off`, to switch the server's power through its BMC instead of running a command.
         where: Where to type the command if `at` is empty, such as `pc`. See `runbook_words.WHERE`.
         only: The condition under which it is typed.
-        expect: `success`; `retry` if it is repeated until it succeeds; `any` if staff only read its answer.
+        expect: `success`; `retry` if it is repeated until it succeeds; `any` if staff go on whatever it answers.
         added: Whether the lab adds this action to the hospital's plan.
         page: `replica` or `servers`, if only that runbook has it. A drill uses the replica's.
+        graceful: Whether `Off` shuts the operating system down, instead of cutting the power.
+        destructive: Whether it deletes data, or cannot be undone.
     """
 
     at: tuple[str, ...]
@@ -67,6 +69,13 @@ class ManualCommand:
     expect: str = "success"
     added: bool = False
     page: str = ""
+    graceful: bool = False
+    destructive: bool = False
+
+    @property
+    def cuts_power(self) -> bool:
+        """Whether it switches a server off without a shutdown."""
+        return self.power == "Off" and not self.graceful
 
 
 @dataclass(frozen=True)
@@ -74,15 +83,20 @@ class Instruction:
     """A sentence among the commands of a step.
 
     Attributes:
-        kind: `check` (a condition for going on), `by_hand` (an action without a command), `note` or `planned_stop`.
+        kind: `check` (a condition for going on), `by_hand` (an action without a command), `note`, `planned_stop`,
+            or `guarantee` (of the commands that a site has put in place of the step's).
         at: The servers that `{servers}` in the text stands for.
-        page: As in `ManualCommand`.
+        page: As in `ManualCommand`; or `pacemaker`, if only runbooks for a pair with Pacemaker have it.
+        otherwise: What to do if a check fails.
+        destructive: As in `ManualCommand`.
     """
 
     kind: str
     text: Text
     at: tuple[str, ...] = ()
     page: str = ""
+    otherwise: Text | None = None
+    destructive: bool = False
 
 
 class ManualStepSimulation(StrEnum):

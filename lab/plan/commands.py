@@ -18,7 +18,7 @@ from lab.plan import runbook_words as words
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import Clause, ManualCommand
 from lab.plan.procedure import Procedure, display_path
-from lab.plan.production import ProductionServerSettings, read_production_inventory
+from lab.plan.production import PACEMAKER_COMMAND, ProductionServerSettings, read_production_inventory
 from lab.plan.servers import GroupMember, select_servers
 
 HEADER = re.compile(r"^#   (ansible-playbook .*)$", re.MULTILINE)
@@ -47,6 +47,11 @@ class CommandFormatter(ABC):
     def name_for_clients(self) -> str:
         """How a runbook names the server when clients are sent to it."""
         return self.name
+
+    @property
+    def has_pacemaker(self) -> bool:
+        """Whether it is a database server that Pacemaker manages."""
+        return "dbservers" in self.groups
 
     def needs(self, manual_command: ManualCommand) -> bool:
         """Tell whether the server needs a command of its group."""
@@ -89,7 +94,7 @@ class ReplicaCommandFormatter(CommandFormatter):
             return CommandLine(f"docker exec {user_option}{self.container} {self._quote_for_exec(manual_command.run)}")
         if not self.bmc:
             return CommandLine(f"docker {'start' if manual_command.power == 'On' else 'stop'} {self.container}")
-        return CommandLine(_format_bmc_power_command(self.bmc, "admin", self.authority, manual_command.power))
+        return CommandLine(_format_bmc_power_command(self.bmc, "admin", self.authority, manual_command))
 
 
 @dataclass(frozen=True)
@@ -101,7 +106,7 @@ class ProductionCommandFormatter(CommandFormatter):
     def command_line(self, manual_command: ManualCommand) -> CommandLine:
         """Return the ssh or curl command line for this server, or only remarks if it has no such command."""
         if manual_command.power:
-            return self._format_power(manual_command.power)
+            return self._format_power(manual_command)
         command = self.described.adapt_manual_command(manual_command)
         is_substituted = bool(self.described.find_substituted_start(manual_command.run))
         if not command.run or (not is_substituted and REPLICA_ONLY.search(manual_command.run)):
@@ -113,10 +118,19 @@ class ProductionCommandFormatter(CommandFormatter):
         return CommandLine(line, (self.name, words.NOT_REHEARSED) if is_substituted else (self.name,))
 
     def needs(self, manual_command: ManualCommand) -> bool:
-        """Tell whether the server needs a command. Without Pacemaker, it does not need what the lab adds for that."""
-        run = manual_command.run
-        is_needless = manual_command.added and self.described.lacks_pacemaker_for(run)
-        return not is_needless or bool(self.described.find_substituted_start(run))
+        """Tell whether the server needs a command of its group, which may be one for Pacemaker."""
+        if not self.described.lacks_pacemaker_for(manual_command.run):
+            return True
+        own = self.described.adapt_manual_command(manual_command).run
+        if own and not PACEMAKER_COMMAND.search(own):
+            return True
+        # The steps have sentences for RAC. Another cluster gets a gap for what the hospital's plan requires.
+        return not (self.described.rac or manual_command.added)
+
+    @property
+    def has_pacemaker(self) -> bool:
+        """Whether it is described as a database server with Pacemaker."""
+        return super().has_pacemaker and self.described.has_pacemaker
 
     @property
     def name_for_clients(self) -> str:
@@ -124,22 +138,22 @@ class ProductionCommandFormatter(CommandFormatter):
         address = self.described.ansible_host
         return self.name if address == self.name else f"{self.name} ({address})"
 
-    def _format_power(self, power: str) -> CommandLine:
+    def _format_power(self, command: ManualCommand) -> CommandLine:
         server = self.described
         if not server.bmc:
-            return CommandLine("", (self.name, words.POWER[power]))
+            return CommandLine("", (self.name, describe_power_action(command)))
         authority = display_path(server.bmc_authority) if server.bmc_authority else ""
-        return CommandLine(_format_bmc_power_command(server.bmc, server.bmc_user, authority, power), (self.name,))
+        return CommandLine(_format_bmc_power_command(server.bmc, server.bmc_user, authority, command), (self.name,))
 
     def _format_ssh(self, command: ManualCommand, *, login_shell: bool) -> str:
         server = self.described
-        terminal = "-t" if command.run.startswith("sudo ") else ""
+        terminal = "-t" if login_shell or command.run.startswith("sudo ") else ""  # for a password prompt
         port = f"-p {server.ansible_port}" if server.ansible_port else ""
         target = f"{command.user}@{server.ansible_host}"
         ssh = " ".join(filter(None, ["ssh", terminal, port, server.ansible_ssh_common_args, target]))
-        if login_shell:  # only that sets ORACLE_HOME and ORACLE_SID
-            return f"{ssh} bash -l <<'END'\n{command.run}\nEND"
-        return f"{ssh} {_double_quote(command.run)}"
+        # Only a login shell sets ORACLE_HOME and ORACLE_SID.
+        run = f"bash -lc {shlex.quote(command.run)}" if login_shell else command.run
+        return f"{ssh} {_double_quote(run)}"
 
 
 @dataclass(frozen=True)
@@ -158,6 +172,11 @@ class DrillCommandFormatter(CommandFormatter):
             return CommandLine(f"lab drill power{self.option} {self.name} {manual_command.power.lower()}")
         account = "" if manual_command.user == "root" else f"-- runuser -u {shlex.quote(manual_command.user)} -- "
         return CommandLine(f"lab shell{self.option} {self.name} {account}{self._quote_for_exec(manual_command.run)}")
+
+
+def describe_power_action(command: ManualCommand) -> str:
+    """Say how to perform a power command without a BMC."""
+    return words.SHUT_DOWN if command.graceful else words.POWER[command.power]
 
 
 def drill_command_formatters(settings: LabSettings) -> Mapping[str, CommandFormatter]:
@@ -276,7 +295,8 @@ def _double_quote(text: str) -> str:
     return '"' + re.sub(r'(["$`\\])', r"\\\1", text) + '"'
 
 
-def _format_bmc_power_command(redfish_url: str, user: str, ca_file: str, power: str) -> str:
+def _format_bmc_power_command(redfish_url: str, user: str, ca_file: str, command: ManualCommand) -> str:
+    reset = "GracefulShutdown" if command.graceful else RESET[command.power]
     trusted = f"--cacert {shlex.quote(ca_file)} " if ca_file else ""
-    body = f"""-H 'Content-Type: application/json' -d '{{"ResetType": "{RESET[power]}"}}'"""
+    body = f"""-H 'Content-Type: application/json' -d '{{"ResetType": "{reset}"}}'"""
     return f"curl -f -m 30 {trusted}-u {shlex.quote(user)} {body} {redfish_url}/Actions/ComputerSystem.Reset"

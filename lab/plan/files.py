@@ -28,6 +28,7 @@ class ManualCommandEntry(StrictYamlModel):
     run: NonBlankText = Field("", description="The command line. {host} is the server's name.")
     power: Literal["", "On", "Off"] = Field("", description="Or a BMC power action.", examples=['power: "On"'])
     check: BilingualTextEntry | None = Field(None, description="Or what must be true before staff go on.")
+    otherwise: BilingualTextEntry | None = Field(None, description="What to do if the check fails.")
     by_hand: BilingualTextEntry | None = Field(None, description="Or an action that has no command.")
     note: BilingualTextEntry | None = Field(None, description="Or an explanation.")
     planned_stop: Literal["", "begin", "end"] = Field("", description="Or the beginning or end of a planned stop.")
@@ -38,7 +39,9 @@ class ManualCommandEntry(StrictYamlModel):
         "success", description="retry: repeat it until it succeeds. any: only read its answer."
     )
     added: bool = Field(False, description="Marks the command as the lab's own, not the hospital plan's.")
-    page: Literal["", "replica", "servers"] = Field("", description="The only runbook that has it.")
+    page: Literal["", "replica", "servers", "pacemaker"] = Field("", description="The only runbooks that have it.")
+    graceful: bool = Field(False, description="Shut the server down, instead of cutting its power.")
+    destructive: bool = Field(False, description="Warn that the action deletes data, or cannot be undone.")
 
     @field_validator("run", mode="before")
     @classmethod
@@ -53,7 +56,8 @@ class ManualCommandEntry(StrictYamlModel):
             return Instruction("planned_stop", PLANNED_STOP[self.planned_stop], page=self.page)
         for kind in SENTENCES:
             if sentence := getattr(self, kind):
-                return Instruction(kind, sentence.text, self.at, self.page)
+                otherwise = self.otherwise.text if self.otherwise else None
+                return Instruction(kind, sentence.text, self.at, self.page, otherwise, self.destructive)
         return ManualCommand(**{field.name: getattr(self, field.name) for field in fields(ManualCommand)})
 
     @model_validator(mode="after")
@@ -62,8 +66,16 @@ class ManualCommandEntry(StrictYamlModel):
             raise ValueError(_("write exactly one of {}").format(", ".join(ACTIONS)))
         if (self.power or self.only) and not self.at:
             raise ValueError(_("`power` and `only` need the servers in `at`"))
-        if not (self.run or self.power) and (unused := self.model_fields_set - {*ACTIONS, "at", "page"}):
+        if not (self.run or self.power) and (
+            unused := self.model_fields_set - {*ACTIONS, "at", "page", "otherwise", "destructive"}
+        ):
             raise ValueError(_("`{}` belongs to `run` or `power`").format(min(unused)))
+        if self.otherwise and not self.check:
+            raise ValueError(_("`{}` belongs to `{}`").format("otherwise", "check"))
+        if self.graceful and self.power != "Off":
+            raise ValueError(_("`{}` belongs to `{}`").format("graceful", 'power: "Off"'))
+        if self.page == "pacemaker" and (self.run or self.power):
+            raise ValueError(_("`page: pacemaker` is for sentences; Pacemaker's commands are recognised without it"))
         if self.where not in WHERE:
             what = _("unknown place {!r}").format(self.where)
             raise ValueError(BadInput(what, todo=format_valid_choices_hint(WHERE)))

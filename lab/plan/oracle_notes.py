@@ -9,6 +9,7 @@ from pydantic import Field
 
 from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text, _, labelled
 from lab.core.yamlfile import BilingualText, StrictYamlModel, read_and_validate_yaml
+from lab.plan.runbook_words import DESTROYS
 
 HEADING = _("On RAC / Data Guard")
 NOT_RUN = _(
@@ -24,6 +25,7 @@ class OracleNote(StrictYamlModel):
         runbooks: The procedures whose runbooks include the note.
         find: The commands that find the fault. They change nothing.
         commands: The commands that belong to `repair`.
+        destructive: Whether one of these deletes data, or cannot be undone.
         differs: Where Oracle's product behaves differently from the replica.
         sources: The titles of the sections, by Oracle's manual.
     """
@@ -34,6 +36,7 @@ class OracleNote(StrictYamlModel):
     find: list[str] = Field(min_length=1)
     repair: BilingualText
     commands: list[str] = Field(min_length=1)
+    destructive: bool = False
     differs: BilingualText
     sources: dict[str, list[str]] = Field(min_length=1)
 
@@ -48,6 +51,8 @@ class OracleNote(StrictYamlModel):
         """Return the note as Markdown, below a heading of the third level."""
         blocks: list[str] = ["### " + self.title]
         for text, commands in self._list_paragraphs():
+            if self.destructive and commands == self.commands:
+                blocks.append(DESTROYS)
             blocks += [text, "\n".join(["```text", *commands, "```"])] if commands else [text]
         return (NEWLINE + NEWLINE).join(blocks)
 

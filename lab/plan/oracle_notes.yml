@@ -68,6 +68,7 @@ left-disabled:
 
 instance-hangs:
   title: {en: An instance hangs, zh: 实例挂起}
+  destructive: true
   signs:
     en: Sessions wait, although the node is up. Look in each instance's alert log for ORA-32701 (a hang was found) or ORA-29771 (a blocked cluster process).
     zh: 节点正常，会话却一直等待。在各实例的告警日志中查找 ORA-32701（发现挂起）或 ORA-29771（集群进程被阻塞）。
@@ -164,6 +165,7 @@ storage-fails:
 
 storage-full:
   title: {en: The storage is full, zh: 存储空间已满}
+  destructive: true
   signs:
     en: A disk group has no free space, or the recovery area is at its limit (ORA-19809). The alert log warns when the recovery area is nearly full.
     zh: 磁盘组没有剩余空间，或恢复区达到上限（ORA-19809）。恢复区将满时，告警日志中会有警告。
@@ -239,6 +241,7 @@ standby-lags:
 failover:
   title: {en: The primary is lost, zh: 主库不可用}
   runbooks: [dr-failover]
+  destructive: true
   signs:
     en: The primary does not answer. On the standby, `DATUM_TIME` no longer changes.
     zh: 主库没有应答。备库上的 `DATUM_TIME` 不再变化。
@@ -273,6 +276,7 @@ failover:
 reinstate:
   title: {en: The old primary returns after a failover, zh: 故障切换后原主库重新上线}
   runbooks: [dr-reinstate]
+  destructive: true
   signs:
     en: >-
       If the old primary detects the failover, it refuses to open (ORA-16649); otherwise it can open.
@@ -291,7 +295,7 @@ reinstate:
     zh: >-
       `REINSTATE` 会抹去仅原主库才有的数据。因此先在其关闭时，对全部数据文件、控制文件和重做日志做存储快照或复制：最后的事务在联机日志中，而 RMAN 备份不含联机日志。
       在断网的服务器上，以 `DG_BROKER_START=FALSE` 和 `JOB_QUEUE_PROCESSES=0` 打开该副本，用 `expdp` 导出应用的模式。
-      其中在新主库的 `STANDBY_BECAME_PRIMARY_SCN` 之后提交的即为丢失的业务。核对完毕，才把原主库启动到 MOUNT 状态，连接新主库执行恢复。
+      其中在新主库的 `STANDBY_BECAME_PRIMARY_SCN` 之后提交的即为丢失的业务。核对完毕，才把原主库启动到 MOUNT 状态，连接新主库执行 `REINSTATE`。
   commands:
     - srvctl start database -db <old_primary> -startoption MOUNT
     - "DGMGRL> REINSTATE DATABASE <old_primary>;"

@@ -162,9 +162,14 @@ class ProductionServerSettings(StrictYamlModel):
         """Return the longest key of `commands` with which a command of the plan begins, or "" if there is none."""
         return max((start for start in self.commands if _command_starts_with_words(run, start)), key=len, default="")
 
+    @property
+    def has_pacemaker(self) -> bool:
+        """Whether Pacemaker manages the database, if this is a database server."""
+        return bool(self.cluster_resources) and not self.rac
+
     def lacks_pacemaker_for(self, run: str) -> bool:
         """Tell whether a command is Pacemaker's, and this server is described without it, as a RAC node is."""
-        return not self.cluster_resources and bool(PACEMAKER_COMMAND.search(run))
+        return not self.has_pacemaker and bool(PACEMAKER_COMMAND.search(run))
 
     def adapt_manual_command(self, manual_command: ManualCommand) -> ManualCommand:
         """Return a runbook command with the command line and the account that this server uses for it.

@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
+from importlib.metadata import version
 from pathlib import Path
 
-from lab.core.settings import LabSettings
+from lab.core.settings import DISTRIBUTION, LabSettings
 from lab.core.text import COMMA, local
 from lab.core.timing import TimingProfile
 from lab.plan import runbook_words as words
@@ -29,6 +30,8 @@ from lab.plan.paper.sheet import markdown_to_pdf
 from lab.plan.procedure import Procedure, display_path
 from lab.plan.production import EXAMPLE, describe_replica_shape
 from lab.plan.runbook_step import RunbookStep, format_code_block
+
+BLANK = "\\_" * 16
 
 
 @dataclass(frozen=True)
@@ -91,8 +94,8 @@ class Runbook:
         return local(text, self.language).replace("{failover_s}", f"{failover_s:g}").replace("{schema}", self.schema)
 
     def _render_letterhead(self) -> str:
-        values = {name: value or "\\_" * 16 for name, value in read_letterhead()}
-        return self._translate(words.HEAD.format(**values))
+        values = {name: value or BLANK for name, value in read_letterhead()}
+        return self._translate(words.HEAD.format(**values) + "\n" + words.DRAFT.format(version(DISTRIBUTION), BLANK))
 
     def _render_clause_bullets(self, kinds: Iterable[ClauseKind]) -> list[str]:
         clauses = [clause for clause in self.procedure.clauses if clause.kind in kinds and not clause.struck]

@@ -9,7 +9,8 @@ from itertools import groupby
 from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text
 from lab.plan import runbook_words as words
 from lab.plan.clause import STANDBY_SECTION, Clause, Instruction, ManualCommand
-from lab.plan.commands import CommandFormatter, CommandLine
+from lab.plan.commands import CommandFormatter, CommandLine, describe_power_action
+from lab.plan.guarantees import find_guarantee
 from lab.plan.servers import select_servers
 
 
@@ -23,15 +24,20 @@ class RunbookStep:
 
     def format_blocks(self) -> Iterator[str]:
         """Yield the paragraphs and code blocks that follow the step's heading."""
+        pages = {"", self.page}
+        if any(server.has_pacemaker for server in self.servers):
+            pages.add("pacemaker")
         commands: list[ManualCommand] = []
         for entry in self.clause.hand:
-            if entry.page not in ("", self.page):
+            if entry.page not in pages:
                 continue
             if isinstance(entry, ManualCommand):
                 commands.append(entry)
             else:
                 yield from self._format_commands(commands)
                 commands = []
+                if entry.destructive:
+                    yield words.DESTROYS
                 yield self._format_instruction(entry)
         yield from self._format_commands(commands)
 
@@ -42,6 +48,8 @@ class RunbookStep:
         servers = COMMA.join(names)
         text = instruction.text
         text = Text(text.en.replace("{servers}", servers.en), text.zh.replace("{servers}", servers.zh))
+        if instruction.kind == "check":
+            text = words.OTHERWISE.format(text, instruction.otherwise or words.READ_BACK_OUT)
         if instruction.kind in words.INSTRUCTIONS:
             text = words.INSTRUCTIONS[instruction.kind].format(text)
         if self.clause.has_own_hand or self.clause.section == STANDBY_SECTION:  # whose headings have the mark
@@ -49,19 +57,34 @@ class RunbookStep:
         return text + " " + words.ADDED
 
     def _format_commands(self, commands: Sequence[ManualCommand]) -> Iterator[str]:
-        """Yield a code block for each run of commands with the same condition, after that condition."""
+        """Yield a code block for each run of commands with the same condition, after warnings and condition."""
         previous_heading = ""
-        for condition, neighbours in groupby(commands, lambda command: command.only):
+        previous_warnings: list[Text] = []
+        for (condition, warnings), neighbours in groupby(commands, lambda item: (item.only, self._list_warnings(item))):
             lines_by_heading: dict[str, list[str]] = {}
             for command in neighbours:
                 for host, line in self._list_lines(command):
                     heading = words.CONDITIONS[condition].format(host=host) if condition else ""
                     lines_by_heading.setdefault(heading, []).append(self._add_comment(line, command))
+            if lines_by_heading and warnings != previous_warnings:
+                yield from warnings
+                previous_warnings = warnings
             for heading, lines in lines_by_heading.items():
                 if heading or previous_heading:
                     yield heading or words.IN_EVERY_CASE
                 previous_heading = heading
                 yield format_code_block(lines)
+
+    def _list_warnings(self, command: ManualCommand) -> list[Text]:
+        """List the paragraphs that staff must read before they type a command."""
+        warnings = []
+        if self.page == "servers" and (guarantee := find_guarantee(command.run)):
+            warnings.append(words.INSTRUCTIONS["guarantee"].format(guarantee))
+        if command.cuts_power:
+            warnings.append(words.CUTS_POWER)
+        elif command.destructive:
+            warnings.append(words.DESTROYS)
+        return warnings
 
     def _list_lines(self, command: ManualCommand) -> Iterator[tuple[str, CommandLine]]:
         """Yield the name and the line of each server on which a command is typed."""
@@ -73,21 +96,22 @@ class RunbookStep:
                 if server.needs(command):
                     yield server.name, server.command_line(command)
             if not servers:
-                action = words.POWER[command.power] if command.power else words.NO_COMMAND.format(command.run)
+                action = describe_power_action(command) if command.power else words.NO_COMMAND.format(command.run)
                 yield pattern, CommandLine("", (words.NO_SERVER.format(pattern, action),))
 
     def _add_comment(self, line: CommandLine, command: ManualCommand) -> str:
         remarks = list(line.remarks)
         if self.clause.has_own_hand or command.page == "servers":
             remarks.append(words.NOT_REHEARSED)
-        if command.expect in words.EXPECTED:
+        if command.expect == "any" and (command.power or command.destructive):
+            remarks.append(words.MAY_FAIL)
+        elif command.expect in words.EXPECTED:
             remarks.append(words.EXPECTED[command.expect])
         if command.added:
             remarks.append(words.ADDED)
         if not remarks:
             return line.text
-        first, newline, here_document = line.text.partition("\n")
-        return f"{first}  # ".lstrip() + SEMICOLON.join(dict.fromkeys(remarks)) + newline + here_document
+        return f"{line.text}  # ".lstrip() + SEMICOLON.join(dict.fromkeys(remarks))
 
 
 def format_code_block(lines: Iterable[str]) -> Text:

@@ -8,6 +8,9 @@ from lab.plan.engine_note import NO_RAC, NOTES, SIMULATED
 
 HEADINGS = (_("Trigger"), _("Who"), _("Steps"), _("Check"), _("Back-out"), _("Measured times"))
 HEAD = _("- Version: {version} · Date: {date} · Approved by: {approved_by}\n- Call: {call}")
+DRAFT = _(
+    "- Printed by release {} of the lab. It is a draft until the hospital's DBA has approved it. Signature, date: {}"
+)
 STEP = _("### {}: {} ({})")
 NO_TRIGGER = _("The plan names no trigger for this procedure: earlier procedures escalate to it.")
 UNATTENDED = _("It runs unattended.")
@@ -17,7 +20,8 @@ RUN_PLAYBOOK_NOTE = _(
 )
 TARGET_NOTES = {
     "servers": _(
-        "Type the commands by hand; they are for the servers of `{inventory}`. "
+        "The commands are for the servers of `{inventory}`. Type one line at a time: ssh and curl would read the rest "
+        "of a pasted block as their input. "
         "To practise: `lab plan runbook PROCEDURE --on replica`."
     ),
     "replica": _(
@@ -33,12 +37,21 @@ CALL = _("lab drill call SERVER PART")
 EXAMPLES = _("The values after `-e` are examples: write those of your case.")
 ADDED = _("[lab]")
 LEGEND = _(
-    "{} means: added by the lab, not in the hospital's plan. If a check or a command fails, stop and read Back-out."
+    "{} means: added by the lab, not in the hospital's plan. If a command fails, stop and read Back-out."
 ).format(ADDED)
 NOT_REHEARSED = _("not rehearsed")
 REHEARSED = _('Commands without the mark "not rehearsed" were rehearsed only on the replica of the sample hospital.')
 EXPECTED = {"retry": _("repeat until it succeeds"), "any": _("only read the answer")}
-INSTRUCTIONS = {"check": _("Check first: {}"), "by_hand": _("By hand: {}")}
+INSTRUCTIONS = {
+    "check": _("Check first: {}"),
+    "by_hand": _("By hand: {}"),
+    "guarantee": _("Your command must guarantee: {}"),
+}
+MAY_FAIL = _("go on if it fails")
+OTHERWISE = _("{} Otherwise: {}")
+READ_BACK_OUT = _("stop, and read Back-out.")
+CUTS_POWER = _("**DANGER: what follows cuts the power at once. Check the server's name.**")
+DESTROYS = _("**DANGER: what follows deletes data, or cannot be undone. Check the server's name.**")
 PLANNED_STOP = {
     "begin": _("Tell the departments that the planned stop begins."),
     "end": _("When the application works again, tell the departments that the planned stop is over."),
@@ -58,6 +71,7 @@ NO_SERVER = _("no server is described for {}; if you have one, do this there: {}
 NO_COMMAND = _("use your own means in place of the replica's `{}`")
 NO_HAND = _("The playbook performs this step, but the plan has no command for it. Write one under `hand`.")
 POWER = {"On": _("switch it on by hand"), "Off": _("switch it off by hand")}
+SHUT_DOWN = _("shut its operating system down")
 AT_CONSOLE = _("at the server's own console")
 BMC = _(
     "Each BMC asks for its own password. If curl does not trust its certificate, name your hospital's authority with "

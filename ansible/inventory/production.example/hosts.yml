@@ -12,6 +12,7 @@ all:
     bmc_password_file: bmc.password
     bmc_authority: bmc-authority.pem # leave it out to trust this machine's authorities
     commands: # how a command of the replica begins: your whole command instead, or "" for none. {host} is the server's name
+      # The runbooks say what each must guarantee.
       systemctl stop haproxy: systemctl stop nginx his
       systemctl start ce@00: systemctl start his nginx
       systemctl restart ce@00: systemctl restart his nginx
@@ -19,8 +20,8 @@ all:
       crm_resource --ban: crm_resource --ban -r database -N {host}
       crm_resource --clear: crm_resource --clear -r database -N {host}
       lab-engine probe: /usr/local/sbin/test-commit
-      lab-emergency status: tail /var/log/nightly-copy.log
-      lab-emergency declare: logger -t emergency declared by NAME
+      lab-emergency status: /usr/local/sbin/copy-status
+      lab-emergency declare: /usr/local/sbin/declare-emergency NAME
       lab-emergency empty: /usr/local/sbin/empty-business-tables
       lab-emergency raise-sequences: /usr/local/sbin/raise-sequences
       lab-emergency open: /usr/local/sbin/admit-clients
@@ -74,6 +75,7 @@ all:
         appserver-3: {ansible_host: 192.0.2.103, bmc: "https://203.0.113.203/redfish/v1/Systems/1"}
     emergency:
       vars:
+        path: [/u01/app/oracle/product/19/bin]
         nightly_copy: {files: /backup/*.dmp, log: /var/log/nightly-copy.log}
       hosts:
         emergency-server: {ansible_host: 192.0.2.110, bmc: "https://203.0.113.210/redfish/v1/Systems/1"}

@@ -30,32 +30,59 @@ clauses:
   - id: 3.1-one-automatic
     kind: automatic
     who: automatic
-    en: Without anybody's help the other node starts the database and takes over every service.
-    zh: 无需人工干预，另一节点自行启动数据库并接管全部服务。
+    en: The other node automatically takes over every service.
+    zh: 无需人工干预，另一节点自行接管全部服务。
   - id: 3.1-one-A
     kind: step
     who: database-administrator
     en: Take a logical backup of the whole database.
     zh: 对整库做一次逻辑备份。
     hand:
-      - note:
+      - check:
           en: >-
-            One export is enough; it needs free space, and today's `DATE`. For a pluggable database, log on as `system@<pdb>` instead, and name a
-            `directory`.
-          zh: 导出一次即可，须有足够空间；`DATE` 处填写当天日期。可插拔数据库请改用 `system@<pdb>` 登录，并指定 `directory`。
+            `DIR` is a directory object with room for the dump, on a disk without Oracle's programs, data or logs.
+          zh: 目录对象 `DIR` 的空间放得下导出文件，且所在磁盘上没有 Oracle 的程序、数据和日志。
+        otherwise:
+          en: make one with `CREATE DIRECTORY`; a full disk could stop the database.
+          zh: 用 `CREATE DIRECTORY` 另建一个；磁盘写满可能使数据库停止。
+        page: servers
+      - note:
+          en: Export on one server only. `SERVICE` connects to that very server's database (the PDB, if any). `DATE` is the date and hour.
+          zh: 只在一台服务器上导出。`SERVICE` 为连到该服务器自身数据库（如有 PDB 则为 PDB）的连接名，`DATE` 为日期和钟点。
         page: servers
       - at: [dbservers]
-        run: expdp 'userid="/ as sysdba"' full=y dumpfile=full-DATE.dmp flashback_time=systimestamp
+        run: expdp system@SERVICE full=y directory=DIR dumpfile=full-DATE.dmp flashback_time=systimestamp cluster=n
         user: oracle
         only: survivor
         page: servers
       - by_hand:
-          en: >-
-            Copy the dump to {servers}. Prove it there: import the application's schema into a spare one, compare the rows, and drop
-            that. Never import into a schema in use.
-          zh: 把导出文件复制到 {servers}，在那里验证：将应用模式导入一个临时模式，核对数据行后删除该临时模式。严禁导入正在使用的模式。
+          en: Copy the dump and its log to {servers}, and prove it there, with that server's `DIR` and `SERVICE`.
+          zh: 把导出文件及其日志复制到 {servers}，用该服务器的 `DIR` 和 `SERVICE` 进行验证。
         at: [emergency]
         page: servers
+      - check:
+          en: >-
+            That server is not in use or importing, has room for one more copy, and has `JOB_QUEUE_PROCESSES=0`. Imported jobs, links and triggers
+            could write to live systems.
+          zh: 该服务器未在使用、未在导入，空间够再放一份副本，且 `JOB_QUEUE_PROCESSES=0`。导入的作业、链接和触发器可能写入生产系统。
+        otherwise:
+          en: prove it on a test server without a network.
+          zh: 改在断网的测试服务器上验证。
+        page: servers
+      - at: ["emergency[0]"]
+        run: >-
+          impdp system@SERVICE directory=DIR dumpfile=full-DATE.dmp schemas={schema} remap_schema={schema}:HIS_PROOF transform=oid:n
+          exclude=job,procobj,db_link,trigger,materialized_view,refresh_group,ref_constraint
+        user: oracle
+        added: true
+        page: servers
+      - by_hand:
+          en: >-
+            Compare the rows of the schema's tables in both logs, and explain every ORA line. Then run `DROP USER HIS_PROOF CASCADE;` there. If
+            rows differ, correct the cause, and repeat.
+          zh: 核对两份日志中该模式各表的行数，查明每条 ORA 信息的原因，再在该服务器上执行 `DROP USER HIS_PROOF CASCADE;`。行数不一致时，排除原因后重做。
+        page: servers
+        destructive: true
       - at: [dbservers]
         run: >-
           expdp 'userid="/ as sysdba"' schemas={schema} directory=DATA_PUMP_DIR dumpfile=his-backup.dmp reuse_dumpfiles=y
@@ -66,7 +93,7 @@ clauses:
       - at: [dbservers]
         run: >-
           grep PASSWORD= /etc/lab-dump-source.par | impdp 'userid="/ as sysdba"' directory=DATA_PUMP_DIR dumpfile=his-backup.dmp
-          table_exists_action=replace remap_schema={schema}:HIS_PROOF parfile=-
+          table_exists_action=replace remap_schema={schema}:HIS_PROOF transform=oid:n parfile=-
         user: oracle
         only: survivor
         added: true
@@ -103,8 +130,11 @@ clauses:
     zh: 停掉各应用服务器。
     hand:
       - check:
-          en: The failed server still does not serve. A RAC node often rejoins by itself; then go to step H.
-          zh: 故障机仍不能提供服务。RAC 节点常会自行重新加入，此时直接转到步骤H。
+          en: The failed server still does not serve. A RAC node often rejoins by itself.
+          zh: 故障机仍不能提供服务。RAC 节点常会自行重新加入。
+        otherwise:
+          en: go to step H.
+          zh: 转到步骤H。
       - planned_stop: begin
       - {at: [appservers], run: systemctl stop haproxy ce@00 ce@01}
   - id: 3.1-one-C
@@ -113,10 +143,14 @@ clauses:
     en: Power off the server that failed.
     zh: 将出故障的服务器断电关机。
     hand:
-      - {at: [dbservers], run: lab-engine probe, only: survivor, added: true}
+      - {at: [dbservers], run: lab-engine probe, only: survivor, added: true, page: replica}
+      - {at: [dbservers], run: lab-engine probe, expect: any, added: true, page: servers}
       - check:
           en: The other server commits, and the failed one does not. A second person confirms which is which.
           zh: 另一台能提交事务，而故障机不能；由第二人确认哪一台是故障机。
+        otherwise:
+          en: switch nothing off. If both commit, do steps D and H. If neither does, use 3.1-both-nodes.
+          zh: 不要断电。两台都能提交，执行步骤D和H；都不能提交，改用 3.1-both-nodes。
       - {at: [dbservers], power: "Off", only: failed}
   - id: 3.1-one-D
     kind: step
@@ -159,8 +193,10 @@ clauses:
     zh: 确认故障已排除，两个节点都恢复在役。
     hand:
       - note:
-          en: "On RAC, nothing is stopped: see that both instances are open, and move the services back as shown below."
-          zh: 在 RAC 上无需停机：确认两个实例都已打开，再按下文迁回服务。
+          en: >-
+            On RAC, nothing is stopped: see that both instances are open, and move the services back as in "One node is down" below. If one stays
+            down, go back to step E.
+          zh: 在 RAC 上无需停机：确认两个实例都已打开，再按下文“一个节点停止运行”迁回服务。仍有实例起不来时，回到步骤E。
         page: servers
       - at: ["dbservers[0]"]
         run: "crm_mon -1 | grep -E 'Online: . .+ .+ ]'"
@@ -169,9 +205,16 @@ clauses:
       - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
       - {at: ["dbservers[0]"], run: crm_resource --wait --timeout 300s, added: true}
       - check:
-          en: Both nodes are online and show no failure. The next commands move the service to the repaired one, as a proof.
-          zh: 两个节点都在线且没有故障记录。下面的命令把业务切换到修复的服务器一次，作为验证。
-      - planned_stop: begin
+          en: Both nodes are online and healthy.
+          zh: 两个节点都在线且状态正常。
+        otherwise:
+          en: go back to step E.
+          zh: 回到步骤E。
+      - note:
+          en: The next commands move the service to the repaired node, as a proof. Lift the ban with `--clear` even if the move fails.
+          zh: 下面的命令把业务切换到修复的节点一次，作为验证。即使迁移失败，也要用 `--clear` 解除禁止约束。
+        page: pacemaker
+      - {planned_stop: begin, page: pacemaker}
       - at: [dbservers]
         run: crm_resource --ban -r g-db -N {host}
         only: survivor
@@ -182,4 +225,4 @@ clauses:
         only: survivor
         added: true
       - {at: ["dbservers[0]"], run: crm_mon -1}
-      - planned_stop: end
+      - {planned_stop: end, page: pacemaker}

@@ -38,24 +38,51 @@ clauses:
     en: Take a full database backup.
     zh: 做一次数据库全备份。
     hand:
-      - note:
+      - check:
           en: >-
-            One export is enough; it needs free space, and today's `DATE`. For a pluggable database, log on as `system@<pdb>` instead, and name a
-            `directory`.
-          zh: 导出一次即可，须有足够空间；`DATE` 处填写当天日期。可插拔数据库请改用 `system@<pdb>` 登录，并指定 `directory`。
+            `DIR` is a directory object with room for the dump, on a disk without Oracle's programs, data or logs.
+          zh: 目录对象 `DIR` 的空间放得下导出文件，且所在磁盘上没有 Oracle 的程序、数据和日志。
+        otherwise:
+          en: make one with `CREATE DIRECTORY`; a full disk could stop the database.
+          zh: 用 `CREATE DIRECTORY` 另建一个；磁盘写满可能使数据库停止。
+        page: servers
+      - note:
+          en: Export on one server only. `SERVICE` connects to that very server's database (the PDB, if any). `DATE` is the date and hour.
+          zh: 只在一台服务器上导出。`SERVICE` 为连到该服务器自身数据库（如有 PDB 则为 PDB）的连接名，`DATE` 为日期和钟点。
         page: servers
       - at: [dbservers]
-        run: expdp 'userid="/ as sysdba"' full=y dumpfile=full-DATE.dmp flashback_time=systimestamp
+        run: expdp system@SERVICE full=y directory=DIR dumpfile=full-DATE.dmp flashback_time=systimestamp cluster=n
         user: oracle
         only: active
         page: servers
       - by_hand:
-          en: >-
-            Copy the dump to {servers}. Prove it there: import the application's schema into a spare one, compare the rows, and drop
-            that. Never import into a schema in use.
-          zh: 把导出文件复制到 {servers}，在那里验证：将应用模式导入一个临时模式，核对数据行后删除该临时模式。严禁导入正在使用的模式。
+          en: Copy the dump and its log to {servers}, and prove it there, with that server's `DIR` and `SERVICE`.
+          zh: 把导出文件及其日志复制到 {servers}，用该服务器的 `DIR` 和 `SERVICE` 进行验证。
         at: [emergency]
         page: servers
+      - check:
+          en: >-
+            That server is not in use or importing, has room for one more copy, and has `JOB_QUEUE_PROCESSES=0`. Imported jobs, links and triggers
+            could write to live systems.
+          zh: 该服务器未在使用、未在导入，空间够再放一份副本，且 `JOB_QUEUE_PROCESSES=0`。导入的作业、链接和触发器可能写入生产系统。
+        otherwise:
+          en: prove it on a test server without a network.
+          zh: 改在断网的测试服务器上验证。
+        page: servers
+      - at: ["emergency[0]"]
+        run: >-
+          impdp system@SERVICE directory=DIR dumpfile=full-DATE.dmp schemas={schema} remap_schema={schema}:HIS_PROOF transform=oid:n
+          exclude=job,procobj,db_link,trigger,materialized_view,refresh_group,ref_constraint
+        user: oracle
+        added: true
+        page: servers
+      - by_hand:
+          en: >-
+            Compare the rows of the schema's tables in both logs, and explain every ORA line. Then run `DROP USER HIS_PROOF CASCADE;` there. If
+            rows differ, correct the cause, and repeat.
+          zh: 核对两份日志中该模式各表的行数，查明每条 ORA 信息的原因，再在该服务器上执行 `DROP USER HIS_PROOF CASCADE;`。行数不一致时，排除原因后重做。
+        page: servers
+        destructive: true
       - at: [dbservers]
         run: >-
           expdp 'userid="/ as sysdba"' schemas={schema} directory=DATA_PUMP_DIR dumpfile=his-backup.dmp reuse_dumpfiles=y
@@ -66,7 +93,7 @@ clauses:
       - at: [dbservers]
         run: >-
           grep PASSWORD= /etc/lab-dump-source.par | impdp 'userid="/ as sysdba"' directory=DATA_PUMP_DIR dumpfile=his-backup.dmp
-          table_exists_action=replace remap_schema={schema}:HIS_PROOF parfile=-
+          table_exists_action=replace remap_schema={schema}:HIS_PROOF transform=oid:n parfile=-
         user: oracle
         only: active
         added: true
@@ -99,6 +126,12 @@ clauses:
     hand:
       - planned_stop: begin
       - {at: [appservers], run: systemctl stop haproxy ce@00 ce@01}
+      - by_hand:
+          en: >-
+            The export lacks all work since it began. Repeat step C now; or, if you have an RMAN backup outside the array, archive the current logs
+            and add all logs to it.
+          zh: 导出文件不含导出开始之后的业务。现在重做步骤C；若阵列之外已有 RMAN 备份，也可归档当前日志，并把全部日志补入该备份。
+        page: servers
   - id: 3.1.1-E
     kind: step
     who: system-administrator
@@ -108,6 +141,9 @@ clauses:
       - check:
           en: The backup is proved, and has a copy outside the array. No user is writing.
           zh: 备份已验证，并在阵列之外存有副本；已没有用户在写入。
+        otherwise:
+          en: end those sessions and repeat step C, or postpone the repair and go to step J.
+          zh: 终止这些会话并重做步骤C，或推迟维修并转到步骤J。
       - note:
           en: >-
             On RAC (not rehearsed): disable fast-start failover if you use it, run `srvctl stop database -d <db>`, and then `crsctl
@@ -117,9 +153,12 @@ clauses:
       - {at: [dbservers], run: systemctl stop pacemaker, only: passive}
       - {at: [dbservers], run: systemctl stop pacemaker, only: active}
       - check:
-          en: The database and the cluster software have stopped on both servers. The next commands cut the power.
-          zh: 两台服务器上的数据库和集群软件都已停止。下面的命令会直接断电。
-      - {at: [dbservers], power: "Off"}
+          en: The database and the cluster software have stopped on both servers.
+          zh: 两台服务器上的数据库和集群软件都已停止。
+        otherwise:
+          en: read the alert log, and wait; do not cut the power. To postpone the repair, go to step I.
+          zh: 查看告警日志并等待，不要直接断电。若推迟维修，转到步骤I。
+      - {at: [dbservers], power: "Off", graceful: true}
   - id: 3.1.1-F
     kind: step
     who: system-administrator
@@ -129,7 +168,10 @@ clauses:
       - check:
           en: Both servers are off, and no other system uses the array or the switches.
           zh: 两台服务器都已断电，且没有其他系统使用该阵列或交换机。
-      - {at: [controllers, disks], power: "Off", page: replica}
+        otherwise:
+          en: shut them down at their consoles, or postpone the repair and go to step I.
+          zh: 在各自的控制台上将其关机，或推迟维修并转到步骤I。
+      - {at: [controllers, disks], power: "Off", page: replica, graceful: true}
       - by_hand:
           en: "Use the vendor's shutdown, which writes out the cache: first the array, then the switches."
           zh: 按厂商的关机规程操作（会写回缓存）：先关阵列，再关交换机。
@@ -143,6 +185,10 @@ clauses:
       - check:
           en: The part's slot and serial number are those in the array's alarm.
           zh: 部件的槽位和序列号与阵列告警中的一致。
+        otherwise:
+          en: pull nothing. Ask the vendor, or go on with step H without the repair.
+          zh: 不要拔出任何部件；询问厂商，或不做维修直接执行步骤H。
+        destructive: true
   - id: 3.1.1-H
     kind: step
     who: system-administrator
@@ -160,22 +206,33 @@ clauses:
     en: Start DBServerA and DBServerB.
     zh: 将 DBServerA、DBServerB 开机。
     hand:
+      - check:
+          en: No standby has become the primary meanwhile.
+          zh: 期间没有备库成为主库。
+        otherwise:
+          en: leave both servers off. Finish dr-failover from its step D, and then use dr-reinstate.
+          zh: 两台服务器保持关机；从步骤D起完成 dr-failover，再执行 dr-reinstate。
+        page: servers
       - {at: [dbservers], power: "On"}
       - note:
           en: >-
-            Go on as soon as the database is open. If one server does not start, stop repeating, and type the rest on the other. Never
-            interrupt a recovery that makes progress.
-          zh: 数据库一旦打开即可继续。若有一台服务器起不来，不必再重复，其余命令在另一台上执行。恢复仍有进展时，切勿中断。
+            On RAC (not rehearsed): run `crsctl start crs` where it is stopped, `srvctl start database -d <db>` and `srvctl start service -d <db>`.
+            Enable fast-start failover if step E disabled it.
+          zh: 在 RAC 上（未经演练）：在集群软件未运行的节点执行 `crsctl start crs`，再执行 `srvctl start database -d <db>` 和 `srvctl start service -d <db>`。若步骤E禁用了快速启动故障切换，将其重新启用。
+        page: servers
+      - note:
+          en: Go on as soon as the database is open, even on one server. Never interrupt a recovery that makes progress.
+          zh: 数据库一旦打开即可继续，即使只有一台。恢复仍有进展时，切勿中断。
+      - note:
+          en: If one server does not start, stop repeating, and type the rest on the other.
+          zh: 若有一台服务器起不来，不必再重复，其余命令在另一台上执行。
+        page: pacemaker
       - at: ["dbservers[0]"]
         run: "crm_mon -1 | grep -E 'Online: . .+ .+ ]'"
         expect: retry
         added: true
       - {at: ["dbservers[0]"], run: crm_resource --cleanup, added: true}
       - {at: ["dbservers[0]"], run: crm_resource --wait --timeout 300s, expect: any, added: true}
-      - note:
-          en: "On RAC (not rehearsed): run `srvctl start database -d <db>`, and enable fast-start failover if step E disabled it."
-          zh: 在 RAC 上（未经演练）：执行 `srvctl start database -d <db>`；若步骤E禁用了快速启动故障切换，将其重新启用。
-        page: servers
       - {at: [dbservers], run: lab-engine probe, expect: any, added: true}
   - id: 3.1.1-J
     kind: step
@@ -184,8 +241,18 @@ clauses:
     zh: 开启各应用服务器。
     hand:
       - check:
-          en: One server commits. Otherwise go on with step L.
-          zh: 有一台服务器能提交事务，否则执行步骤L。
+          en: One server commits.
+          zh: 有一台服务器能提交事务。
+        otherwise:
+          en: go to step L.
+          zh: 转到步骤L。
+      - check:
+          en: No fallback system has taken work.
+          zh: 没有任何应急系统办理过业务。
+        otherwise:
+          en: leave the application stopped, and go to 3.2.1-P (emergency server) or 3.3.1-H (PCs only).
+          zh: 应用保持停止，转到 3.2.1-P（用过应急服务器）或 3.3.1-H（只用过收费电脑）。
+        page: servers
       - {at: [appservers], run: systemctl start ce@00 ce@01 haproxy}
       - planned_stop: end
   - id: 3.1.1-K
@@ -195,10 +262,16 @@ clauses:
     zh: 确认一切恢复正常。
     hand:
       - by_hand:
-          en: Have the array rebuild a new disk, and wait until it reports no fault.
-          zh: 让阵列重建新硬盘，等待其不再报告故障。
+          en: Have the array rebuild a new disk, and wait until it reports no fault. Then you are done.
+          zh: 让阵列重建新硬盘，等待其不再报告故障，处置即告结束。
   - id: 3.1.1-L
     kind: step
     who: information-centre
     en: A repair that fails, or does not go as planned, moves outpatient work to the emergency server or to the cashiers' desktop system.
     zh: 维修没有成功或偏离计划时，门诊业务改走后备方式，在应急服务器和收费电脑单机运行之间选择一种。
+    hand:
+      - note:
+          en: >-
+            If you have a standby and accept the loss of what it has not received, prefer dr-failover: it also serves inpatients. If not, use
+            3.2.1-emergency-server; without that server or the network, 3.3.1-desktop. The head of the information centre decides.
+          zh: 有备库且能接受其未收到的业务丢失时，优先执行 dr-failover，它也能办理住院业务。否则执行 3.2.1-emergency-server；应急服务器或网络不可用时，执行 3.3.1-desktop。由信息中心负责人决定。

@@ -30,10 +30,19 @@ clauses:
       - check:
           en: The database commits, and this server still does not serve. If all servers fail at once, suspect the database or the network.
           zh: 数据库能提交事务，而这台服务器仍不能提供服务。所有应用服务器同时失效时，应先怀疑数据库或网络。
+        otherwise:
+          en: switch nothing off. If the database does not commit, use 3.1-both-nodes. If the network stays down, use 3.3.1-desktop.
+          zh: 不要断电。数据库不能提交，改用 3.1-both-nodes；网络迟迟不能恢复，改用 3.3.1-desktop。
       - {at: [appservers], power: "Off", only: failed}
       - check:
-          en: The server is off. Its database sessions still hold row locks, so end them. `SERVER` is its host name.
-          zh: 该服务器已断电。它的数据库会话仍持有行锁，需要终止。`SERVER` 为其主机名。
+          en: The server is off.
+          zh: 该服务器已断电。
+        otherwise:
+          en: pull its power cables.
+          zh: 拔掉它的电源线。
+      - note:
+          en: Its database sessions still hold row locks, so end them. `SERVER` is its host name.
+          zh: 它的数据库会话仍持有行锁，需要终止。`SERVER` 为其主机名。
       - at: [dbservers]
         run: >-
           echo "SELECT 'ALTER SYSTEM KILL SESSION ''' || sid || ',' || serial# || ''' IMMEDIATE;' AS command FROM v\$session WHERE
@@ -41,6 +50,7 @@ clauses:
         only: active
         added: true
         page: replica
+        destructive: true
       - by_hand:
           en: >-
             List them with `SELECT sid, serial#, inst_id FROM gv$session WHERE type = 'USER' AND machine = 'SERVER';` (`MACHINE` may

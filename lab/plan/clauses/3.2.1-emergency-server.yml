@@ -14,21 +14,37 @@ clauses:
     zh: 马上启用应急服务器，保证挂号、收费、药房继续工作。
     hand:
       - {at: [emergency], power: "On"}
+      - by_hand:
+          en: >-
+            Suspend the nightly copy (the 01:00 job) on every server that starts a part of it, so that a reboot does not resume it. Keep the last
+            dump that is complete in a second place: it may be the only backup. Let only its import finish; after a broken one, import it again,
+            and use 3.3.1-desktop meanwhile. Set `JOB_QUEUE_PROCESSES=0` on the emergency server, and cut its database links to live systems.
+          zh: >-
+            在发起夜间同步（01:00 定时任务）的每台服务器上将其停用，并确保重启后不会恢复。把最近一份完整的导出文件另存一处，它可能是唯一的备份。只有该文件的导入才可做完；导入残缺时用它重新导入，其间执行 3.3.1-desktop。在应急服务器上设置
+            `JOB_QUEUE_PROCESSES=0`，并切断其通往生产系统的数据库链接。
+        page: servers
       - {at: [emergency], run: systemctl is-active emergency-database, expect: retry, added: true, page: replica}
       - {at: [emergency], run: lab-emergency status, expect: any, added: true}
       - check:
+          en: The main system does not serve, and last night's copy is complete.
+          zh: 主系统已不能提供服务，且昨晚的副本完整。
+        otherwise:
           en: >-
-            The main system does not serve, and last night's copy is complete. An older copy needs the approval of the head of the
-            information centre.
-          zh: 主系统已不能提供服务，且昨晚的副本完整。使用更早的副本须经信息中心负责人批准。
+            if it serves, see Back-out. An older copy needs the approval of the head of the information centre. Without a complete one, use
+            3.3.1-desktop.
+          zh: 主系统能提供服务时，见“回退”。使用更早的副本须经信息中心负责人批准；没有完整的副本，则执行 3.3.1-desktop。
       - by_hand:
           en: Announce what has failed, since when, and that the emergency system is used. `NAME` is the person who decides this.
           zh: 宣布故障内容、发生时间以及启用应急系统。`NAME` 为作出决定的人。
       - {at: [emergency], run: lab-emergency declare --by 'NAME', added: true}
       - note:
-          en: The main application servers stay stopped or off until the merge in step P, so that only one system takes work.
-          zh: 在步骤P并库完成之前，主应用服务器保持停止或关机，确保只有一套系统办理业务。
+          en: The main application stays stopped until the merge in step P, so that only one system takes work.
+          zh: 在步骤P并库完成之前，主系统的应用保持停止，确保只有一套系统办理业务。
       - {at: [appservers], run: systemctl stop haproxy ce@00 ce@01, only: reachable, added: true}
+      - by_hand:
+          en: Shut these servers down, the silent ones too, and see that they stay off when the power returns.
+          zh: 将这些服务器关机（包括没有应答的），并确保来电后不会自行启动。
+        page: servers
   - id: 3.2.1-G
     kind: step
     who: database-administrator
@@ -40,7 +56,10 @@ clauses:
             This is the emergency server's database, not the main one, and it holds no work that is still to be merged. Never repeat
             this step after step I.
           zh: 连接的是应急服务器的数据库而不是主库，且其中没有尚未并库的业务。步骤I之后严禁重复本步骤。
-      - {at: [emergency], run: lab-emergency empty}
+        otherwise:
+          en: empty nothing. Connect to the right database; if it has unmerged work, go to step I.
+          zh: 不要清空。改连正确的数据库；其中若有未并库的业务，直接转到步骤I。
+      - {at: [emergency], run: lab-emergency empty, destructive: true}
   - id: 3.2.1-H
     kind: step
     who: database-administrator
@@ -54,12 +73,29 @@ clauses:
     en: Open the emergency system.
     zh: 开放应急系统。
     hand:
+      - check:
+          en: The nightly copy is suspended.
+          zh: 夜间同步已停用。
+        otherwise:
+          en: suspend it now, as in step F.
+          zh: 立即按步骤F停用。
+        page: servers
+      - note:
+          en: No cashier may charge before step K.
+          zh: 完成步骤K之前，收费员不得收费。
+        page: servers
       - {at: [emergency], run: lab-emergency open}
       - {at: [emergency], run: systemctl start ce@00 ce@01 haproxy}
       - note:
           en: When the application works on {servers}, give that address to the outpatients' desks.
           zh: "{servers} 上的应用可用后，把该地址通知门诊各窗口。"
         at: [emergency]
+      - by_hand:
+          en: >-
+            Every evening, export the emergency database to another machine, and see that the nightly copy is still suspended. On the next day,
+            just go on: never repeat steps G and H.
+          zh: 每晚把应急数据库导出到另一台机器，并确认夜间同步仍处于停用状态。次日直接继续办理，严禁重做步骤G、H。
+        page: servers
   - id: 3.2.1-J
     kind: step
     who: registration
@@ -101,15 +137,32 @@ clauses:
     en: When the main database is back, carry the day's charges into it by script, every row marked as recovered.
     zh: 主库恢复后，用事先备好的脚本把当日收费数据并入主库，每条都打上应急恢复标记。
     hand:
+      - note:
+          en: >-
+            If the pair is off, repair the array, do only 3.1-both-D and E, and return here. Before a restore, copy the surviving redo logs and
+            control files; afterwards, note up to when it is complete. After dr-failover, leave the pair off: the main database is the new primary.
+          zh: 双机若处于关机状态，修复阵列，只执行 3.1-both-D 和 E，再回到这里。还原之前先复制尚存的重做日志和控制文件，还原之后记下数据完整到哪个时刻。若已执行 dr-failover，双机保持关机，主库即指新主库。
+        page: servers
+        destructive: true
       - by_hand:
           en: Repair or restore the main database, and start it. Leave the main application servers off. Then tell the desks to stop.
           zh: 修复或还原主库并启动，主应用服务器保持关闭。然后通知各窗口暂停业务。
       - check:
           en: The main database commits, and no user works on either system.
           zh: 主库能提交事务，且两套系统上都没有用户在办理业务。
+        otherwise:
+          en: end those sessions. If it does not commit, let the desks go on with the emergency system.
+          zh: 终止这些会话。主库不能提交时，让各窗口继续使用应急系统。
       - {at: [emergency], run: systemctl stop haproxy ce@00 ce@01, added: true}
       - {at: [emergency], run: lab-emergency close, added: true}
-      - {at: [emergency], run: lab-emergency merge --batch emergency}
+      - check:
+          en: The closed emergency database is exported to another machine, and the main one has a backup or a restore point.
+          zh: 已停止业务的应急数据库已导出到另一台机器，且主库已有备份或还原点。
+        otherwise:
+          en: make them now.
+          zh: 现在就做。
+        page: servers
+      - {at: [emergency], run: lab-emergency merge --batch emergency, destructive: true}
       - note:
           en: >-
             Settle conflicts by hand, and merge again with `--settled`. If the main system fails again first, run `lab-emergency
@@ -118,13 +171,26 @@ clauses:
         page: replica
       - note:
           en: >-
-            Settle conflicts by hand. Repeat the script only if it enters nothing twice. If the main system fails again first, go back
-            to step I, never to G.
-          zh: 有冲突时手工处理。只有脚本不会重复录入，才可再次执行。若主系统在此之前再次故障，回到步骤I，切勿回到步骤G。
+            Settle conflicts by hand. Repeat the script only if it enters nothing twice. If the main system fails again first, go back to step I,
+            never to G. After another restore or a failover, merge all work again.
+          zh: 有冲突时手工处理。只有脚本不会重复录入，才可再次执行。若主系统在此之前再次故障，回到步骤I，切勿回到步骤G。再次还原或故障切换之后，须把全部业务重新并库。
+        page: servers
+      - by_hand:
+          en: >-
+            Raise every sequence of the main database above the emergency server's, and above the highest number on paper. Set each cashier's next
+            invoice number there from the paper in hand.
+          zh: 把主库的每个序列调到高于应急服务器的对应序列，也高于纸面上的最大号码；并按手中纸质发票，在主库重设每位收费员的下一个发票号。
         page: servers
       - check:
-          en: The merge is complete, and every conflict is settled.
-          zh: 并库已完成，所有冲突都已处理。
+          en: The merge is complete, every conflict is settled, and the main system will issue no number twice.
+          zh: 并库已完成，所有冲突都已处理，主系统不会重复发号。
+        otherwise:
+          en: leave the main application stopped, and call its vendor. If the desks cannot wait, open the emergency system again, without steps G and H.
+          zh: 主系统的应用保持停止，联系其厂商。窗口不能再等时，重新开放应急系统，但不要执行步骤G、H。
+      - note:
+          en: After dr-failover, do dr-failover-F and G in place of the rest of this step.
+          zh: 若已执行 dr-failover，本步骤其余部分改为执行 dr-failover-F 和 G。
+        page: servers
       - {at: [appservers], power: "On", added: true}
       - {at: [appservers], run: systemctl start ce@00 ce@01 haproxy, expect: retry, added: true}
       - note:
@@ -146,6 +212,24 @@ clauses:
           zh: "`FILE` 为服务器上的该清单，每行为 `prescription,drug,pieces`；`NAME` 为签字人。"
         page: replica
       - {at: [emergency], run: lab-emergency reconcile --signed-by 'NAME' <FILE, page: replica}
+      - by_hand:
+          en: >-
+            Enter from paper what a restore or failover has lost, and the wards' work; take no money twice. If PCs still hold charges, do 3.3.1-H.
+            Repair or rebuild the standby.
+          zh: 凭纸质单据补录还原或故障切换丢失的业务以及病区的业务，不得重复收款。收费电脑上仍有未导入的收费时，执行 3.3.1-H。修复或重建备库。
+        page: servers
+      - check:
+          en: The takings agree, the export of step P is kept, and the main database has a new backup.
+          zh: 收款核对一致，步骤P的导出文件已留存，主库已有新的备份。
+        otherwise:
+          en: keep the nightly copy suspended until this is so.
+          zh: 在此之前，夜间同步保持停用。
+        page: servers
+      - by_hand:
+          en: Resume the nightly copy, from the present primary. Make one now, with 3.2.1-nightly-copy.
+          zh: 恢复夜间同步，以当前主库为源，并立即按 3.2.1-nightly-copy 做一次。
+        page: servers
+        destructive: true
   - id: 3.2.1-R
     kind: limit
     letter: R

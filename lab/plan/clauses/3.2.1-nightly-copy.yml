@@ -16,7 +16,11 @@ clauses:
             You need a copy now, after a night that failed. The emergency system is not in use, and holds no work that is still to be
             merged.
           zh: 夜间同步失败，需要立即补做；应急系统未在使用，且没有尚未并库的业务。
-      - {at: [emergency], run: systemctl start --no-block emergency-nightly}
+        otherwise:
+          en: >-
+            make no copy: it would overwrite that work. Keep the 01:00 job suspended until 3.2.1-Q.
+          zh: 不要同步，否则会覆盖这些业务。01:00 的定时任务保持停用，直到 3.2.1-Q。
+      - {at: [emergency], run: systemctl start --no-block emergency-nightly, destructive: true}
   - id: 3.2.1-A-time
     kind: limit
     who: automatic

@@ -26,6 +26,12 @@ clauses:
       - by_hand:
           en: Announce what has failed, since when, and why the repair will take long.
           zh: 宣布故障内容、发生时间，以及短时间内无法修复的原因。
+      - note:
+          en: >-
+            If the network works, dr-failover or 3.2.1-emergency-server serves patients better. The commands below are those of the lab's desktop
+            program; if you have another, use its means.
+          zh: 网络正常时，dr-failover 或 3.2.1-emergency-server 更便于服务患者。以下命令属于本工具的桌面程序；若使用其他程序，请用其相应功能。
+        page: servers
   - id: 3.3.1-before-export
     kind: automatic
     who: automatic
@@ -49,6 +55,16 @@ clauses:
           zh: 各收费员启动程序（已运行则不必），报出本机编号 `NUMBER` 和价表版本 `VERSION`。确为最新版本后，告知批准码。
       - {run: python -m lab.sample.cashier serve --port 0}
       - {run: python -m lab.sample.cashier code --approval-file secret --pc NUMBER --version VERSION, where: centre}
+      - note:
+          en: >-
+            A PC with an older price list gets the newest on a removable disk, or does not charge. Every evening, copy each PC's charges to such a
+            disk.
+          zh: 价表较旧的电脑，用移动存储更新到最新版，否则不得收费。每晚把各电脑的收费记录复制到移动存储。
+        page: servers
+      - by_hand:
+          en: Stop the application of every other system. Each cashier enters the number of the next blank invoice.
+          zh: 停止其他各系统的应用。每位收费员输入下一张空白发票的号码。
+        page: servers
   - id: 3.3.1-B
     kind: step
     who: registration
@@ -85,9 +101,20 @@ clauses:
     en: After recovery collect the charges and import them.
     zh: 恢复后由信息中心收集各机收费数据并导入。
     hand:
+      - check:
+          en: The emergency server has no unmerged work, and no standby has become the primary.
+          zh: 应急服务器没有未并库的业务，也没有备库成为主库。
+        otherwise:
+          en: do 3.2.1-P first, for such work. After dr-failover, leave the pair off, and import into the new primary.
+          zh: 有未并库的业务，先执行 3.2.1-P。若已执行 dr-failover，双机保持关机，导入新主库。
+        page: servers
       - by_hand:
           en: Repair what failed. Start the storage, the database and the application, in this order, and see that they are stable.
           zh: 排除故障，依次启动存储、数据库和应用，确认运行稳定。
+      - by_hand:
+          en: Before the desks use it, stop charging on the PCs, and set the main system's sequences and invoice numbers above those on paper.
+          zh: 各窗口恢复使用之前，停止单机收费，把主系统的序列和发票号调到高于纸面上已用的号码。
+        page: servers
       - by_hand:
           en: >-
             Enter the paper registrations and prescriptions. On each PC, close the shift and the batch, and stop the program. After
@@ -103,3 +130,9 @@ clauses:
       - run: python -m lab.sample.cashier import FILE --keys pcs.pub --centre-key centre.key.pub --prices PRICES --report PROOF --dsn DSN
           --invoice NUMBER CODE
         where: main
+      - note:
+          en: >-
+            Settle conflicts by hand. Keep the PCs' data until each cashier's takings agree. If the emergency server was opened, finish 3.2.1-Q; if
+            not, resume the nightly copy.
+          zh: 有冲突时手工处理。每位收费员的款项核对一致之前，保留各电脑上的数据。若开放过应急服务器，完成 3.2.1-Q；否则恢复夜间同步。
+        page: servers

@@ -6,8 +6,8 @@ clauses:
   - id: dr-failover-trigger
     kind: trigger
     who: automatic
-    en: The main computer room is lost, and will not be back soon.
-    zh: 主机房整体失效，短时间内无法恢复。
+    en: The main computer room, the disk array or both database servers are lost, and will not be back soon.
+    zh: 主机房、磁盘阵列或两台数据库服务器失效，短时间内无法恢复。
   - id: dr-failover-A
     kind: step
     who: information-centre
@@ -38,9 +38,12 @@ clauses:
     hand:
       - check:
           en: >-
-            The standby can be activated, and the departments cannot work on the main site. A cut link between the sites is no reason.
-            If both databases work, use dr-switchover.
-          zh: 备库可以激活，且各科室确实无法在主站点办理业务。仅站点间链路中断不是切换的理由。两个数据库都正常时，应执行 dr-switchover。
+            The standby can be activated, its loss is accepted, and the departments cannot work on the main site. A cut link between the sites is
+            no reason.
+          zh: 备库可以激活，数据丢失可以接受，且各科室确实无法在主站点办理业务。仅站点间链路中断不是切换的理由。
+        otherwise:
+          en: switch nothing off. If both databases work, use dr-switchover. If neither can serve, use 3.2.1-emergency-server or 3.3.1-desktop.
+          zh: 不要断电。两个数据库都正常，执行 dr-switchover；都不能提供服务，执行 3.2.1-emergency-server 或 3.3.1-desktop。
       - {at: [dbservers], power: "Off", expect: any}
       - by_hand:
           en: See that both servers are off, and cannot start when the power returns.
@@ -54,13 +57,19 @@ clauses:
       - check:
           en: Both servers of the pair are off. This step cannot be undone.
           zh: 双机都已断电。本步骤无法撤销。
+        otherwise:
+          en: go back to step B. If you cannot reach them, cut the main room off from every network.
+          zh: 回到步骤B。无法接近服务器时，切断主机房的所有网络连接。
       - check:
           en: >-
             Clients cannot log on to the standby. Data Guard opens it for all users at once, so keep them out beforehand, as "The
             primary is lost" shows below.
           zh: 客户端无法登录备库。Data Guard 切换后会立即向所有用户开放，须按下文“主库不可用”事先阻止客户端接入。
+        otherwise:
+          en: take those measures now, and try a client's logon again.
+          zh: 现在就采取这些措施，再用客户端试登录一次。
         page: servers
-      - {at: ["standby[0]"], run: lab-standby failover --to dr --fenced}
+      - {at: ["standby[0]"], run: lab-standby failover --to dr --fenced, destructive: true}
   - id: dr-failover-D
     kind: step
     who: database-administrator
@@ -77,6 +86,10 @@ clauses:
     en: Set each cashier's next invoice number from the paper in hand.
     zh: 按手中纸质发票重设每位收费员的下一个发票号。
     hand:
+      - by_hand:
+          en: First stop all charging on fallback systems.
+          zh: 先停止各应急系统上的收费。
+        page: servers
       - note:
           en: "Once for each cashier: `CASHIER` is the employee id, and `NUMBER` the number on the next blank invoice."
           zh: 每位收费员执行一次：`CASHIER` 为工号，`NUMBER` 为下一张空白发票的号码。
@@ -90,6 +103,16 @@ clauses:
       - check:
           en: The sequences and the invoice numbers are set.
           zh: 序列和发票号都已设置完毕。
+        otherwise:
+          en: go back to step D.
+          zh: 回到步骤D。
+      - check:
+          en: The emergency server has no unmerged work.
+          zh: 应急服务器没有未并库的业务。
+        otherwise:
+          en: first merge it into this database with 3.2.1-P, which leads back here.
+          zh: 先按 3.2.1-P 把它并入本库，再回到这里。
+        page: servers
       - note:
           en: >-
             On Data Guard, undo what keeps clients out: open the firewall, set `JOB_QUEUE_PROCESSES` back, and run `srvctl enable
@@ -113,3 +136,10 @@ clauses:
     who: departments
     en: Enter the lost operations again from slips and invoices. Take no money twice.
     zh: 凭单据和发票补录丢失的业务，不得重复收款。
+    hand:
+      - by_hand:
+          en: >-
+            Back up the new primary, and make it the source of backups and of the nightly copy. Resume that copy; if a fallback system was used,
+            only by 3.2.1-Q or 3.3.1-H. Start the pair only by dr-reinstate.
+          zh: 备份新主库，并把日常备份和夜间同步改为以它为源。恢复夜间同步；若用过应急系统，只能按 3.2.1-Q 或 3.3.1-H 恢复。双机只能按 dr-reinstate 开机。
+        page: servers

@@ -25,6 +25,9 @@ clauses:
             Step A found no lag, gap or other problem. Clients can reach the other site's application servers, which have the current
             database password.
           zh: 步骤A未发现延迟、日志缺口或其他问题；客户端能访问另一站点的应用服务器，且其上的数据库密码是最新的。
+        otherwise:
+          en: do not switch over; the primary goes on serving. Correct the problem, and repeat step A.
+          zh: 不要切换，主库继续提供服务。排除问题后重做步骤A。
       - planned_stop: begin
       - {at: ["standby[0]"], run: lab-standby switchover --to dr --no-follow, only: to-dr}
       - {at: [standby_appservers], run: /opt/his/programs restart, only: to-dr}
@@ -61,3 +64,7 @@ clauses:
     zh: 确认只有一个主库，且另一站点与之同步。
     hand:
       - {at: ["standby[0]"], run: lab-standby status --prove, expect: retry}
+      - by_hand:
+          en: Make the new primary the source of backups and of the nightly copy.
+          zh: 把日常备份和夜间同步改为以新主库为源。
+        page: servers

@@ -50,7 +50,7 @@ class PdfBuilder:
 
     def command(self, text: str) -> None:
         """Add a command line. Only its Chinese words get another font, and it breaks only at spaces."""
-        style = ParagraphStyle("", fontName="Courier", fontSize=8, leading=10, leftIndent=24, firstLineIndent=-12)
+        style = ParagraphStyle("", fontName="Courier", fontSize=8, leading=9, leftIndent=18, firstLineIndent=-12)
         markup = re.sub(r"[^ -~]+", rf'<font name="{register_chinese_pdf_font()}">\g<0></font>', escape(text))
         self._story.append(Paragraph(markup, style))
 
@@ -151,21 +151,26 @@ class PdfBuilder:
 
 def markdown_to_pdf(text: str, language: Language) -> bytes:
     """Render a runbook's Markdown as a PDF. Blocks must be separated by empty lines."""
-    sheet = PdfBuilder(text.partition("\n")[0].lstrip("# "), language)
+    sheet = PdfBuilder(text.partition("\n")[0].lstrip("# "), language, margin=10)
     for block, following in pairwise([*text.strip().split("\n\n"), ""]):
         lines, marks = block.splitlines(), block.partition(" ")[0]
         if block.startswith("```"):
             for line in lines[1:-1]:
                 sheet.command(line)
+        elif block.startswith("**"):  # a warning, which must stand out in black and white too
+            sheet.add_paragraph(block.strip("*"), 8.5, backColor="black", textColor="white", keepWithNext=True)
         elif marks == "|":
             sheet.add_table([line.strip("|").split("|") for line in lines if not line.startswith("|-")])
         else:
             content = block.lstrip("# ").replace("`", "").replace("\\_", "_").replace("\\*", "*")
+            size = {"#": 16, "##": 10.9, "###": 9}.get(marks, 8.5)  # a runbook must fit on one sheet
             sheet.add_paragraph(
                 content,
-                {"#": 16, "##": 10.9, "###": 9.5}.get(marks, 9),
+                size,
+                leading=size * 1.15,
+                spaceBefore=4 if marks.startswith("#") else 2,
                 backColor=GREY if marks == "###" else None,
                 # A page must not begin with a command whose condition is on the page before.
-                keepWithNext=marks.startswith("##") or following.startswith("```"),
+                keepWithNext=marks.startswith("##") or following.startswith(("```", "**")),
             )
     return sheet.render_pdf()

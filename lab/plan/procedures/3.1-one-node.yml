@@ -5,14 +5,14 @@ title: {en: One database node fails, zh: 单个数据库节点故障}
 first:
   en: >-
     Switch nothing off while the cluster reacts: RAC normally waits 30 seconds for a silent node, and then recovers. If service is not
-    back within your limit of {failover_s} seconds, call the database administrator. Begin the steps when the other node serves.
-  zh: 集群正在处理时，不要关闭任何设备：节点无响应时，RAC 通常先等待 30 秒，然后才开始恢复。超过本院 {failover_s} 秒的时限仍未恢复，请呼叫数据库管理员。另一节点提供服务后，再执行以下步骤。
+    back within your limit of {failover_s} seconds, call the database administrator, and use 3.1-both-nodes.
+    Begin the steps here when the other node serves.
+  zh: 集群正在处理时，不要关闭任何设备：节点无响应时，RAC 通常先等待 30 秒，然后才开始恢复。超过本院 {failover_s} 秒的时限仍未恢复，请呼叫数据库管理员，并改用 3.1-both-nodes。另一节点提供服务后，再执行以下步骤。
 back_out:
   en: >-
-    Never switch off a node that commits or is still recovering; start the application again if you have stopped it. Go on with
-    3.1-both-nodes only if the database administrator confirms that no instance is open, starting or recovering. If the move in step H
-    fails, lift its ban.
-  zh: 严禁关闭仍能提交事务或正在恢复的节点；若已停止应用，请重新启动应用。只有数据库管理员确认没有实例处于打开、启动或恢复状态，才转入 3.1-both-nodes。步骤H迁移失败时，须解除其禁止约束。
+    Never switch off a node that commits or is still recovering; start the application again if you have stopped it. Then correct the cause, and
+    repeat the step. If neither node commits, use 3.1-both-nodes: its checks also cover a full archive area and a hang.
+  zh: 严禁关闭仍能提交事务或正在恢复的节点；若已停止应用，请重新启动应用。排除原因后重做该步骤。两个节点都不能提交时，改用 3.1-both-nodes，其中的检查也涵盖归档空间已满和实例挂起。
 limits:
   rto_s: 10
   rac_rto_s: 40 # under the timing profile `rac`: 30 seconds of misscount, and the same ten

@@ -2,11 +2,14 @@
 id: 3.1.1-array
 order: 3
 title: {en: "A part of the disk array fails", zh: 磁盘阵列部件故障}
+first:
+  en: These steps need a database that works. If the whole array is lost, use 3.1-both-nodes, which leads on to dr-failover.
+  zh: 以下步骤以数据库正常运行为前提。整个阵列失效时，改用 3.1-both-nodes，再由它转入 dr-failover。
 back_out:
   en: >-
-    If the array does not own its disks after step H, or the database does not answer after step I, go on with step L: the
-    emergency server (3.2.1) or the desktop emergency system (3.3.1). A disk is never pulled while the other one is rebuilt.
-  zh: 若步骤H后阵列不能启用硬盘，或步骤I后数据库无应答，执行步骤L：启用应急服务器（3.2.1）或桌面应急系统（3.3.1）。重建期间严禁拔出另一块硬盘。
+    Before step G you can postpone the repair: start what you have stopped, with steps H to J. If the array does not own its disks after step H, or
+    the database does not answer after step I, go on with step L. Never initialise the disks, or pull one during a rebuild.
+  zh: 步骤G之前可以推迟维修：按步骤H至J启动已停止的部分。若步骤H后阵列不能启用硬盘，或步骤I后数据库无应答，执行步骤L。严禁初始化硬盘，重建期间严禁拔盘。
 limits:
   takeover: forbidden
   failed_attempts: 0

@@ -11,8 +11,8 @@ back_out:
   en: >-
     If only some operations hang, the failed server's sessions still hold row locks: end them as in step A. If the desks cannot work
     through any other server either, check the database and the network. Only if these work, repeat step A for those servers, and go
-    on with step C.
-  zh: 若只有部分业务卡住，说明故障服务器的会话仍持有行锁，按步骤 A 将其终止。若改用其他服务器后仍无法使用，先检查数据库和网络；两者都正常，才对这些服务器重复步骤 A，再执行步骤 C。
+    on with step C. If the spare fails too, use 3.2.1-emergency-server.
+  zh: 若只有部分业务卡住，说明故障服务器的会话仍持有行锁，按步骤 A 将其终止。若改用其他服务器后仍无法使用，先检查数据库和网络；两者都正常，才对这些服务器重复步骤 A，再执行步骤 C。备用服务器也失效时，执行 3.2.1-emergency-server。
 limits:
   takeover: forbidden
   rac_rto_s: 10 # no database node falls silent

@@ -2,11 +2,16 @@
 id: 3.2.1-emergency-server
 order: 6
 title: {en: "The outpatient emergency server", zh: 启用门诊应急服务器}
+first:
+  en: >-
+    If you have a standby, consider dr-failover first. From step F to step Q no nightly copy may run: it would overwrite the emergency's work.
+  zh: 有备库时，先考虑 dr-failover。从步骤F到步骤Q期间严禁夜间同步，否则会覆盖应急期间的业务。
 back_out:
   en: >-
-    Until step I nothing has been done on the emergency system: stop, and start the main application again. From the first registration
-    on, finish with the merge (steps P and Q), however short the day was.
-  zh: 步骤I之前应急系统尚未办理任何业务，可直接放弃，重新启动主系统的应用；一旦已挂号，无论时间多短，都必须完成并库（步骤P、Q）。
+    If the main system returns intact before the first opening, start its application (after work on PCs: 3.3.1-H), resume the nightly copy, and
+    make a new copy. Otherwise finish with steps P and Q. If the emergency server fails, use 3.3.1-desktop. Restore its disks or last export on a
+    spare server without a nightly copy, do step P there, and enter the rest from paper.
+  zh: 首次开放之前主系统若完好恢复，启动其应用（用过收费电脑的，执行 3.3.1-H），恢复夜间同步并重做一份副本。其他情况都必须完成步骤P、Q。应急服务器故障时，执行 3.3.1-desktop；在一台不做夜间同步的备用服务器上还原其硬盘或最近的导出文件，在那里执行步骤P，其余凭纸质单据补录。
 limits:
   rto_s: 900
 proofs:

@@ -4,9 +4,9 @@ order: 5
 title: {en: "The nightly copy to the emergency server", zh: 应急服务器夜间数据同步}
 back_out:
   en: >-
-    A night that fails leaves the copy of the night before in use. Repair what the alarm names and make the copy by hand with
-    these steps; while there is no fresh copy, an opening needs its name.
-  zh: 失败的夜间同步不影响前一晚的拷贝。按告警排除故障后按以上步骤手工补做；在没有新副本期间，启用时必须指明旧副本名称。
+    Repair what the alarm names, and repeat these steps. Until then, keep the previous copy and its dump, and tell the head of the information
+    centre how old they are. Without a complete copy, the emergency server cannot be used.
+  zh: 按告警排除故障后重做以上步骤。在此之前保留上一份副本及其导出文件，并向信息中心负责人报告其日期。没有完整的副本，应急服务器就不能启用。
 limits:
   failed_attempts: 0
   takeover: forbidden

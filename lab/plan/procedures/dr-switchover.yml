@@ -10,10 +10,8 @@ occasion:
     must be running. No data are lost.
   zh: 主机房计划内施工、检验容灾中心，或从容灾中心回切。两个站点都须正常运行，不丢失数据。
 first:
-  en: >-
-    The hospital's plan has no such steps; approve them before use. The emergency server gets no nightly copy while the pair is not
-    the primary.
-  zh: 医院预案中没有这些步骤，使用前须经审批。双机不是主库期间，应急服务器得不到夜间拷贝。
+  en: The hospital's plan has no such steps; approve them before use. The nightly copy does not follow the primary to the other site by itself.
+  zh: 医院预案中没有这些步骤，使用前须经审批。夜间拷贝不会自动随主库转到另一站点。
 back_out:
   en: >-
     Read the roles of both databases before you repeat a step. If one is the primary, start that site's application, and send the

@@ -109,9 +109,9 @@ class Typist:
             start_new_session=True,  # without a terminal, curl reads the password from its input
         )
         output = result.stdout + result.stderr
-        is_only_read = words.EXPECTED["any"] in line and result.returncode not in USAGE_ERRORS
+        may_fail = (words.EXPECTED["any"] in line or words.MAY_FAIL in line) and result.returncode not in USAGE_ERRORS
         has_sql_error = "sqlplus" in line and re.search(r"SP2-|ORA-(?!0003[01])", output)  # its status is 0 anyway
-        if (result.returncode and not is_only_read) or has_sql_error:
+        if (result.returncode and not may_fail) or has_sql_error:
             raise StepFailed(f"`{line}` ended with {result.returncode}", where=output.strip()[-600:])
         return result.stdout
 

@@ -92,7 +92,7 @@ def test_every_application_server_gets_its_command(inventory: Path) -> None:
     "step, line",
     [
         ("3.1-both-D", "# ora2; switch it on by hand"),
-        ("3.1.1-E", "# ora1; use your own means in place of the replica's `systemctl stop pacemaker`"),
+        ("3.1.1-E", "# ora1; shut its operating system down"),
         ("3.1-one-G", "# web3; use your own means"),
         ("dr-switchover-B", "# dg1; use your own means in place of the replica's `lab-standby switchover --to main"),
         ("3.2.1-G", "# no server is described for emergency"),
@@ -168,6 +168,11 @@ def test_site_check_reads_the_inventory_and_the_servers_of_commands(site: Path, 
     write_files(site, {"production/hosts.yml": "appserver: {hosts: {web1: }}"})
     assert main(["site", "check", str(site)]) == 2
     assert "production/hosts.yml: The inventory has no servers in the groups" in capsys.readouterr().out
+
+
+def test_another_cluster_gets_a_gap_where_the_plan_stops_the_database(tmp_path: Path) -> None:
+    write_files(tmp_path, {"hosts.yml": "dbservers: {hosts: {ora1: {cluster_resources: []}}}"})
+    assert "in place of the replica's `systemctl stop pacemaker`" in print_step(tmp_path, "3.1.1-E")
 
 
 def test_a_standby_with_two_nodes_fails_over_once(inventory: Path) -> None:

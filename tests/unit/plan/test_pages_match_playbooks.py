@@ -66,6 +66,8 @@ def list_changes_of_role(role: Task, variables: Task, hosts: list[str]) -> list[
         return [*((command, hosts) for command in BACKUP_COMMANDS), ("lab-emergency keep *", ["emergency-server"])]
     if role["name"] == "his_service":
         return [(SERVICE_COMMANDS[variables["his_service_state"]], hosts)]
+    if variables.get("server_power_graceful"):
+        return [("shut down", hosts)]
     return [(variables.get("server_power_state", role["name"]), hosts)]
 
 
@@ -111,7 +113,9 @@ def list_printed_actions(procedure: Procedure, switch_to: str) -> list[Action]:
             if isinstance(entry, Instruction):
                 actions.append((entry.text, []))
             elif entry.only != {"dr": "to-main", "main": "to-dr"}[switch_to]:
-                actions.append((entry.run or entry.power, name_replica_servers(entry.at)))
+                actions.append(
+                    ("shut down" if entry.graceful else entry.run or entry.power, name_replica_servers(entry.at))
+                )
     return actions
 
 
@@ -153,6 +157,7 @@ def test_the_page_has_every_change_of_the_playbook(name: str, switch_to: str) ->
         ("3.1-one-D", "systemctl start", {"at": ("appserver-1",)}),
         ("3.1-both-E", "'On'", {"power": "Off"}),
         ("3.1.1-E", "stop pacemaker", {"run": "systemctl stop corosync"}),
+        ("3.1.1-E", "graceful=True", {"graceful": False}),
         ("3.1.2-C", "systemctl start", {"run": "systemctl start haproxy"}),
         ("3.2.1-A", "systemctl start", {"run": "systemctl start emergency-watch"}),
         ("3.2.1-P", "systemctl start", {"at": ("emergency",)}),

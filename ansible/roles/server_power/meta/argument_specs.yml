@@ -12,3 +12,4 @@ argument_specs:
       server_power_authority: {type: str, required: true, description: File with the certificate of the lab's own authority.}
       server_power_timeout: {type: int, default: 60, description: Seconds within which the state must be reached.}
       server_power_answer_timeout: {type: int, default: 30, description: Seconds within which the BMC must answer the first query.}
+      server_power_graceful: {type: bool, default: false, description: Shut the operating system down instead of cutting the power.}

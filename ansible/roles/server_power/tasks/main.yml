@@ -14,12 +14,13 @@
         url: "{{ __server_power_url }}/Actions/ComputerSystem.Reset"
         method: POST
         body_format: json
-        body: {ResetType: "{{ 'On' if server_power_state == 'On' else 'ForceOff' }}"}
+        body: {ResetType: "{{ 'On' if server_power_state == 'On' else 'GracefulShutdown' if server_power_graceful else 'ForceOff' }}"}
         url_username: "{{ server_power_user }}"
         url_password: "{{ server_power_password }}"
         force_basic_auth: true
         ca_path: "{{ server_power_authority }}"
         use_proxy: false
+        timeout: "{{ server_power_timeout }}"
         status_code: [200, 202, 204]
       when: server_power_now.json.PowerState != server_power_state
       changed_when: true

@@ -68,7 +68,7 @@ def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_pat
     typed = production_command_formatters(EXAMPLE)["dbserver-a"].command_line(
         ManualCommand((), """expdp userid='"/ as sysdba"' full=y""", user="oracle")
     )
-    ssh = 'ssh() { echo "$1"; shift; sh -c "$*"; }'
+    ssh = 'ssh() { echo "$2"; shift 2; sh -c "$*"; }'
     output = subprocess.check_output(
         ["bash", "-c", f"export HOME={tmp_path}; {ssh}; {typed.text}"], text=True
     ).splitlines()
