@@ -7,6 +7,7 @@ A checker of data or of split brain reports none, so its failure is never excuse
 from __future__ import annotations
 
 import logging
+from collections import defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from statistics import median
@@ -56,8 +57,11 @@ def explain_by_overload(run_data: RunData, findings: Sequence[Finding]) -> Findi
 
 def explain_miss(run_data: RunData, miss: Miss) -> str:
     """Return how the machine explains a missed time or a missing answer, or "" if it does not."""
-    if _is_loaded_by_fault(run_data, miss):
+    loaded = _find_servers_loaded_by_disturbance(run_data, miss)
+    if _is_loaded_by_fault(run_data, miss) or loaded.intersection(_find_active_nodes(run_data, miss.start)):
         return ""
+    if loaded:  # the saturation is the test's own, but work such as a program's start is shorter on a faster machine
+        return _explain_by_slowness(run_data, miss)
     return _explain_by_saturation(run_data, miss) or _explain_by_slowness(run_data, miss)
 
 
@@ -138,11 +142,49 @@ def _is_loaded_by_fault(run_data: RunData, miss: Miss) -> bool:
         steps = [step.time for step in run_data.performed_steps if step.time > fault.time]
         before = _cut_samples(run_data, fault.time - LAST_WAIT_S, fault.time)
         after = _cut_samples(run_data, fault.time, min([healed, *steps]))
-        nodes = [sample.open for sample in run_data.samples if sample.time < fault.time]
-        for host in (*fault.detail.host.split(", "), *(nodes[-1] if nodes else ())):
+        for host in (*fault.detail.host.split(", "), *_find_active_nodes(run_data, fault.time)):
             if before and after and _median_cores(after, host) - _median_cores(before, host) >= MIN_ADDED_CORES:
                 return True
     return False
+
+
+def _find_servers_loaded_by_disturbance(run_data: RunData, miss: Miss) -> set[str]:
+    """Return the servers that a `hospital.disturbance` kept busy for most of this period.
+
+    A disturbance names no server and no end. Besides the database's node, a server counts if it did
+    most of the machine's work.
+    """
+    clients_began = min((record.time for record in run_data.history), default=0.0)
+    loaded = set()
+    for fault in run_data.timeline_entries(Kind.FAULT):
+        before = _cut_samples(run_data, max(clients_began, fault.time - LAST_WAIT_S), fault.time)
+        if fault.detail.host or not before:
+            continue
+        end = min(miss.end, _find_start_of_other_work(run_data, fault.time))
+        active = _find_active_nodes(run_data, fault.time)
+        busy_s: dict[str, float] = defaultdict(float)
+        for sample in _cut_samples(run_data, max(miss.start, fault.time), end):
+            for host, cores in sample.servers.items():
+                has_risen = cores - _median_cores(before, host) >= MIN_ADDED_CORES
+                if has_risen and (host in active or cores >= sample.busy / 2):
+                    busy_s[host] += sample.end - sample.start
+        loaded |= {host for host, seconds in busy_s.items() if seconds > (miss.end - miss.start) / 2}
+    return loaded
+
+
+def _find_start_of_other_work(run_data: RunData, after: float) -> float:
+    """Return when the next fault, repair, nightly copy, runbook step or recovery of the database began."""
+    active = _find_active_nodes(run_data, after)
+    times = [sample.time for sample in run_data.samples if sample.open != active]
+    times += [entry.time for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.HEAL)]
+    times += [entry.time for entry in run_data.timeline_entries(Kind.NIGHT)]
+    times += [step.time for step in run_data.performed_steps]
+    return min((time for time in times if time > after), default=run_data.end)
+
+
+def _find_active_nodes(run_data: RunData, time: float) -> Sequence[str]:
+    nodes = [sample.open for sample in run_data.samples if sample.time < time]
+    return nodes[-1] if nodes else ()
 
 
 def _median_cores(samples: Sequence[CpuSample], host: str) -> float:

@@ -96,3 +96,35 @@ def test_the_log_says_why_a_verdict_was_changed(caplog: pytest.LogCaptureFixture
     with caplog.at_level("DEBUG", "lab"):
         compute_run_verdict(on_machine(run_with_outage(60, "default", 0.9), 0, 300, SATURATED), ["outage"])
     assert "the verdict fail becomes unknown: this machine's processors were saturated" in caplog.text
+
+
+def run_with_disturbance(*, fails_over: bool = False) -> RunData:
+    """Return a run with an outage of 20 s after a `hospital.disturbance`, which has no host and no repair."""
+    run = run_with_outage(20, "default", 0.9)
+    samples = run.samples if fails_over else tuple(replace(sample, open=("dbserver-a",)) for sample in run.samples)
+    return replace(run, samples=samples, timeline=(with_detail(run.timeline[0], host="", role=""), *run.timeline[1:]))
+
+
+@pytest.mark.parametrize(
+    ("servers", "start", "slowness", "expected"),
+    [
+        pytest.param({"dbserver-a": 1.6}, FAULT_AT, 1, Outcome.FAIL, id="a runaway report"),
+        pytest.param({"dbserver-a": 1.6}, FAULT_AT, 4, Outcome.FAIL, id="the same on slow processors"),
+        pytest.param({"appserver-2": 1.6}, FAULT_AT, 1, Outcome.FAIL, id="a runaway program on another server"),
+        pytest.param({"appserver-2": 1.6}, FAULT_AT, 4, Outcome.UNKNOWN, id="a restart on slow processors"),
+        pytest.param({"appserver-2": 0.6}, FAULT_AT, 1, Outcome.UNKNOWN, id="a restart beside other work"),
+        pytest.param({"dbserver-a": 0.3}, FAULT_AT, 1, Outcome.UNKNOWN, id="other work on the machine"),
+        pytest.param({"dbserver-a": 1.6}, 0, 1, Outcome.UNKNOWN, id="the clients' load was there before"),
+    ],
+)
+def test_only_a_disturbances_own_load_is_no_excuse(servers: dict, start: float, slowness: float, expected) -> None:
+    run = on_machine(run_with_disturbance(), start, FAULT_AT + 20, {**SATURATED, "servers": servers}, slowness)
+    assert compute_run_verdict(run, ["outage"]).verdict is expected
+
+
+def test_a_recovery_or_a_runbook_inside_a_disturbance_is_not_its_load() -> None:
+    switchover = run_with_disturbance()
+    step = replace(sound_run().performed_steps[0], time=FAULT_AT + 3)
+    for run in (run_with_disturbance(fails_over=True), replace(switchover, timeline=(*switchover.timeline, step))):
+        loaded = on_machine(run, FAULT_AT, FAULT_AT + 20, {**SATURATED, "servers": {"dbserver-a": 1.6}})
+        assert compute_run_verdict(loaded, ["outage"]).verdict is Outcome.UNKNOWN
