@@ -19,6 +19,7 @@ class Activity:
     commits: int = 0
     rollbacks: int = 0
     calling: bool = False
+    call_began: float = 0.0  # of the monotonic clock
     background_work: Awaitable[None] | None = None  # the next call must wait for it
     killed: bool = False
     grace_days: int = 0

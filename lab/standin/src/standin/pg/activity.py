@@ -54,7 +54,7 @@ def _row(session: PgSession) -> dict[str, object]:
         "service_name": who.service.lower() or None,
         "driver": who.driver or None,
         "logged_on": client.logged_on.isoformat(),
-        "idle": int(time.monotonic() - client.last_call),
+        "idle": int(time.monotonic() - (who.activity.call_began if who.activity.calling else client.last_call)),
         "figures": _figures(who.activity),
     }
 

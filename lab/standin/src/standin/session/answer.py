@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import time
 from typing import NamedTuple
 
 from ..interface import OraError
@@ -34,6 +35,7 @@ async def answer(context: Context, header: RequestHeader, call: CallHandler | No
     activity = context.identity.activity
     activity.round_trips += 1
     activity.calling = True
+    activity.call_began = time.monotonic()
     try:
         if activity.background_work:
             await activity.background_work
