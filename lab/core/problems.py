@@ -86,6 +86,8 @@ class Code(Enum):
     NOT_REACHED = _("no answer"), "not checked"
     FILES_NOT_VERIFIED = _("this engine's data files are not read"), "not checked"
     PRIMARY_NOT_READ = _("the standby was not compared with the primary: {}"), "not checked"
+    CAPACITY_NOT_READ = _("the usage of {}: {}"), "not checked"
+    CONTENT_NOT_CHECKED = _("the content of {1}; only an import shows that its rows are there: {0}"), "not checked"
     CHECK_FAILED = _("`{}` failed: {}")
     # Servers
     SERVER_STATE = _("the server is {}")
@@ -142,6 +144,14 @@ class Code(Enum):
     SEQUENCE_EXHAUSTED = _("the sequence {} has run out (ORA-08004)")
     DATA_CORRUPT = _("data files are damaged (ORA-01578): {}")
     LOCK_HELD = (_("{} is locked by session {},{} of {} ({} on {}), for {} s now, in instance {}"), "warning")
+    LONG_RUNNING = (
+        _("long-running sessions in the database: {4} of {1} ({0} on {2}), for up to {5} s now, in instance {3}"),
+        "warning",
+    )
+    TABLESPACE_FULL = _("the tablespace {} is {}% full")
+    RECOVERY_AREA_FULL = _("the recovery area {} is {}% full, without the files that Oracle may delete")
+    ASM_GROUP_FULL = _("the ASM disk group {} is {}% full")
+    PROCESS_LIMIT = _("the instance's limit {} is {}% used")
     SERVICE_STOPPED = _("the database service {} is stopped (ORA-12514): run `lab-engine services start`")
     OLD_PASSWORD = _("{} does not have the database password that the application uses")
     ENGINE_MISSING = _("the program that starts the database is missing: {}")
@@ -213,6 +223,8 @@ class Code(Enum):
     JOB_MISSING = _("{1} is missing or unreadable: {0}")
     JOB_OLD = _("{1} is {2:.0f} hours old: {0}")
     JOB_EMPTY = _("{1} is empty: {0}")
+    JOB_DAMAGED = _("{1} is no dump, or not a complete one: {0}")
+    JOB_UNKNOWN_FORMAT = _("{1} does not begin like a dump; try to import it: {0}"), "warning"
     JOB_FAILED = _("{1} did not succeed: {0}")
     NIGHTLY_COPY = Text("{1}", "{1}"), "warning"  # subject: the stage that failed; `stored` for an old or damaged copy
     # Runbooks

@@ -96,9 +96,8 @@ def codes(inventory: Path) -> set[str]:
 def test_the_documented_rights_are_enough(inventory: Path) -> None:
     """The replica's application servers cannot run sudo, so there the rights are named: see `password-file-stale`."""
     missing_rights = {"sudo chage -l readiness", "sudo chage -l root", "sudo sha256sum /etc/his/password"}
-    assert (
-        {"sudo sha256sum /etc/his/password"} <= codes(inventory) <= {"not-described", "not-rehearsed", *missing_rights}
-    )
+    absent = {"not-described", "not-rehearsed", "capacity-not-read"}  # a replica has no ASM and no recovery area
+    assert {"sudo sha256sum /etc/his/password"} <= codes(inventory) <= absent | missing_rights
 
 
 @pytest.mark.parametrize("fault", LATENT)

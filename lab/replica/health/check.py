@@ -39,8 +39,8 @@ class Check:
         on: The inventory groups whose servers are checked.
         needed_by: The ids of the procedures that depend on the check. The default is every procedure
             whose runbook has a command for the server.
-        history: True if the check needs the results of earlier nightly jobs or rehearsals. A new
-            replica has no such results, so only `lab ready` runs the check.
+        history: True if the check is about what builds up over time: nightly jobs, rehearsals or used space.
+            A new replica has no such history, so only `lab ready` runs the check.
         measures: True if the check causes load, or if load changes its result. Such a check is skipped
             for the status lights of a drill.
         quick: True if the check is fast enough to repeat every second while the cluster recovers.

@@ -19,7 +19,7 @@ from lab.rehearsal import states, steady_state
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.record import RunTimelineWriter
 from lab.replica.docker import dictionary
-from lab.replica.health.checks import database
+from lab.replica.health.checks import capacity, database
 from lab.replica.snapshot import read_snapshot
 from lab.results.metadata import RunMetadata
 from lab.results.state_diff import diff_replica_snapshots, list_unread_views
@@ -139,3 +139,31 @@ def test_a_limit_of_thin_mode_is_explained(check, monkeypatch, code: str, cause:
     monkeypatch.setattr(oracledb, "connect", Mock(side_effect=error))
     (problem,) = check()
     assert cause in problem.text and "--oracle-client" in problem.text
+
+
+def test_a_long_statement_is_named_and_an_idle_session_is_not(system, connect, check) -> None:
+    system.cursor().execute("INSERT INTO ward.beds SELECT level FROM dual CONNECT BY level <= 3000")
+    system.commit()
+    report = "SELECT COUNT(*) FROM ward.beds a, ward.beds b, ward.beds c WHERE a.id + c.id > b.id * 2"
+    with connect(program="statistics") as session, ThreadPoolExecutor(1) as pool:
+        session.call_timeout = 90_000
+        pool.submit(lambda: session.cursor().execute(report).fetchall())
+        try:
+            (problem,) = wait_until(check, 30, "the report", interval=2)
+        finally:
+            session.cancel()
+    assert problem.matches("long-running:statistics") and "1 of SYSTEM" in problem.text
+
+
+def test_the_queries_of_the_databases_limits_give_figures_or_say_not_checked(standin, monkeypatch) -> None:
+    async def read_codes() -> list[set[str]]:
+        codes = []
+        async with oracledb.connect_async(standin.dsn, user="system", password="manager") as session:
+            for item in capacity.CAPACITIES:
+                codes.append({str(problem.code) async for problem in item.find_problems(session)})
+        return codes
+
+    not_read = {"capacity-not-read"}
+    assert asyncio.run(read_codes()) == [set(), not_read, not_read, set()]
+    monkeypatch.setattr(capacity, "WARNING_PERCENT", 0)
+    assert asyncio.run(read_codes()) == [{"tablespace-full"}, not_read, not_read, {"process-limit"}]

@@ -1,6 +1,7 @@
 """Checks of backups: is there room for one, and did last night's jobs succeed?"""
 
 import posixpath
+import re
 import time
 
 from lab.core.problems import Code
@@ -21,6 +22,14 @@ from lab.replica.health.check import (
 from lab.replica.health.server import HealthCheckTarget
 
 LAST_LINES = 3
+HEADER_BYTES = 1024
+STANDIN_START = b"STANDIN-DUMP-"
+STANDIN_END = b"STANDIN-DUMP-END\n"
+# Oracle does not publish its formats. exp writes its version into the header, and expdp its job's name.
+ORACLE_HEADER = re.compile(rb'EXPORT:V\d|"[\w$#]+"\."[\w$#]+"')
+PACKED = {".gz": b"\x1f\x8b", ".zip": b"PK", ".bz2": b"BZh", ".xz": b"\xfd7zXZ", ".zst": b"\x28\xb5\x2f\xfd"}
+OPENSSL_START = b"Salted__"
+MIN_ZERO_SHARE = 0.02  # of a binary header's bytes; random bytes have 0.004, and text has none
 
 
 @Check(PAIR, [ONE_NODE, ARRAY, NIGHTLY], name="room_for_backup")
@@ -69,7 +78,7 @@ def check_price_list_export_age(server: HealthCheckTarget) -> Problems:
 
 
 def _find_nightly_job_problems(server: HealthCheckTarget, job_title: str, job: NightlyJobCheckSettings) -> Problems:
-    """Check that a nightly job's output is recent and not empty, and that its log reports success.
+    """Check that a nightly job's output is recent, not empty and not damaged, and that its log reports success.
 
     Within a group of servers, only the server with the newest output file is checked.
     """
@@ -85,6 +94,30 @@ def _find_nightly_job_problems(server: HealthCheckTarget, job_title: str, job: N
             yield Code.JOB_EMPTY(path, job_title)
         elif pattern == job.log and job.success not in server.read_command_output(f"tail -n {LAST_LINES} %s", path):
             yield Code.JOB_FAILED(path, job_title)
+        elif pattern != job.log:
+            yield _judge_content(server, path, size)(path, job_title)
+
+
+def _judge_content(server: HealthCheckTarget, path: str, size: int) -> Code:
+    """Judge a file by its first and last bytes. They can show that it is no dump, but never that it is a good one."""
+    suffix = posixpath.splitext(path)[1].lower()
+    header = _read_bytes(server, path, 0, HEADER_BYTES) if suffix in (".dmp", *PACKED) else b""
+    if not header or header.startswith((*PACKED.values(), OPENSSL_START)):
+        return Code.CONTENT_NOT_CHECKED
+    end = _read_bytes(server, path, max(0, size - len(STANDIN_END)), len(STANDIN_END))
+    standin_marks = (header.startswith(STANDIN_START), end == STANDIN_END)
+    if any(standin_marks):
+        return Code.CONTENT_NOT_CHECKED if all(standin_marks) else Code.JOB_DAMAGED
+    if ORACLE_HEADER.search(header):
+        return Code.CONTENT_NOT_CHECKED
+    may_be_header = MIN_ZERO_SHARE <= header.count(0) / len(header) < 1
+    return Code.JOB_UNKNOWN_FORMAT if may_be_header else Code.JOB_DAMAGED
+
+
+def _read_bytes(server: HealthCheckTarget, path: str, offset: int, count: int) -> bytes:
+    """Return a part of a file, or nothing if the account may not read it."""
+    result = server.run(f"od -An -v -tx1 -j {offset} -N {count} %s", path)
+    return b"" if result.rc else bytes.fromhex(result.stdout)
 
 
 def _find_newest_file(server: HealthCheckTarget, pattern: str) -> tuple[float, int, str]:

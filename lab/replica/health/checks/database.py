@@ -1,9 +1,9 @@
-"""Checks inside the database: accounts, sequences and locks."""
+"""Checks inside the database: accounts, sequences, locks and long-running sessions."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Callable
+from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from functools import partial
@@ -34,6 +34,8 @@ from lab.replica.queries import REJECTED
 CANCEL_AGAIN_S = 0.5
 LOCK_HELD_S = 3
 IDLE_S, IDLE_ON_REPLICA_S = 60, 5  # in production, a form may hold its row while a person types
+LONG_CALL_S = 5
+LONG_CALLS_IN_PRODUCTION_S = 60  # of all sessions of one program together, because one short report is normal there
 MISSING_RIGHT = ("ORA-00942", "ORA-01031")
 ACCOUNTS = "SELECT username, account_status, expiry_date FROM dba_users"
 EXHAUSTED = """SELECT sequence_owner, sequence_name FROM dba_sequences
@@ -44,6 +46,11 @@ FROM gv$lock l LEFT JOIN gv$session s ON s.inst_id = l.inst_id AND s.sid = l.sid
 WHERE l.type = 'TM' AND l.ctime >= :held AND s.blocking_session IS NULL
   AND (l.lmode >= 4 OR (l.inst_id, l.sid) IN (SELECT blocking_instance, blocking_session FROM gv$session)
     OR s.status = 'INACTIVE' AND s.last_call_et >= :idle)"""
+# Without sessions that wait for a lock, or for a queue or timer. The stand-in shows a working one with this event.
+LONG_CALLS = """SELECT program, username, machine, inst_id, COUNT(*), MAX(last_call_et) FROM gv$session
+WHERE type = 'USER' AND status = 'ACTIVE' AND last_call_et >= :seconds AND blocking_session IS NULL
+  AND (state <> 'WAITING' OR wait_class <> 'Idle' OR event = 'SQL*Net message from client')
+GROUP BY program, username, machine, inst_id HAVING SUM(last_call_et) >= :total ORDER BY SUM(last_call_et) DESC"""
 OBJECT = "SELECT owner || '.' || object_name FROM dba_objects WHERE object_id = :id"
 FindProblems = Callable[[oracledb.AsyncConnection], AsyncIterator[Problem]]
 
@@ -52,14 +59,19 @@ FindProblems = Callable[[oracledb.AsyncConnection], AsyncIterator[Problem]]
 def check_database_is_usable(server: HealthCheckTarget) -> Problems:
     """Log on to the database, and report problems that would stop the applications.
 
-    These problems are missing, locked or expiring accounts, blocking locks, and sequences that have
-    reached their limit.
+    These problems are missing, locked or expiring accounts, blocking locks, long-running sessions, and
+    sequences that have reached their limit.
     """
     require_inventory_value(server.described.database, "database")
     if not server.described.ssh:
         yield Code.NO_SSH()  # a logon alone does not make these procedures ready
+    yield from assign_to_database_node(server, read_db_version_and_problems(server)[1])
+
+
+def assign_to_database_node(server: HealthCheckTarget, problems: Sequence[Problem]) -> Problems:
+    """Yield the database's problems as those of the node that runs it, if that node is known."""
     holders = [node.name for node in server.site if node.runs_primary_database]
-    yield from (replace(problem, host=min(holders, default="")) for problem in read_db_version_and_problems(server)[1])
+    yield from (replace(problem, host=min(holders, default="")) for problem in problems)
 
 
 def read_db_version_and_problems(server: HealthCheckTarget) -> tuple[str, list[Problem]]:
@@ -76,11 +88,21 @@ async def _query_db_version_and_problems(server: HealthCheckTarget) -> tuple[str
         return "", []
     names = [name.upper() for name in (access.user, *access.accounts)]
     idle_s = IDLE_ON_REPLICA_S if server.lab else IDLE_S
-    pending: list[tuple[str, FindProblems]] = [
+    total_s = LONG_CALL_S if server.lab else LONG_CALLS_IN_PRODUCTION_S
+    queries: list[tuple[str, FindProblems]] = [
+        ("GV_$SESSION", partial(_find_long_calls, total_s=total_s)),  # first, because they slow the others down
         ("DBA_USERS", partial(_find_account_problems, names=names)),
         ("DBA_SEQUENCES", partial(_find_exhausted_sequences, owners=names)),
         ("GV_$LOCK, GV_$SESSION, DBA_OBJECTS", partial(_find_blocking_locks, idle_s=idle_s)),
     ]
+    return await run_database_queries(server, access, queries)
+
+
+async def run_database_queries(
+    server: HealthCheckTarget, access: DatabaseLogon, queries: Sequence[tuple[str, FindProblems]]
+) -> tuple[str, list[Problem]]:
+    """Log on, and return the database's version and what the queries find. Each comes with the names of its views."""
+    pending = list(queries)
     version = ""
     problems: list[Problem] = []
     has_answered = False
@@ -195,3 +217,8 @@ async def _find_blocking_locks(session: oracledb.AsyncConnection, idle_s: int) -
     for object_id, *blocker in await session.fetchall(BLOCKERS, [LOCK_HELD_S, idle_s]):
         table = next((name for (name,) in await session.fetchall(OBJECT, [object_id])), object_id)
         yield Code.LOCK_HELD(table, *("?" if value is None else value for value in blocker))
+
+
+async def _find_long_calls(session: oracledb.AsyncConnection, total_s: int) -> AsyncIterator[Problem]:
+    for sessions in await session.fetchall(LONG_CALLS, [LONG_CALL_S, total_s]):
+        yield Code.LONG_RUNNING(*("?" if value is None else value for value in sessions))

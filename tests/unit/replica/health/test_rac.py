@@ -30,7 +30,10 @@ RAC = {"scan": "his-scan", "services": {"his": []}}
 
 @pytest.fixture
 def ready(monkeypatch: pytest.MonkeyPatch, tmp_path, capsys):
-    """Return a function that runs `lab ready` without any program on the path. An answer may be an error's code."""
+    """Return a function that runs `lab ready` without any program on the path.
+
+    An answer's key is a query or a part of it. An answer may be an error's code.
+    """
     for name in ("LAB_RUNS", "LAB_STATE", "PATH"):
         monkeypatch.setenv(name, str(tmp_path))
     (tmp_path / "password").touch(0o600)
@@ -39,7 +42,8 @@ def ready(monkeypatch: pytest.MonkeyPatch, tmp_path, capsys):
         answers = HEALTHY | changes
 
         async def fetchall(query: str, *_binds) -> list:
-            if isinstance(answer := answers.get(query, []), str):
+            answer = next((rows for text, rows in answers.items() if text in query), [])
+            if isinstance(answer, str):
                 raise oracledb.DatabaseError(SimpleNamespace(full_code=answer))
             return answer
 
@@ -100,3 +104,26 @@ def test_without_ssh_only_what_sql_has_shown_is_ready(ready) -> None:
 def test_a_rac_without_a_logon_is_bad_input(ready) -> None:
     status, output = ready({}, database=None)
     assert status == 2 and "`database`" in output
+
+
+ON_ASM = {"v$datafile": [("+DATA/his/users.1",)]}
+
+
+@pytest.mark.parametrize(
+    ("answers", "state", "text"),
+    [
+        ({"usage_metrics": [("USERS", 99.2), ("SYSTEM", 3)]}, "not ready", "tablespace USERS is 99% full"),
+        ({"usage_metrics": [("USERS", 91)]}, "warning", "tablespace USERS is 91% full"),
+        ({"usage_metrics": [("USERS", None)]}, "ready", "DBA_TABLESPACE_USAGE_METRICS has no figure"),
+        ({"usage_metrics": "ORA-00942"}, "not checked", "SELECT ON DBA_TABLESPACE_USAGE_METRICS"),
+        ({"space_reclaimable": [("/fra", 99)]}, "not ready", "recovery area /fra is 99% full"),
+        (ON_ASM | {"v$asm": [("DATA", 98)]}, "not ready", "ASM disk group DATA is 98% full"),
+        (ON_ASM, "ready", "V$ASM_DISKGROUP_STAT has no figure"),
+        ({"resource_limit": [("PROCESSES@2", 99)]}, "not ready", "PROCESSES@2 is 99% used"),
+        ({}, "ready", "GV$RESOURCE_LIMIT has no figure"),
+        ({"SUM(last_call_et)": [("report", "HIS", "pc7", 2, 12, 25)]}, "warning", "12 of HIS (report on pc7)"),
+    ],
+)
+def test_the_databases_limits_are_read_or_named_as_not_checked(ready, answers: dict, state: str, text: str) -> None:
+    output = ready(answers)[1]
+    assert text in output and re.search(f"3.1-one-node  +{state}", output), output

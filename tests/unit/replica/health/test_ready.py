@@ -1,7 +1,9 @@
 """`lab ready` from the command line to its answer, with this machine behind a stand-in for `ssh`."""
 
+import gzip
 import json
 import os
+import random
 import re
 from pathlib import Path
 
@@ -93,3 +95,40 @@ def test_a_standby_whose_lag_was_not_read_is_never_ready(ready, logon: dict | No
     commands = dict.fromkeys(("lab-standby", "lab-failover"), "cat")
     output = ready(group="standby", commands=commands, data_guard=logon)[1]
     assert re.search(f"dr-failover +{state}", output) and ("not yet been tried" in output) == bool(logon), output
+
+
+NOISE = random.Random(0).randbytes(8192)
+BACKUPS = {
+    "noise": ("a.dmp", NOISE, "error"),
+    "zeros": ("a.DMP", bytes(8192), "error"),
+    "text": ("a.dmp", b"Your files are encrypted.\n", "error"),
+    "cut off": ("a.dmp", b"STANDIN-DUMP-3E\n" + NOISE, "error"),
+    "start overwritten": ("a.dmp", bytes(512) + NOISE + b"STANDIN-DUMP-END\n", "error"),
+    "noise in place of gzip": ("a.dmp.gz", NOISE, "error"),
+    "unknown header": ("a.dmp", b"\1\2" + bytes(4094), "warning"),
+    "stand-in": ("a.dmp", b"STANDIN-DUMP-3E\n" + NOISE + b"STANDIN-DUMP-END\n", "not checked"),
+    "expdp": ("a.dmp", b'\1\2"SYSTEM"."SYS_EXPORT_FULL_01"'.ljust(4096, b"\0") + NOISE, "not checked"),
+    "exp": ("a.dmp", b"\3\3\x54EXPORT:V11.02.00\n" + NOISE, "not checked"),
+    "gzip": ("a.dmp", gzip.compress(NOISE), "not checked"),
+    "another format": ("a.dmp.gpg", NOISE, "not checked"),
+}
+
+
+@pytest.mark.parametrize("case", BACKUPS)
+def test_a_backups_content_is_wrong_or_not_checked(ready, tmp_path: Path, case: str) -> None:
+    name, content, severity = BACKUPS[case]
+    dump = tmp_path / name
+    dump.write_bytes(content)
+    output = ready("--json", group="dbservers", cluster_resources=[], backup={"files": f"{tmp_path}/a.*"})[1]
+    result = json.loads(output)["procedures"]["3.1-both-nodes"]
+    problems = result["problems"] + result["warnings"] + result["not_checked"]
+    assert [problem["severity"] for problem in problems if problem["subject"] == str(dump)] == [severity]
+
+
+def test_a_nightly_dump_of_noise_blocks_the_emergency_server_if_it_can_be_read(ready, tmp_path: Path) -> None:
+    (tmp_path / "a.dmp").write_bytes(NOISE)
+    job = {"files": f"{tmp_path}/*.dmp"}
+    assert ready(nightly_copy=job)[0] == 1
+    (tmp_path / "od").symlink_to("/bin/false")
+    status, output = ready(nightly_copy=job)
+    assert status == 0 and "not checked: emergency-server: the content of the nightly copy" in output
