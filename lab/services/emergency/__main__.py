@@ -39,16 +39,26 @@ def cli(context: click.Context, settings: Path) -> None:
 @click.option(
     "--way", type=click.Choice(TRANSFER_MODES), help="How the dump is transferred. [default: as the settings say]"
 )
+@click.option(
+    "--confirm-deletion",
+    "tables",
+    metavar="TABLE",
+    multiple=True,
+    help="Make no copy. End the warning about this table's lost rows, and give up the copy from before.",
+)
 @click.pass_obj
-def run_nightly_database_copy(settings: EmergencySettings, way: str | None) -> None:
+def run_nightly_database_copy(settings: EmergencySettings, way: str | None, tables: tuple[str, ...]) -> None:
     """Copy the main database: export, copy, import, verify, switch. Prints the new copy as JSON.
 
     After a failure the previous copy stays in use, `status` shows an alarm, and the exit status
     is 2.
     """
     run_settings = replace(settings, way=way or settings.way)
-    copy = NightlyCopyJob(run_settings, lambda stage: click.echo(f"nightly: {stage}", err=True)).run()
-    print_json(asdict(copy, dict_factory=without_checksums))
+    job = NightlyCopyJob(run_settings, lambda stage: click.echo(f"nightly: {stage}", err=True))
+    if tables:
+        print_json(asdict(job.confirm_deletion(tables), dict_factory=without_checksums))
+    else:
+        print_json(asdict(job.run(), dict_factory=without_checksums))
 
 
 @cli.command("status", epilog="Example: lab-emergency status")
@@ -64,7 +74,7 @@ def print_emergency_server_status(settings: EmergencySettings, verify: bool) -> 
         read_database_copy_catalog(settings.state),
         declaration.read_last_emergency_activation(settings.state),
     )
-    problems = copies.list_problems(settings, now)
+    problems = copies.list_problems(settings, now) + copies.describe_lost_rows()
     if verify and copies.current and (opening is None or opening.merged):
         problems += filter(None, [describe_checksum_mismatch(settings, copies.current)])
         if not copies.current.checksums:

@@ -113,7 +113,7 @@ def declare_emergency_and_select_copy(
             todo="Use the main system, or confirm that this is known (--main-is-up)",
         )
     copy, damage_notes = _find_undamaged_copy(settings, [copy, *(copies.kept if copy == copies.current else ())])
-    problems += damage_notes
+    problems += damage_notes + copies.describe_lost_rows()
     used = _count_earlier_activations(copy, previous)
     opening = EmergencyActivationRecord(
         copy.schema, copy.moment, operator_name, utc_now().isoformat(), overridden=tuple(problems), used=used

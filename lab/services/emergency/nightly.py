@@ -9,7 +9,7 @@ import fcntl
 import json
 import shutil
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 
@@ -43,7 +43,11 @@ from lab.services.emergency.facts import (
     read_schema_statistics,
     tables_with_fewer_rows_in_copy,
 )
-from lab.services.emergency.notification import delete_saved_alarm_message, save_and_send_alarm_message
+from lab.services.emergency.notification import (
+    delete_saved_alarm_message,
+    save_and_send_alarm_message,
+    save_and_send_warnings,
+)
 from lab.services.emergency.settings import EmergencySettings
 from lab.services.emergency.tables import list_transaction_tables
 
@@ -77,6 +81,20 @@ class NightlyCopyJob:
                     raise
                 raise StepFailed(f"The nightly copy failed at stage {self.stage}", where=reason) from None
 
+    def confirm_deletion(self, tables: Collection[str]) -> DatabaseCopyCatalog:
+        """End the warnings about these tables' lost rows, and return the new record. Raises BadInput or LabBusy."""
+        names = {table.upper() for table in tables}
+        with self._hold_job_lock():
+            catalog = read_database_copy_catalog(self.settings.state)
+            if unknown := names - {loss.table.upper() for loss in catalog.lost_rows}:
+                raise BadInput(f"There is no warning about the table {min(unknown)}", todo="See lab-emergency status")
+            remaining = tuple(loss for loss in catalog.lost_rows if loss.table.upper() not in names)
+            catalog = replace(catalog, lost_rows=remaining).without_old_copies(self.settings.generations)
+            write_database_copy_catalog(self.settings.state, catalog)
+            if not remaining and not catalog.alarm:
+                delete_saved_alarm_message(self.settings.state)
+            return catalog
+
     def _run_copy_stages(self) -> DatabaseCopy:
         settings, previous = self.settings, read_database_copy_catalog(self.settings.state)
         deadline = Deadline(time.monotonic() + settings.limit_hours * 3600)
@@ -89,10 +107,10 @@ class NightlyCopyJob:
                 require_free_space(settings.dumps, settings.spare_mib << 20)
                 self._require_database_disk_space(settings.spare_mib << 20)
                 main, empty = self._read_main_database_statistics()
-                write_database_copy_catalog(
-                    settings.state, read_database_copy_catalog(settings.state).with_rejected_copy(None)
-                )
-                local_db.recreate_schema(schema)
+                catalog = read_database_copy_catalog(settings.state)
+                write_database_copy_catalog(settings.state, catalog.with_rejected_copy(None))
+                for unused in {schema, *previous.retired}:
+                    local_db.recreate_schema(unused)
                 self._require_disk_space_for_dump(source, previous)
             moment = utc_now()
             with self._record_stage_progress_and_time("export"):
@@ -116,11 +134,11 @@ class NightlyCopyJob:
             with self._mark_rejected_on_failure(copy):
                 with self._record_stage_progress_and_time("verify"):
                     compared = local_db.compare_with_dump(dump_file, schema, import_error)
-                    newest = self._require_copy_statistics_match(schema, main, empty)
-                    copy = with_current_checksums(settings, copy)
+                    facts = self._require_copy_statistics_match(schema, main, empty)
+                    copy = with_current_checksums(settings, replace(copy, newest=facts.newest, table_rows=facts.rows))
                 with self._record_stage_progress_and_time("switch"):
                     deadline.remaining_s  # noqa: B018 - raises where it is too late
-                    return self._record_as_current_database_copy(replace(copy, newest=newest), compared)
+                    return self._record_as_current_database_copy(copy, compared, empty)
 
     def _refuse_if_unmerged_data(self) -> None:
         opening = read_last_emergency_activation(self.settings.state)
@@ -138,7 +156,7 @@ class NightlyCopyJob:
 
     def _require_copy_statistics_match(
         self, schema: str, main_statistics: SchemaStatistics, tables_without_rows: list[str]
-    ) -> str:
+    ) -> SchemaStatistics:
         with open_connection(self.settings.dsn, schema, self.settings.password) as connection:
             facts = read_schema_statistics(connection, self.settings.transaction_log_table_name)
         mismatches = list_statistics_differences(main_statistics, facts, self.settings.scope)
@@ -150,7 +168,7 @@ class NightlyCopyJob:
             ]
         if mismatches:
             raise StepFailed("The copy differs from what the main database held", where="; ".join(mismatches[:3]))
-        return facts.newest
+        return facts
 
     def _require_disk_space_for_dump(self, source: MainServerDumpClient, previous: DatabaseCopyCatalog) -> None:
         """Raise StepFailed if the main server or this server lacks disk space for the export and import.
@@ -183,14 +201,20 @@ class NightlyCopyJob:
             )
             raise
 
-    def _record_as_current_database_copy(self, imported: DatabaseCopy, compared_counts: dict[str, int]) -> DatabaseCopy:
+    def _record_as_current_database_copy(
+        self, imported: DatabaseCopy, compared_counts: dict[str, int], left_out: list[str]
+    ) -> DatabaseCopy:
         tables, rows = int(compared_counts["tables"]), int(compared_counts["rows_restored"])
         copy = replace(imported, tables=tables, rows=rows, seconds=dict(self.seconds))
-        write_database_copy_catalog(
-            self.settings.state,
-            read_database_copy_catalog(self.settings.state).with_new_copy(copy, self.settings.generations),
-        )
+        previous = read_database_copy_catalog(self.settings.state)
+        catalog = previous.with_new_copy(copy, self.settings.generations, left_out)
+        write_database_copy_catalog(self.settings.state, catalog)
         delete_saved_alarm_message(self.settings.state)
+        if previous.current and not previous.current.table_rows:
+            self.say(f"not checked: whether tables have lost rows, because {previous.current.schema} has no counts")
+        if warnings := catalog.describe_lost_rows():
+            self.say(f"warning: {'; '.join(warnings)}")
+            save_and_send_warnings(self.settings, warnings)
         return copy
 
     @contextmanager

@@ -15,11 +15,20 @@ at {at} (UTC), stage {stage}: {why}
 The previous copy is still in use; `lab-emergency status` shows its age.
 当前仍使用之前的副本，其时间见 lab-emergency status。
 """
+WARNING_TITLE = "Emergency server: the new copy has fewer rows / 应急服务器：新副本的行数减少"
 
 
 def save_and_send_alarm_message(settings: EmergencySettings, alarm: NightlyCopyAlarm) -> None:
     """Save and send an alarm notice. If sending fails, add that to the saved notice instead of raising."""
-    text = TEXT.format(at=alarm.at, stage=alarm.stage, why=alarm.why)
+    _save_and_send(settings, TEXT.format(at=alarm.at, stage=alarm.stage, why=alarm.why))
+
+
+def save_and_send_warnings(settings: EmergencySettings, warnings: list[str]) -> None:
+    """Save and send a notice about tables that have lost rows, in the same way as an alarm."""
+    _save_and_send(settings, "\n".join([WARNING_TITLE, *warnings, ""]))
+
+
+def _save_and_send(settings: EmergencySettings, text: str) -> None:
     write_file_durably(settings.state / FILE, text)
     if settings.notice and (failure := _run_notification_command(settings.notice, text)):
         write_file_durably(settings.state / FILE, f"{text}NOT SENT by {settings.notice[0]}: {failure}\n")
