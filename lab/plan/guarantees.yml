@@ -32,10 +32,10 @@ systemctl start --no-block emergency-nightly:
     It refuses while the emergency system is in use or has unmerged work, while another copy runs, or if either server lacks space.
     It exports the present primary as of one moment, and checks the dump's size and checksum after the transfer. The copy's jobs and
     database links stay off. The previous copy and its dump stay until objects and rows are compared with the main database; if a
-    table has lost most of its rows, until a person confirms that. A failed, late or missing copy alerts the person on duty.
+    table has far fewer rows than the night before, until a person confirms that. A failed, late or missing copy alerts the person on duty.
   zh: >-
     应急系统在用或有未并库的业务、另一次同步正在进行、任一服务器空间不足时，拒绝执行。按同一时间点导出当前主库，传输后核对文件大小和校验和。副本的作业和数据库链接保持停用。
-    对象和数据行与主库核对一致之前，保留上一份副本及其导出文件；某张表的数据行大部分消失时，保留到有人确认为止。同步失败、超时或未执行，都要向值班人员告警。
+    对象和数据行与主库核对一致之前，保留上一份副本及其导出文件；某张表的行数比前一晚明显减少时，保留到有人确认为止。同步失败、超时或未执行，都要向值班人员告警。
 lab-emergency status:
   en: It shows the copy's time, whether it is verified, whether an import runs, and any unmerged work.
   zh: 显示副本的时间、是否通过验证、是否正在导入，以及有无未并库的业务。
