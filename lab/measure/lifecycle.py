@@ -47,6 +47,29 @@ MAX_TARGETS, QUERY_TIMEOUT_MS = 8, 60_000
 UNATTENDED_S = 3600  # how long a measurement without --for goes on after its terminal has gone
 TAF_IGNORED = _("{} has TAF (FAILOVER_MODE), which thin mode ignores. To measure it, add --oracle-client")
 NOT_SERVING = _("{} does not serve now: {}. Unless it belongs to a standby, correct it before the drill")
+ALREADY_OUT = _(
+    "{} must serve, so an outage is counted from now on. If it replaces another target, start again, and write `or` "
+    "between the two"
+)
+
+
+def parse_targets(words: Sequence[str]) -> tuple[dict[str, str], list[list[str]]]:
+    """Return the targets by their keys, such as `#1`, and the keys in the groups that `or` makes. Raises BadInput."""
+    targets: dict[str, str] = {}
+    groups: list[list[str]] = []
+    padded = ["", *(word.lower() for word in words), ""]
+    for before, word, after in zip(padded, words, padded[2:], strict=False):
+        if word.lower() == "or":
+            if {before, after} & {"", "or"} or is_url(before) != is_url(after):
+                what = _("`or` must stand between two connect strings, or between two URLs")
+                raise BadInput(what, where="TARGET", todo=_("Use e.g. {}").format("HIS_MAIN or HIS_DR"))
+            continue
+        key = f"#{len(targets) + 1}"
+        targets[key] = word
+        if before != "or":
+            groups.append([])
+        groups[-1].append(key)
+    return targets, groups
 
 
 class Watch:
@@ -58,14 +81,15 @@ class Watch:
     """
 
     def __init__(
-        self, targets: Sequence[str], account: Account, table: str | None, timeout_s: float, texts: Sequence[str] = ()
+        self, words: Sequence[str], account: Account, table: str | None, timeout_s: float, texts: Sequence[str] = ()
     ) -> None:
+        self._targets, self._groups = parse_targets(words)
+        targets = self._targets.values()
         if len(targets) > MAX_TARGETS or all(map(is_url, targets)):
             raise BadInput(_("Name at least one connect string, and at most {} targets").format(MAX_TARGETS))
         has_empty_text = not all(map(str.strip, texts))  # every page would have it
         if has_empty_text or (texts and len(texts) != sum(map(is_url, targets))):
             raise BadInput(_("--expect does not match the URLs"), todo=_("Give it once for each URL, in their order"))
-        self._targets = {f"#{number}": target for number, target in enumerate(targets, 1)}
         self.names = {key: account.name_target(target) for key, target in self._targets.items()}
         self.stop = threading.Event()
         self._account = account
@@ -80,7 +104,6 @@ class Watch:
                 self._probes.append(DatabaseProbe(key, target, account, self._table, timeout_s))
         self.warnings = self._list_taf_warnings()
         self._instances: list[str] | None = None
-        self._unusable_urls: list[str] = []
         self._problem = ""
         self._end_wanted = inf  # seconds since the run began
         self._end_unattended = inf  # by time.monotonic
@@ -109,8 +132,15 @@ class Watch:
             raise BadInput(_("No logon succeeded"), where=SEMICOLON.join(errors), todo=todo)
         if self._instances is None:
             self.warnings.append(INSTANCES_UNKNOWN)
+        serving = {probe.key for probe in self._probes if probe.first_session}
         for url in self._urls:
-            self._try_url(url)
+            if failure := url.get():
+                self.warnings.append(NOT_SERVING.format(self._name(url.key), failure))
+            else:
+                serving.add(url.key)
+        for group in self._groups:
+            if serving.isdisjoint(group):
+                self.warnings.append(ALREADY_OUT.format(" or ".join(map(self._name, group))))
 
     def _examine_first_session(
         self, probe: DatabaseProbe, connection: oracledb.Connection, identity: dict[str, str]
@@ -127,15 +157,6 @@ class Watch:
             probe.first_session = connection, identity
         else:
             close(connection)
-
-    def _try_url(self, url: UrlProbe) -> None:
-        sent = time.monotonic()
-        if failure := url.get():
-            self._unusable_urls.append(url.key)
-            self.warnings.append(NOT_SERVING.format(self._name(url.key), failure))
-        elif (seconds := time.monotonic() - sent) > STALL_S:
-            message = _("{} took {:.1f} s, and a wait of over {:g} s is an outage. Choose a faster page")
-            self.warnings.append(message.format(self._name(url.key), seconds, STALL_S))
 
     def _name(self, key: str) -> str:
         return f"{key} {self.names[key]}"
@@ -171,7 +192,7 @@ class Watch:
             planned_s=duration_s,
             oracle_client=not oracledb.is_thin_mode(),
             instances=self._instances,
-            unusable_urls=self._unusable_urls,
+            groups=self._groups,
             warnings=self._list_taf_warnings(),
         )
         return create_run_folder(run, ensure_private_runs_folder() / REAL)
@@ -187,7 +208,9 @@ class Watch:
         self._end_wanted = folder.run.as_measurement().planned_s or inf
         threads = [self._start(partial(self._keep_time, recorder))]
         for probe in self._probes:
-            threads.append(self._start(partial(probe.keep_logging_on, recorder, self._probes, reader, self._start)))
+            group = next(group for group in self._groups if probe.key in group)
+            partners = [other for other in self._probes if other.key in group and other is not probe]
+            threads.append(self._start(partial(probe.keep_logging_on, recorder, partners, reader, self._start)))
         self._start(partial(keep_reading_clients, recorder, reader, self.stop))
         for url in self._urls:
             self._start(partial(url.keep_getting, recorder, self.stop))

@@ -117,9 +117,12 @@ class DatabaseProbe:
             self.is_dropped = True
 
     def keep_logging_on(
-        self, recorder: Recorder, probes: Sequence[DatabaseProbe], reader: Handover, start: StartThread
+        self, recorder: Recorder, partners: Sequence[DatabaseProbe], reader: Handover, start: StartThread
     ) -> None:
-        """Log on once a second, and every RETRY_S at the start and while the end of an outage is awaited."""
+        """Log on once a second, and every RETRY_S at the start and while the end of an outage is awaited.
+
+        `partners` are the targets that replace this one. There is no outage while one of them serves.
+        """
         if self.first_session:
             self._keep_open_if_needed(recorder, self.first_session, start)
         while not self.stop.is_set():
@@ -128,7 +131,7 @@ class DatabaseProbe:
             if session and not self._keep_open_if_needed(recorder, session, start) and not reader.offer(session):
                 close(session[0])
             self.stop.wait(sent + RETRY_S - recorder.now())
-            while (now := recorder.now()) < sent + PERIODS_S[LOGON] and not self._is_urgent(now, probes):
+            while (now := recorder.now()) < sent + PERIODS_S[LOGON] and not self._is_urgent(now, partners):
                 if self.stop.wait(min(PERIODS_S[SESSION], sent + PERIODS_S[LOGON] - now)):
                     return
 
@@ -138,11 +141,10 @@ class DatabaseProbe:
             sent, row = session.committing or (self.session.answered, "")
             recorder.record(self.session, sent, "no answer", row=row, in_doubt=bool(row), session=session.number)
 
-    def _is_urgent(self, now: float, probes: Sequence[DatabaseProbe]) -> bool:
+    def _is_urgent(self, now: float, partners: Sequence[DatabaseProbe]) -> bool:
         if not self.logon.failing:
             return self._session_lost or now < DISCOVERY_S
-        is_standby = self.logon.where or not self.logon.answered  # it names its role, or has never served
-        return not (is_standby and any(probe.session.is_served(now) for probe in probes))
+        return not any(partner.session.is_served(now) and not partner.logon.failing for partner in partners)
 
     def _log_on(self, recorder: Recorder, sent: float) -> Session | None:
         """Log on, record the result, and return the session if its database serves."""

@@ -38,6 +38,7 @@ class ClientState:
     error: str = ""
     _lost_since: float = 0.0
     _last_answers: dict[int, float] = field(default_factory=dict)  # by open session
+    _durations_s: tuple[float, float] = (0.0, 0.0)  # of the last two answers; if both were slow, the next may be too
 
     @property
     def failing(self) -> bool:
@@ -46,7 +47,10 @@ class ClientState:
 
     def is_served(self, now: float) -> bool:
         """Return whether the last attempt succeeded, and no answer is overdue."""
-        return not self.failing and now - self.answered <= self.overdue_s
+        return not self.failing and not self._is_overdue(now)
+
+    def _is_overdue(self, now: float) -> bool:
+        return now - self.answered > self.overdue_s + min(self._durations_s)
 
     def update(self, record: LedgerRecord) -> None:
         """Take in the result of an attempt."""
@@ -57,7 +61,9 @@ class ClientState:
         else:
             if not self.is_served(record.time):
                 self.since = record.time
-            is_late = self.kind != LOGON and record.time - self.answered > self.overdue_s
+            is_late = self.kind != LOGON and self._is_overdue(record.time)
+            if self.kind != LOGON:
+                self._durations_s = (self._durations_s[1], record.time - record.request["sent"])
             if is_late or (self.failing and self.error):
                 self.recovered = record.time
             if self._last_answers.pop(session, None) is None:

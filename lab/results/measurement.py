@@ -8,16 +8,17 @@ A target has an open session on each instance. `request` then has the number `se
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from datetime import datetime, timedelta
-from functools import cached_property
-from itertools import chain, combinations, product
+from functools import cached_property, reduce
+from itertools import chain, combinations
 from math import inf
 
 from lab.core.text import _
 from lab.results.history import LedgerRecord
 from lab.results.metadata import MEASURE, RunMetadata
+from lab.results.outages import Outage, intersect_outages, join_outages
 from lab.results.run_data import Row, RunData
 
 SESSION, LOGON, GET = "session", "logon", "get"
@@ -30,6 +31,7 @@ STALL_S = 1.0
 STABLE_S = 5.0  # a shorter time of service does not end an outage
 SLOW_LOGON_FACTOR = 3  # a silent address costs the whole connect time-out, or much less if a router reports it
 RECENT_LOGONS = 10
+SLOWDOWN_ANSWERS = 3  # so many slow answers in a row are a slow service; fewer are a hang
 TITLE = _("Measurement of a system outside the lab")
 SCOPE = _(
     "The lab only watched; it caused no fault. The figures hold for these connect strings, from this machine, with "
@@ -55,31 +57,6 @@ def is_url(target: str) -> bool:
 def overdue_after_s(kind: str, timeout_s: float) -> float:
     """Return the time between two answers that is an outage even without an error."""
     return PERIODS_S[kind] + (timeout_s if kind == LOGON else STALL_S)
-
-
-@dataclass(frozen=True)
-class Outage:
-    """A time without stable service for one kind of client.
-
-    Attributes:
-        successor: The other target that ended it, if any.
-        returns: (start, end) of each time of service in it that was shorter than STABLE_S.
-        is_slow_logon: Whether it is only the wait for one logon, without an error, while open sessions were served.
-    """
-
-    target: str
-    kind: str
-    start: float
-    end: float
-    ended: bool = True
-    successor: str = ""
-    returns: tuple[tuple[float, float], ...] = ()
-    is_slow_logon: bool = False
-
-    @property
-    def follows_service(self) -> bool:
-        """Whether the client had been served before."""
-        return self.start > 0
 
 
 class Measurement:
@@ -121,11 +98,44 @@ class Measurement:
         gaps: dict[tuple[str, str], list[Outage]] = {}
         for target in self.run.names:
             if target in self.databases:
-                gaps[target, SESSION] = _join_outages(self._find_gaps(target, SESSION), 0)
+                gaps[target, SESSION] = join_outages(self._find_gaps(target, SESSION), 0)
                 gaps[target, LOGON] = list(self._find_logon_gaps(target, gaps[target, SESSION]))
             else:
                 gaps[target, GET] = list(self._find_gaps(target, GET))
         return gaps
+
+    def _duration_s(self, record: LedgerRecord) -> float:
+        """Return how long an answer took, or 0 for an error."""
+        return 0.0 if record.error else self.measured_s(record.request["sent"], record.time)
+
+    def _find_usual_durations(self, target: str, kind: str) -> dict[float, float]:
+        """Map the time of each slow answer, and of each session's last, to the seconds that were usual then.
+
+        That is the longest time that SLOWDOWN_ANSWERS answers in a row, with this one among them, have all taken.
+        """
+        sessions = defaultdict[int, list[LedgerRecord]](list)
+        for record in self.records[target, kind]:
+            if not record.error or record.time <= self.end:
+                sessions[record.request.get("session", 0)].append(record)
+        usual: dict[float, float] = {}
+        for records in sessions.values():
+            durations = [self._duration_s(record) for record in records]
+            for first in range(len(records) - SLOWDOWN_ANSWERS + 1):
+                shortest_s = min(durations[first : first + SLOWDOWN_ANSWERS])
+                for index in range(first, first + SLOWDOWN_ANSWERS):
+                    if durations[index] > STALL_S or index == len(records) - 1:
+                        time = records[index].time
+                        usual[time] = max(usual.get(time, 0.0), shortest_s)
+        return usual
+
+    def list_slow_answers(self, target: str, kind: str) -> list[tuple[float, float]]:
+        """Return (time, seconds) of each answer that took over STALL_S, and is no part of an outage."""
+        slow = []
+        for record in self.records[target, kind]:
+            seconds = self._duration_s(record)
+            if seconds > STALL_S and not any(gap.start < record.time <= gap.end for gap in self.gaps[target, kind]):
+                slow.append((record.time, seconds))
+        return slow
 
     def _list_waits(self, target: str, kind: str) -> Iterator[tuple[Outage, bool]]:
         """Yield each wait for an answer that is longer than usual or has an error, and whether it has one.
@@ -159,8 +169,14 @@ class Measurement:
         yield Outage(target, kind, start, end, ended=False), has_failed or was_never_served
 
     def _find_gaps(self, target: str, kind: str) -> Iterator[Outage]:
+        """Yield the waits with an error, and the hangs. A steadily slow service is no gap, unless it exceeds --rto."""
+        usual = self._find_usual_durations(target, kind)
         for wait, has_failed in self._list_waits(target, kind):
-            if has_failed or self.measured_s(wait.start, wait.end) > PERIODS_S[kind] + STALL_S:
+            usual_s = usual.get(wait.end if wait.ended else wait.start, 0.0)
+            limit_s = min(PERIODS_S[kind] + usual_s + max(usual_s, STALL_S), self.run.rto_s or inf)
+            if has_failed and wait.ended and STALL_S < usual_s < limit_s:
+                yield replace(wait, end=wait.end - usual_s)  # the service was back when it began this slow answer
+            elif has_failed or self.measured_s(wait.start, wait.end) > max(limit_s, PERIODS_S[kind] + STALL_S):
                 yield wait
 
     def _find_logon_gaps(self, target: str, session_gaps: list[Outage]) -> Iterator[Outage]:
@@ -188,37 +204,61 @@ class Measurement:
         sent = failure.request["sent"] - PERIODS_S[SESSION] * 1.5
         return any(sent <= pause.end <= failure.time for pause in self.pauses)
 
-    def list_served_periods(self, target: str, kind: str = SESSION) -> list[tuple[float, float]]:
-        """Return (start, end) of each period in which a client was served."""
+    def list_served_periods(self, target: str) -> list[tuple[float, float]]:
+        """Return (start, end) of each period in which the open sessions were served."""
         edges = [0.0]
-        for gap in self.gaps[target, kind]:
-            if not gap.is_slow_logon:
-                edges += [gap.start, gap.end]
+        for gap in self.gaps[target, SESSION]:
+            edges += [gap.start, gap.end]
         edges.append(self.end_of(target))
         return [(start, end) for start, end in zip(edges[::2], edges[1::2], strict=True) if start < end]
 
     @cached_property
-    def clients_strings(self) -> list[str]:
-        """The connect strings that served first. The others count as standbys until they serve."""
+    def groups(self) -> Sequence[Sequence[str]]:
+        """The groups of targets that replace each other. One target of each group must serve."""
+        if self.run.groups is not None:
+            return self.run.groups
+        # Release 2.2 stored no groups. Its guide required each target that served at the start to serve again.
         opened_s = dict.fromkeys(self.databases, inf)
         for target in self.databases:
             if sessions := self.records[target, SESSION]:
                 opened_s[target] = self.measured_s(0, sessions[0].request["sent"])
-        return [target for target in opened_s if opened_s[target] <= min(opened_s.values()) + STALL_S]
+        late = [target for target in opened_s if opened_s[target] > min(opened_s.values()) + STALL_S]
+        return [[target] for target in self.run.names if target not in (*late, *self.run.unusable_urls)]
+
+    def list_kinds(self, target: str) -> tuple[str, ...]:
+        """Return the kinds of a target's clients, the most frequent first."""
+        return (SESSION, LOGON) if target in self.databases else (GET,)
+
+    def _find_group_gaps(self, group: Sequence[str], kind: str) -> list[Outage]:
+        """Return the times in which no target of a group served."""
+        measured = [target for target in group if target not in self.dropped]
+        gaps = reduce(intersect_outages, (self.gaps[target, kind] for target in group))
+        if len(measured) == len(group):
+            return gaps
+        # A target that was dropped may have served afterwards. So only the start of a later gap is known.
+        dropped_at = min(map(self.end_of, group))
+        if measured:
+            later = reduce(intersect_outages, (self.gaps[target, kind] for target in measured))
+            gaps += [gap for gap in later if gap.start > dropped_at]
+        for index, gap in enumerate(gaps):
+            if gap.end > dropped_at or not gap.ended:
+                gaps[index] = replace(gap, end=max(gap.start, dropped_at), ended=False, successor="")
+        return gaps
+
+    def was_measured_to_end(self, target: str) -> bool:
+        """Return whether a target, and all that replace it, were measured until the end."""
+        return all(self.dropped.keys().isdisjoint(group) for group in self.groups if target in group)
+
+    def _list_outages(self, with_pauses: bool) -> Iterator[Outage]:
+        for group in self.groups:
+            for kind in self.list_kinds(group[0]):
+                pauses = [Outage(group[0], kind, pause.time, pause.end) for pause in self.pauses if with_pauses]
+                yield from join_outages([*self._find_group_gaps(group, kind), *pauses], STABLE_S)
 
     @cached_property
     def outages(self) -> list[Outage]:
-        """All outages in order. A standby, and a URL that failed before the run, count from their first answer."""
-        outages = []
-        for (target, kind), gaps in self.gaps.items():
-            other_sites = list(self._list_starts_of_other_sites(target, kind))
-            is_due = target not in self.run.unusable_urls if kind == GET else target in self.clients_strings
-            for gap in gaps:
-                if gap.follows_service or is_due:
-                    successors = sorted([*other_sites, *(() if is_due else self._list_switches_back(gap))])
-                    ends = ((time, other) for time, other in successors if gap.start < time < gap.end)
-                    outages.append(next((replace(gap, end=t, ended=True, successor=key) for t, key in ends), gap))
-        return _join_outages(outages, STABLE_S)
+        """The outages of all groups, in order."""
+        return sorted(self._list_outages(with_pauses=False), key=lambda outage: outage.start)
 
     @cached_property
     def total_outage_s(self) -> float:
@@ -236,21 +276,14 @@ class Measurement:
         return total_s
 
     @property
+    def longest_outage_s(self) -> float:
+        """The measured length of the longest outage, to 0.1 s."""
+        return round(max((self.measured_s(outage.start, outage.end) for outage in self.outages), default=0.0), 1)
+
+    @property
     def longest_possible_outage_s(self) -> float:
         """The longest outage if there was no service in any pause of the measuring machine."""
-        outages = list(self.outages)
-        for (target, kind), pause in product(self.gaps, self.pauses):
-            outages.append(Outage(target, kind, pause.time, pause.end))
-        return max((outage.end - outage.start for outage in _join_outages(outages, STABLE_S)), default=0.0)
-
-    def list_stranded_strings(self, limit_s: float) -> list[str]:
-        """Return the clients' strings that did not serve again within the limit, whatever another target did."""
-        stranded = []
-        for target in self.clients_strings:
-            gaps = _join_outages([*self.gaps[target, SESSION], *self.gaps[target, LOGON]], STABLE_S)
-            if any(not gap.ended or round(gap.end - gap.start, 1) > limit_s for gap in gaps):
-                stranded.append(target)
-        return stranded
+        return max((outage.end - outage.start for outage in self._list_outages(with_pauses=True)), default=0.0)
 
     @cached_property
     def unwatched_instances(self) -> list[str]:
@@ -262,21 +295,6 @@ class Measurement:
             if record.response and not record.error and record.time <= first_outage:
                 (watched if record.operation == SESSION else known).add(record.response["instance"].upper())
         return sorted(known - watched)
-
-    def _list_starts_of_other_sites(self, target: str, kind: str) -> Iterator[tuple[float, str]]:
-        """Yield (time, other target) for each start of service at a target that never served together with this one."""
-        for other in self.databases if kind != GET else ():
-            pairs = product(self.list_served_periods(target), self.list_served_periods(other))
-            if other != target and not any(max(a[0], b[0]) < min(a[1], b[1]) for a, b in pairs):
-                yield from ((start, other) for start, _end in self.list_served_periods(other, kind))
-
-    def _list_switches_back(self, gap: Outage) -> Iterator[tuple[float, str]]:
-        """Yield (time, target) for each new session of the clients at another database than this standby's."""
-        own = {record.response["database"] for record in self.records[gap.target, SESSION] if record.response}
-        for target in self.clients_strings if own else ():
-            for record in self.records[target, SESSION]:
-                if record.response and not record.error and record.response["database"] not in own:
-                    yield record.time, target
 
     def list_likely_primaries(self) -> list[str]:
         """Sort the databases: first the one that served last, and of two, the one that began to serve later."""
@@ -294,31 +312,37 @@ class Measurement:
         return [record for record in self.acknowledged if record.key not in self.kept] if self.primary else []
 
     @cached_property
-    def lost_span_s(self) -> float:
-        """The longest time from the first to the last row of one loss. Each failover of a run has its own."""
-        longest_s = first = last = 0.0
-        is_over = True
+    def _losses(self) -> list[tuple[float, float, float]]:
+        """The times of the last kept row before each loss (-inf without one), and of its first and last row."""
+        losses: list[tuple[float, float, float]] = []
+        kept_at = -inf
         for record in self.acknowledged:
             if record.key in self.kept:
-                is_over = is_over or record.time - last > STALL_S  # two sessions' answers can overtake each other
-                continue
-            if is_over:
-                first = record.time
-            last = record.time
-            is_over = False
-            longest_s = max(longest_s, last - first)
-        return longest_s
+                kept_at = record.time
+            elif not losses or kept_at - losses[-1][2] > STALL_S:  # two sessions' answers can overtake each other
+                losses.append((kept_at, record.time, record.time))
+            else:
+                losses[-1] = (*losses[-1][:2], record.time)
+        return losses
 
     @property
-    def paused_beside_loss_s(self) -> float:
-        """The length of the pauses just before or after a loss. Rows would have been written then, and perhaps lost."""
-        seconds = 0.0
-        for pause in self.pauses:
-            is_before = any(abs(record.time - pause.end) < STALL_S for record in self.lost)
-            is_after = any(abs(record.time - pause.time) < STALL_S for record in self.lost)
-            if is_before != is_after:  # one in the middle is part of the span
-                seconds += pause.end - pause.time
-        return seconds
+    def lost_span_s(self) -> float:
+        """The longest time from the first to the last row of one loss. Each failover of a run has its own."""
+        return max((last - first for _kept_at, first, last in self._losses), default=0.0)
+
+    @property
+    def longest_possible_loss_s(self) -> float:
+        """The longest loss if it includes the time without rows before it, and a pause after it.
+
+        Only a kept row shows that the standby still received redo. So this is infinite if the first row is lost.
+        """
+        longest_s = 0.0
+        for kept_at, first, last in self._losses:
+            start = kept_at if first - kept_at > STALL_S else first
+            starts = [pause.time for pause in self.pauses if abs(first - pause.end) < STALL_S]
+            ends = [pause.end for pause in self.pauses if abs(last - pause.time) < STALL_S]
+            longest_s = max(longest_s, max([last, *ends]) - min([start, *starts]))
+        return longest_s
 
     @property
     def has_hole(self) -> bool:
@@ -358,29 +382,3 @@ class Measurement:
             connected = connected.union(reading.request["came"]).difference(reading.request["went"])
             before |= connected if number in wanted else set()
         return before if readings and wanted != {0} else None
-
-
-def _join_outages(outages: Iterable[Outage], stable_s: float) -> list[Outage]:
-    """Sort outages, and join those of one client that have less than `stable_s` of service between them."""
-    joined: list[Outage] = []
-    positions: dict[tuple[str, str], int] = {}  # of the last outage, by the target and the kind that served after it
-    for outage in sorted(outages, key=lambda outage: outage.start):
-        if outage.is_slow_logon:
-            joined.append(outage)
-            continue
-        position = positions.pop((outage.target, outage.kind), None)
-        if position is None or outage.start - joined[position].end >= stable_s:
-            position = len(joined)
-            joined.append(outage)
-        else:
-            earlier = joined[position]
-            service = [(earlier.end, outage.start)] if outage.start > earlier.end else []
-            joined[position] = replace(
-                earlier,
-                end=max(earlier.end, outage.end),
-                ended=earlier.ended and outage.ended,
-                successor=outage.successor or earlier.successor,
-                returns=(*earlier.returns, *service),
-            )
-        positions[outage.successor or outage.target, outage.kind] = position
-    return joined

@@ -278,6 +278,7 @@ class MeasurementMetadata(RunMetadata):
         limits: `rto_s` and `rpo_s`, if the user gave them.
         names: The display name of each target, by its key such as `#1`.
         connect_strings: The connect string of each target that is a database, by its key.
+        groups: The keys of all targets, in groups that replace each other; None in runs of release 2.2.
         user: The database account.
         table: The table that the clients write to, as `OWNER.NAME`; None if they only read.
         key: The random value that marks this run's rows in that table.
@@ -285,7 +286,7 @@ class MeasurementMetadata(RunMetadata):
         planned_s: The planned duration; None if the user ends the measurement.
         oracle_client: Whether the driver used Oracle Client (thick mode).
         instances: The instances that were open at the start; None if they could not be read.
-        unusable_urls: The keys of the URLs that could not be measured.
+        unusable_urls: Only in runs without `groups`: the keys of the URLs that did not serve at the start.
         warnings: The warnings about the connect strings.
         clock: The local ISO time, with its zone, at second 0 of the ledger.
     """
@@ -293,6 +294,7 @@ class MeasurementMetadata(RunMetadata):
     limits: Mapping[str, float] = field()  # required, unlike the inherited field
     names: Mapping[str, str]
     connect_strings: Mapping[str, str]
+    groups: Sequence[Sequence[str]] | None = None
     user: str
     table: str | None
     key: str
@@ -303,6 +305,11 @@ class MeasurementMetadata(RunMetadata):
     unusable_urls: Sequence[str] = ()
     warnings: Sequence[str] = ()
     clock: str = ""
+
+    def describe_targets(self) -> list[str]:
+        """Return a line for each group of targets, with their keys and names."""
+        groups = self.groups or [[key] for key in self.names]
+        return [" or ".join(f"{key} {self.names[key]}" for key in group) for group in groups]
 
     @property
     def rto_s(self) -> float | None:

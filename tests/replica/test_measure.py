@@ -97,7 +97,7 @@ def test_a_stopped_and_continued_command_reports_no_outage(lab: Lab, command: Co
 
 
 def test_ten_quiet_minutes_show_no_outage(lab: Lab, command: Command) -> None:
-    command.start(connect_string(lab, "main"), connect_string(lab, "dr"), *OPTIONS, "--for=10m")
+    command.start(connect_string(lab, "main"), "or", connect_string(lab, "dr"), *OPTIONS, "--for=10m")
     deliberate_sleep(600)
     assert command.wait() == 0 and command.finding("outage")["figures"]["outage_s"] == 0
 
@@ -117,7 +117,8 @@ def test_a_failure_in_the_pair_loses_nothing_but_a_client(lab: Lab, command: Com
 
 
 def test_a_switchover_loses_nothing(lab: Lab, command: Command) -> None:
-    with compared_with_plain_loops(command, connect_string(lab), connect_string(lab, "dr"), *OPTIONS) as figures:
+    sites = connect_string(lab, "main"), "or", connect_string(lab, "dr")
+    with compared_with_plain_loops(command, connect_string(lab), *sites, *OPTIONS) as figures:
         switch_over(lab, "dr")
     assert command.assert_loss_is_what_a_select_finds(connect_string(lab, "dr")) == 0
     assert command.process.returncode == 0

@@ -54,12 +54,13 @@ def _parse_seconds_or_zero(text: str) -> float:
 @click.command(
     help=_(
         "Measure the outage and the loss while people fail over your real database.\n\n"
-        "TARGET is a connect string, an alias from $TNS_ADMIN/tnsnames.ora, or a URL for GET. It needs no root and no "
+        "TARGET is a connect string, an alias from $TNS_ADMIN/tnsnames.ora, or a URL for GET. Each must serve. Write "
+        "`or` between targets that replace each other; then one of them must serve.\n\nIt needs no root and no "
         "replica (docs/how-to/measure.md). It only reads, unless you name a table that the DBA has created:\n\n"
         "\b\n{};\n\nExit status: 0 passed, 1 failed, 2 could not be judged, or bad input."
     ).format(DDL.format("lab_probe")),
-    epilog="\b\nExample:\n  lab measure HIS_SCAN HIS_DR --user probe --password-file probe.password --table lab_probe "
-    "--rto 60",
+    epilog="\b\nExample:\n  lab measure HIS_MAIN or HIS_DR --user probe --password-file probe.password "
+    "--table lab_probe --rto 60",
 )
 @click.argument("targets", nargs=-1, metavar="TARGET...")
 @option("--user", metavar="NAME", help=_("The database account."))

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from itertools import groupby
+from dataclasses import replace
+from itertools import chain, groupby
 from math import inf
 
 from lab.core.text import SEMICOLON, _, labelled
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.measurement import END, GET, KINDS, LOGON, MARK, SESSION, STABLE_S, Measurement, Outage
+from lab.results.measurement import END, GET, KINDS, LOGON, MARK, SESSION, STABLE_S, Measurement
 from lab.results.metadata import MEASURE
+from lab.results.outages import Outage
 from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
@@ -34,7 +36,12 @@ def judge_measurement(run_data: RunData) -> Verdict:
         "lasted_s": round(data.end, 1),
     }
     outcome = worst_outcome(finding.verdict for finding in findings)
-    notes = (*targets.details, *_describe_unserved_targets(data), *([clients.summary] if clients.details else []))
+    notes = (
+        *targets.details,
+        *_describe_slowdowns(data),
+        *_describe_unserved_targets(data),
+        *([clients.summary] if clients.details else []),
+    )
     return Verdict(
         MEASURE,
         run.trigger,
@@ -50,25 +57,40 @@ def judge_measurement(run_data: RunData) -> Verdict:
 
 def _check_outages(data: Measurement) -> Finding:
     seconds = {outage: round(data.measured_s(outage.start, outage.end), 1) for outage in data.outages}
-    longest_s = max(seconds.values(), default=0.0)
-    outcome, summary = _judge_outages(data, longest_s)
+    outcome, summary = _judge_outages(data)
+    if data.run.groups is None and _depends_on_missing_groups(data, outcome):
+        outcome = Outcome.UNKNOWN
+        summary = _("{}, but this older run does not say which targets replace each other").format(summary)
     details = [_describe_outage(data, outage, seconds[outage]) for outage in seconds if not outage.is_slow_logon]
     if details:
         summary = SEMICOLON.join((summary, _("{:.1f} s without service in total").format(data.total_outage_s)))
     figures = {
-        "outage_s": longest_s if all(outage.ended for outage in seconds) else None,
+        "outage_s": data.longest_outage_s if all(outage.ended for outage in seconds) else None,
         "total_s": round(data.total_outage_s, 1),
     }
-    return Finding(
-        "outage", outcome, summary, figures, (*details, *_describe_slow_logons(data), *_describe_unserved_targets(data))
-    )
+    details += [*_describe_slow_logons(data), *_describe_slowdowns(data), *_describe_unserved_targets(data)]
+    return Finding("outage", outcome, summary, figures, tuple(details))
 
 
-def _judge_outages(data: Measurement, longest_s: float) -> tuple[Outcome, str]:
+def _depends_on_missing_groups(data: Measurement, outcome: Outcome) -> bool:
+    """Return whether the outcome of a run of release 2.2 depends on the targets that did not serve at its start."""
+    if outcome is not Outcome.FAIL:
+        gaps = chain.from_iterable(data.gaps[url, GET] for url in data.run.unusable_urls)
+        return any(gap.follows_service or not gap.ended for gap in gaps)
+    late = [target for target in data.run.names if [target] not in data.groups]
+    groups = []
+    for (target,) in data.groups:
+        groups.append([target, *(other for other in late if data.list_kinds(other) == data.list_kinds(target))])
+    grouped = Measurement(replace(data.run_data, run=replace(data.run, groups=groups)))
+    return _judge_outages(grouped)[0] is not Outcome.FAIL
+
+
+def _judge_outages(data: Measurement) -> tuple[Outcome, str]:
+    longest_s = data.longest_outage_s
     rto_s = data.run.rto_s or inf
     outages = [outage for outage in data.outages if not outage.is_slow_logon]
     summary = _("the longest outage took {:.1f} s").format(longest_s) if data.outages else _("no outage was seen")
-    if any(not outage.ended and outage.target not in data.dropped for outage in outages):
+    if any(not outage.ended and data.was_measured_to_end(outage.target) for outage in outages):
         return Outcome.FAIL, _("an outage had not ended when the measurement ended")
     if longest_s > rto_s:
         return Outcome.FAIL, _("{}; the limit is {:g} s").format(summary, rto_s)
@@ -76,9 +98,6 @@ def _judge_outages(data: Measurement, longest_s: float) -> tuple[Outcome, str]:
         return Outcome.UNKNOWN, _("the end of an outage was not measured")
     if round(data.longest_possible_outage_s, 1) > rto_s:
         return Outcome.UNKNOWN, _("{}, but a pause of this machine may hide one over the limit").format(summary)
-    if stranded := ", ".join(map(data.name, data.list_stranded_strings(rto_s))):
-        message = _("{}, but only with another connect string: {} did not serve again in time")
-        return Outcome.UNKNOWN, message.format(summary, stranded)
     if any(data.end - outage.end < STABLE_S for outage in outages):
         message = _("{}, but the measurement ended before the service had been stable for {:g} s")
         return Outcome.UNKNOWN, message.format(summary, STABLE_S)
@@ -102,6 +121,16 @@ def _describe_slow_logons(data: Measurement) -> Iterator[str]:
             )
 
 
+def _describe_slowdowns(data: Measurement) -> Iterator[str]:
+    for target in data.run.names:
+        kind = data.list_kinds(target)[0]
+        if answers := data.list_slow_answers(target, kind):
+            times, seconds = zip(*answers, strict=True)
+            yield _("{}, {}: {} slow answers from {} to {}, the longest {:.1f} s; a slowdown is no outage").format(
+                data.name(target), KINDS[kind], len(answers), data.clock(times[0]), data.clock(times[-1]), max(seconds)
+            )
+
+
 def _describe_outage(data: Measurement, outage: Outage, seconds: float) -> str:
     text = _("{}, {}: {:.1f} s, from {} to {}").format(
         data.name(outage.target), KINDS[outage.kind], seconds, data.clock(outage.start), data.clock(outage.end)
@@ -116,11 +145,11 @@ def _describe_outage(data: Measurement, outage: Outage, seconds: float) -> str:
 
 
 def _describe_unserved_targets(data: Measurement) -> Iterator[str]:
-    for target in data.databases:
-        for gap in data.gaps[target, SESSION]:
+    for target in data.run.names:
+        for gap in data.gaps[target, data.list_kinds(target)[0]]:
             own = (outage for outage in data.outages if target in (outage.target, outage.successor))
             if not any(outage.start <= gap.start and gap.end <= outage.end for outage in own):
-                yield _("{} counts as a standby from {} to {}: clients with only this string were not served").format(
+                yield _("{} did not serve from {} to {}: its clients needed another target").format(
                     data.name(target), data.clock(gap.start), data.clock(gap.end) if gap.ended else _("the end")
                 )
 
@@ -134,8 +163,10 @@ def _check_loss(data: Measurement) -> Finding:
         return Finding("lost-rows", Outcome.UNKNOWN, _("no row was acknowledged"))
     doubts = [record for record in data.attempts if record.phase is ClientRequestState.INFO]
     span_s = round(data.lost_span_s, 1)
-    summary = _("{} lacks {} of {} acknowledged rows; the loss spans {:.1f} s; commits in doubt: {}").format(
-        data.name(data.primary["target"]), len(data.lost), len(data.acknowledged), span_s, len(doubts)
+    possible_s = round(data.longest_possible_loss_s, 1)
+    span = (_("at least {:.1f} s") if possible_s > span_s else _("{:.1f} s")).format(span_s)
+    summary = _("{} lacks {} of {} acknowledged rows; the loss spans {}; commits in doubt: {}").format(
+        data.name(data.primary["target"]), len(data.lost), len(data.acknowledged), span, len(doubts)
     )
     details = [
         _("row {} was in doubt at {}: {}").format(
@@ -144,13 +175,18 @@ def _check_loss(data: Measurement) -> Finding:
         for record in doubts
     ]
     figures = {"lost": len(data.lost), "lost_span_s": span_s, "in_doubt": len(doubts)}
+    if possible_s > span_s:
+        figures["at_least"] = True
     rpo_s = data.run.rpo_s
     outcome = Outcome.FAIL if data.lost and span_s >= rpo_s else Outcome.PASS  # the loss began before its first row
     if data.lost:
         summary = _("{}; the limit (--rpo) is {:g} s").format(summary, rpo_s)
-    if span_s < rpo_s <= span_s + data.paused_beside_loss_s:
+    if span_s < rpo_s <= possible_s:
         outcome = Outcome.UNKNOWN
-        summary = _("{}, but a pause of this machine may hide a larger loss").format(summary)
+    if possible_s == inf:
+        summary = _("{}; the first row is lost too, so the loss may have begun long before the start").format(summary)
+    elif outcome is Outcome.UNKNOWN:
+        summary = _("{}, but a time in which no row was written may hide a larger loss").format(summary)
     if data.has_hole:
         outcome = Outcome.FAIL
         summary = _("{}; later rows of the same session are there, so no failover explains this").format(summary)

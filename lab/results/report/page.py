@@ -151,7 +151,7 @@ def _render_measurement(run_data: RunData, verdict: Verdict, trend: OutageTrendA
             verdict=verdict,
             title=TITLE,
             figures=figures,
-            footnotes=[f"{key} {name}" for key, name in run_data.run.as_measurement().names.items()],
+            footnotes=run_data.run.as_measurement().describe_targets(),
             charts=build_measurement_charts(run_data),
             note=describe_scope(run_data.run),
             comparison=None,

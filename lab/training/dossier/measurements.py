@@ -58,7 +58,7 @@ def _build_form(run: StoredRun, signer: str, digest: str) -> Iterator[Block]:
         _("Start|Measured from|Targets|Limit (RTO), s|Result|Key fingerprint|Digest of the records"),
         run.run.as_measurement().clock,
         run.run.machine,
-        LINES.join(f"{key} {name}" for key, name in run.run.as_measurement().names.items()),
+        LINES.join(run.run.as_measurement().describe_targets()),
         str(run.verdict.limits.get("rto_s", "-")),
         translate_status_word(run.verdict.verdict),
         signer,

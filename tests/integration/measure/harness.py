@@ -105,12 +105,12 @@ class Command:
     def measure(self, *words: str) -> Command:
         return self.lab("measure", "--user=probe", "--password-file=probe.password", f"--timeout={TIMEOUT_S}", *words)
 
-    def start(self, *words: str) -> None:
-        """Start measuring, and wait until the first target is served."""
+    def start(self, *words: str, serving: str = "#1") -> None:
+        """Start measuring, and wait until the target `serving` is served."""
         self.measure(*words)
         wait_until(lambda: "Type a line" in self.output, 120, "the start", context=lambda: self.output)
         self.path = Path(re.findall(r"(?m)^run: (.*)", self.output)[0])
-        self.wait_for_service()
+        self.wait_for_service(serving)
 
     def finish_later(self) -> int:
         return self.lab("measure", "--finish", str(self.path), "--password-file=probe.password").wait()

@@ -54,7 +54,7 @@ def test_a_failover_names_the_lost_rows_and_the_client_that_stayed_away(
 ) -> None:
     connect = partial(oracledb.connect, user="probe", password=PASSWORD, machine="WARD-3")
     clients = [connect(relay.dsn, program=name) for name in ("pharmacy.exe", "cashier.exe")]
-    command.start(relay.dsn, second_relay.dsn, *TABLE, "--rto=60")
+    command.start(relay.dsn, "or", second_relay.dsn, *TABLE, "--rto=60")
     shipped = run_sql(main.dsn, "SELECT * FROM lab_probe")
     command.wait_for_service()
     relay.port = None
@@ -69,8 +69,8 @@ def test_a_failover_names_the_lost_rows_and_the_client_that_stayed_away(
             client.close()
     assert command.assert_loss_is_what_a_select_finds(other.dsn) > 0
     assert command.finding("clients")["details"] == ["pharmacy.exe (WARD-3)"]
-    assert [command.finding(name)["verdict"] for name in ("outage", "split-brain")] == ["unknown", "pass"]
-    assert "only with another connect string: #1" in command.output
+    assert [command.finding(name)["verdict"] for name in ("outage", "split-brain")] == ["pass", "pass"]
+    assert "its clients needed another target" in command.output
 
 
 def test_two_databases_are_a_split_brain_but_two_ways_to_one_are_not(command, main, other, relay) -> None:

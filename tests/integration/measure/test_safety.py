@@ -88,12 +88,12 @@ def test_a_target_that_refuses_later_gets_one_logon_and_the_others_go_on(
     command, relay, second_relay, other, change
 ) -> None:
     as_dba(other, f"ALTER USER probe {change}")
-    command.start(relay.dsn, second_relay.dsn, *TABLE, "--rto=60")
+    command.start(relay.dsn, "or", second_relay.dsn, *TABLE, "--rto=60")
     second_relay.port = other.port
     wait_until(lambda: "not tried again" in command.output, 30, "the refusal")
     command.wait_for_service()
     assert command.interrupt() == 0 and f"{second_relay.dsn} was not measured after" in command.output
-    assert command.measure(relay.dsn, second_relay.dsn, *TABLE, "--for=2").wait() == 0
+    assert command.measure(relay.dsn, "or", second_relay.dsn, *TABLE, "--for=2").wait() == 0
     assert second_relay.sent.count(b"AUTH_PID") == 1
 
 

@@ -44,11 +44,12 @@ def failure(time: float, error: str = "ORA-03113", kind: str = SESSION, row: str
 
 
 def make_run(*parts, lost=lambda record: False, pause=None, end=60.0, **values) -> RunData:
-    """Make a run with two targets and a limit of 15 s. `values` replace those of its run.json."""
+    """Make a run with the targets `#1 or #2` and a limit of 15 s. `values` replace those of its run.json."""
     records = sorted((record for part in parts for record in part), key=lambda record: record.time)
     names = {"#1": "HIS_SCAN", "#2": "HIS_DR"}
     run = {"purpose": "measure", "trigger": "with writes", "target": "HIS_SCAN HIS_DR", "engine": "external"}
     run |= {"names": names, "connect_strings": names, "table": "P.T", "timeout_s": 5, "limits": {"rto_s": 15}}
+    run |= {"groups": [["#1", "#2"]]}
     run |= {"clock": "2026-12-29T09:00:00+08:00", "machine": "pc", "user": "P", "key": "k", **values}
     rows = [int(record.key) for record in records if record.key and not lost(record)]
     return RunData(
@@ -79,9 +80,10 @@ OUTAGES: dict[str, tuple] = {
     "not ended": ([(1, 0, 58)], None, "fail", None),
     "never served": ([], None, "fail", None),
     "down at the start": ([(1, 20, 60)], None, "fail", 20),
-    "switchover and back": ([(1, 0, 10), (2, 14, 40, "B"), (1, 47, 60)], None, "unknown", 7),
+    "switchover and back": ([(1, 0, 10), (2, 14, 40, "B"), (1, 47, 60)], None, "pass", 7),
     "a quick switchover and back": ([(1, 0, 10), (2, 12, 20, "B"), (1, 23, 60)], None, "pass", 3),
-    "only the standby's string serves": ([(1, 0, 10), (2, 14, 60, "B")], None, "unknown", 4),
+    "only the standby's string serves": ([(1, 0, 10), (2, 14, 60, "B")], None, "pass", 4),
+    "the switch back": ([(2, 0, 10, "B"), (1, 14, 60)], None, "pass", 4),
     "both strings follow": ([(1, 0, 10), (1, 14, 60, "B"), (2, 14, 60, "B")], None, "pass", 4),
     "the clients' string follows there and back": (
         [(1, 0, 10), (1, 14, 40, "B"), (2, 14, 40, "B"), (1, 44, 60)],
@@ -96,8 +98,6 @@ OUTAGES: dict[str, tuple] = {
     "only just back": ([(1, 0, 50), (1, 58, 60)], None, "unknown", 8),
     "a pause just after an outage": ([(1, 0, 10), (1, 20, 22), (1, 32, 60)], (22, 32), "unknown", 10),
     "the new site fails too": ([(1, 0, 10), (2, 14, 40, "B")], None, "fail", None),
-    "one string stays away": ([(1, 0, 10), (2, 0, 10), (2, 14, 60)], None, "fail", None),
-    "one string follows late": ([(1, 0, 10), (2, 14, 60, "B"), (1, 30, 60, "B")], None, "fail", 20),
     "a pause": ([(1, 0, 20), (1, 30, 60)], (20, 30), "pass", 0),
     "a pause over the limit": ([(1, 0, 20), (1, 40, 60)], (20, 40), "unknown", 0),
     "a pause in an outage": ([(1, 0, 20), (1, 40, 60)], (25, 35), "unknown", 10),
@@ -137,7 +137,8 @@ def test_random_cuts_never_pass_above_the_limit(cuts: list, limit_s: int, bystan
             parts.append(served(2, start + 0.5, start + down / 10 - 0.5, "B"))
     end = len(truth) / 10
     parts.append({"instance": served(1, 0, end, instance="2"), "string": served(2, 0, end)}.get(bystander, ()))
-    verdict = compute_run_verdict(make_run(*parts, end=end, limits={"rto_s": limit_s})).verdict
+    groups = [["#1"], ["#2"]] if bystander in ("string", "standby") else [["#1", "#2"]]
+    verdict = compute_run_verdict(make_run(*parts, end=end, groups=groups, limits={"rto_s": limit_s})).verdict
 
     def is_within_limit(stable_tenths: int) -> bool:
         outages = re.split(rf"\+{{{stable_tenths},}}", truth)
@@ -224,7 +225,7 @@ def test_an_error_is_an_outage_of_its_own_client_unless_a_pause_explains_it() ->
 
 def test_a_url_that_answered_only_before_the_run_is_no_standby() -> None:
     run_data = make_run(served(1, 0, 60))
-    (outage,) = Measurement(with_metadata(run_data, connect_strings={"#1": "x"})).outages
+    (outage,) = Measurement(with_metadata(run_data, connect_strings={"#1": "x"}, groups=[["#1"], ["#2"]])).outages
     assert (outage.kind, outage.ended) == (GET, False)
 
 
@@ -273,6 +274,7 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         ["h/s", "--expect", "ok"],
         ["h/s", "http://h/", "--expect", ""],
         ["h/s"] * 9,
+        *map(str.split, ("or h/s", "h/s OR", "h/s or or i/s", "h/s or http://h/")),
     ],
 )
 def test_bad_input_gets_one_line_before_any_logon(words: list[str], folder: Path, capsys) -> None:
