@@ -28,12 +28,22 @@ EDITION_LIMITS = _(
 NOTES = {
     "standin": _(
         "The database was the lab's stand-in: PostgreSQL behind a server that speaks Oracle's network protocol. "
-        "Oracle's own driver, the connect descriptors, the SQL, the cluster, the storage, the application and the "
+        "The connect descriptors, the SQL, the cluster, the storage, the application and the "
         "playbook's steps were really exercised. Oracle's own crash recovery, its speed and its Data Pump were not."
     ),
     "oracle-xe": _("The database was Oracle Database XE 21c. {}").format(EDITION_LIMITS),
     "oracle-free": _("The database was Oracle Database Free 23. {}").format(EDITION_LIMITS),
 }
+LAB_CLIENT = _(
+    "The lab's own database client ran: a patched python-oracledb in thin mode, with the lab's pool and reconnection. "
+    "It does not show how an unchanged driver recovers; python-oracledb's own pool can stay down after a node freezes."
+)
+SITE_CLIENT = _("The site's application ran with its own database driver and pool.")
+UNKNOWN_CLIENT = _("The run did not record which database client ran.")
+TIMEOUTS = _(" Its time-outs: ")
+NO_TIMEOUTS = _(" Its time-outs are not known.")
+FOUND_SETTINGS = _(" Found in its files and logs, and perhaps not all in use: ")
+CLIENT_PHRASES = (LAB_CLIENT, SITE_CLIENT, UNKNOWN_CLIENT, TIMEOUTS, NO_TIMEOUTS, FOUND_SETTINGS)
 NO_DATA_GUARD = _(
     "The standby is not Data Guard. It is PostgreSQL's streaming replication on the stand-in, and shipped archived "
     "logs on XE and Free, so its lag and its times are not those of the hospital. The hospital's plan has no steps for "

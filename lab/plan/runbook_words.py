@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from lab.core.text import _
 from lab.plan.clause import Condition, Language
-from lab.plan.engine_note import NO_RAC, NOTES, SIMULATED
+from lab.plan.engine_note import CLIENT_PHRASES, NO_RAC, NOTES, SIMULATED
 
 HEADINGS = (_("Trigger"), _("Who"), _("Steps"), _("Check"), _("Back-out"), _("Measured times"))
 HEAD = _("- Version: {version} · Date: {date} · Approved by: {approved_by}\n- Call: {call}")
@@ -94,6 +94,7 @@ MEASURED = (
     SIMULATED,
     NO_RAC,
     *NOTES.values(),
+    *CLIENT_PHRASES,
     _("operations lost | operations done | date"),
     _("| outage / limit, s |"),
     _("| longest planned stop / limit, s |"),

@@ -60,8 +60,7 @@ class ApplicationRecoveryRecorder:
         finally:
             self._stop.set()
             thread.join(timeout=15)
-            if self._has_database_returned:
-                self._store_pool_settings()
+            self._store_pool_settings()
 
     def restart_application_if_stuck(self) -> None:
         """Restart an application that did not follow its database back, so that the next run can begin."""

@@ -18,6 +18,7 @@ from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.application_recovery import ApplicationRecoveryRecorder
 from lab.rehearsal.context import RunContext
+from lab.rehearsal.database_clients import read_database_clients
 from lab.rehearsal.hospital import StopTestBeforeRunbook
 from lab.rehearsal.sampler import postpone_full_garbage_collections
 from lab.rehearsal.standby.sampler import OpenModeAndLagSampler, wait_until_standby_has_earlier_work
@@ -176,8 +177,11 @@ def _record_server_versions(context: RunContext) -> Iterator[None]:
     """Read the servers' versions and time-outs while the block runs, and store them in run.json."""
     with ThreadPoolExecutor(1) as pool:
         versions = pool.submit(read_versions_and_timeouts_by_group, context.lab)
+        clients = pool.submit(read_database_clients, context.lab, context.scenario.pace)
         yield
-    context.record.folder.update_run_json(lambda run: replace(run, facts=versions.result()))
+    context.record.folder.update_run_json(
+        lambda run: replace(run, facts=versions.result(), database_clients=clients.result())
+    )
 
 
 def _run_test_and_return_error(context: RunContext, test_body: Callable[[], object]) -> BaseException | None:

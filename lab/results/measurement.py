@@ -35,7 +35,8 @@ SLOWDOWN_ANSWERS = 3  # so many slow answers in a row are a slow service; fewer 
 TITLE = _("Measurement of a system outside the lab")
 SCOPE = _(
     "The lab only watched; it caused no fault. The figures hold for these connect strings, from this machine, with "
-    "python-oracledb in {} mode. Applications can take longer. This run is no rehearsal of a clause of the plan."
+    "python-oracledb in {} mode, no pool, and a call time-out of {:g} s. Applications can take "
+    "longer. This run is no rehearsal of a clause of the plan."
 )
 
 
@@ -46,7 +47,8 @@ def is_measurement(run: RunMetadata) -> bool:
 
 def describe_scope(run: RunMetadata) -> str:
     """Return the note on what a measurement's figures hold for."""
-    return SCOPE.format("thick" if run.as_measurement().oracle_client else "thin")
+    measurement = run.as_measurement()
+    return SCOPE.format("thick" if measurement.oracle_client else "thin", measurement.timeout_s)
 
 
 def is_url(target: str) -> bool:

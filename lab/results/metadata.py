@@ -112,6 +112,19 @@ class ConnectionPools(Record):
 
 
 @dataclass(frozen=True, kw_only=True)
+class DatabaseClient(Record):
+    """A database client through which the workload ran.
+
+    Attributes:
+        is_site_application: True for a site's own driver, whose settings are in `pool`; False for the lab's client.
+        timeouts_s: The time-outs of the lab's client, by name; empty if they could not be read.
+    """
+
+    is_site_application: bool
+    timeouts_s: Mapping[str, float] = field(default_factory=dict)
+
+
+@dataclass(frozen=True, kw_only=True)
 class ExerciseSetting(Record):
     """The part of an exercise's programme that its run needs.
 
@@ -172,7 +185,8 @@ class RunMetadata(Record):
         facts: The software versions and time-outs of each server group, for `lab ready`.
         exercise: The setting of an exercise.
         replica_cores: The number of processor cores that the replica kept busy, for `lab verify`.
-        pool: The connection pools of a site's application, for the diagnosis.
+        pool: The connection pools of a site's application.
+        database_clients: The clients that ran; empty in older runs.
         failed_queries: The errors of the lab's own queries, by checker. That checker says "not checked" instead of
             "pass", and the suite does not pass.
         assertion: The test's failed assertion. A run with this, a `problem` or a `crash` never passes.
@@ -228,6 +242,7 @@ class RunMetadata(Record):
     exercise: ExerciseSetting | None = None
     replica_cores: float | None = None
     pool: ConnectionPools | None = None
+    database_clients: Sequence[DatabaseClient] = ()
     failed_queries: Mapping[str, Sequence[str]] = field(default_factory=dict)
     assertion: str = ""
     problem: str = ""

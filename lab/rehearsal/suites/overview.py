@@ -17,6 +17,7 @@ from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, describe_engine_limitations
 from lab.rehearsal.suites.coverage import find_plan_clauses_proved_by_run
 from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
+from lab.results.database_clients import describe_database_clients
 from lab.results.departures import PlanComparison, compare_run_with_plan, merge_findings
 from lab.results.details import FaultDetail
 from lab.results.metadata import RunMetadata, parse_valid_metadata
@@ -253,6 +254,7 @@ def _describe_conditions(runs: Sequence[StoredRun]) -> dict[str, Any]:
         "engine": sorted({run.run.engine for run in runs if run.run.engine}),
     }
     limitations: list[str] = [*map(describe_engine_limitations, facts["engine"]), NO_RAC]
+    limitations += describe_database_clients(run.run for run in runs)
     limitations += [NO_DATA_GUARD] if any(run.run.standby for run in runs) else []
     seals = dict.fromkeys(run.seal.status_line() for run in runs)
     return {"facts": facts, "limitations": limitations, "seals": [*seals, SEAL_DISCLAIMER] if seals else []}

@@ -189,7 +189,7 @@ async def _open_sql_transport(
 
     `specs` holds the SQL statements of each transaction type. The pool closes when `stack` closes.
     """
-    site_config, timeout = config.own, config.pace.request_timeout * 0.8
+    site_config, timeout = config.own, config.pace.sql_request_timeout
     account = InMemoryPasswordSettings(
         dsn, site_config["user"], Path(), request_timeout=timeout, secret=site_config["password"]
     )

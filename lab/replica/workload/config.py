@@ -45,6 +45,11 @@ class RateAndTimeouts:
                     _("The workload's {} cannot be {!r}").format(name, value), todo=_("Use a number above zero")
                 )
 
+    @property
+    def sql_request_timeout(self) -> float:
+        """The seconds for a site's SQL operation. It must end before the client stops waiting for it."""
+        return self.request_timeout * 0.8
+
     def limit_to_share(self, share: float) -> RateAndTimeouts:
         """Return a copy with at most this share of the full rate of patients and probes. From 1, there is no limit."""
         if share >= 1:

@@ -10,6 +10,7 @@ from lab.core.text import _
 from lab.plan.catalogue import EmergencyPlan
 from lab.plan.engine_note import NO_RAC, describe_engine_limitations
 from lab.plan.procedure import Procedure
+from lab.results.database_clients import describe_database_clients
 from lab.results.report.steps import RunbookStepReportRow, build_runbook_step_report_rows
 from lab.results.report.table import footnotes_for_simulated_times, format_outage_times
 from lab.results.run_data import RunData, load_run_data
@@ -53,6 +54,7 @@ def format_measured_times(plan: EmergencyPlan, procedure: Procedure, runs: Itera
             _format_rehearsal_table(newest),
             _format_step_times_table(plan, evidences),
             describe_engine_limitations(engines[0]),
+            *describe_database_clients(run_data.run for run_data in evidences),
             NO_RAC,
         ]
     )

@@ -20,6 +20,7 @@ from lab.results.checkers.availability import compute_availability
 from lab.results.checkers.checker import has_second_site
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category
 from lab.results.checkers.outage import SECONDS_TEXT
+from lab.results.database_clients import describe_database_clients
 from lab.results.departures import FINDINGS_NOTE, compare_run_with_plan, summarise_comparisons
 from lab.results.measurement import TITLE, describe_scope, is_measurement
 from lab.results.report.chart import Chart, build_chart
@@ -125,6 +126,7 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
             summary={HEADINGS[key]: text for key, text in summary.items()},
             steps=build_runbook_step_report_rows(run_data, plan),
             note=describe_engine_limitations(verdict.engine),
+            client_notes=describe_database_clients([run_data.run]),
             pair_notes=(NO_RAC, TIMING_NOTES[run_data.run.timing_profile]),
             standby_note=NO_DATA_GUARD if has_second_site(run_data) else "",
             losses=build_lost_operation_rows(run_data),
@@ -154,6 +156,7 @@ def _render_measurement(run_data: RunData, verdict: Verdict, trend: OutageTrendA
             footnotes=run_data.run.as_measurement().describe_targets(),
             charts=build_measurement_charts(run_data),
             note=describe_scope(run_data.run),
+            client_notes=(),
             comparison=None,
             history=trend,
         )

@@ -15,6 +15,7 @@ from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, NOTES, TIMING_NOTES
 from lab.plan.limits import limits_from_dict
 from lab.plan.runbook_words import CONDITIONS
 from lab.plan.servers import name_replica_servers
+from lab.results.database_clients import describe_database_clients
 from lab.results.failovers import is_site_failover_run
 from lab.results.metadata import GitState
 from lab.results.seal.runs import SEAL_DISCLAIMER
@@ -243,6 +244,7 @@ def build_exercise_resources_form(form_data: ExerciseAuditFormData) -> Iterator[
         checked,
     )
     yield from dict.fromkeys(NOTES[run.engine] for run in runs if run.engine in NOTES)
+    yield from describe_database_clients(runs)
     yield NO_RAC
     yield from dict.fromkeys(TIMING_NOTES[run.timing_profile] for run in runs)
     if any(run.standby for run in runs):

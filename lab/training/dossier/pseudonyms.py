@@ -208,7 +208,7 @@ def _require_same_verdict(source: Path, destination: Path) -> None:
         raise RunDataIncomplete(
             _("Judged again, the run gets another verdict"),
             where=f"{source}: " + SEMICOLON.join(other),
-            todo=_("Use the version of the lab that made it"),
+            todo=_("`lab report --check` gives the reason. Repeat the run with this release"),
         )
 
 

@@ -101,6 +101,7 @@ def test_a_standby_that_has_received_nothing_is_no_pass(command, other, relay) -
 def test_a_slow_page_does_not_prolong_the_outage(command, main, urls) -> None:
     Application.seconds = 0.6
     command.start(main.dsn, urls[0], "--rto=15", "--timeout=5")
+    wait_until(lambda: sum(record["server"] == "#2" for record in command.ledger) >= 3, 30, "three answers")
     Application.site = ""
     deliberate_sleep(4)
     Application.seconds = 1.4

@@ -35,6 +35,7 @@ def done(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     monkeypatch.setattr(registry, "start_stopped_servers", lambda lab: None)
     monkeypatch.setattr(registry, "describe_detected_faults", lambda lab: [])
     monkeypatch.setattr("lab.rehearsal.lifecycle.read_versions_and_timeouts_by_group", lambda lab: {})
+    monkeypatch.setattr("lab.rehearsal.lifecycle.read_database_clients", lambda lab, pace: [])
     monkeypatch.setattr("lab.rehearsal.lifecycle._record_processors", nullcontext)
     return phases
 

@@ -12,6 +12,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.results import store
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.report.measurements import format_measured_times
+from lab.results.report.page import render_report_html
 from lab.results.run_data import RunData
 from tests.stored_values import with_metadata
 from tests.unit.results.checkers.sound_run import PERSONS, sound_run
@@ -42,7 +43,7 @@ def test_times_come_from_the_runs_that_passed() -> None:
     seconds = f"{step.until - step.time:.1f}"
     assert f"| {PERSONS[0]} | depends on people | | 1 |" in text
     assert f"| {step.clause} | {seconds} | {seconds} | 1 |" in text
-    assert "| power-loss | active | " in text and "stand-in" in text
+    assert "| power-loss | active | " in text and "stand-in" in text and "patched python-oracledb" in text
 
 
 def test_a_run_that_failed_gives_no_times() -> None:
@@ -63,3 +64,24 @@ def test_engines_are_not_mixed() -> None:
 def test_nested_procedures_have_no_times_of_their_own() -> None:
     with pytest.raises(BadInput, match="no rehearsal of its own"):
         format_measured_times(CATALOGUE, CATALOGUE.procedure("4.2-departments"), [])
+
+
+APPLICATION = {"site": "ours", "database_clients": [{"is_site_application": True}]}
+HIKARI = {"names": ["HikariCP"], "settings": [["read", "socketTimeout=3000 (his.yml)", 3]]}
+
+
+@pytest.mark.parametrize(
+    ("values", "expected", "is_patched"),
+    [
+        ({"database_clients": [{"is_site_application": False, "timeouts_s": {"call": 7}}]}, "call 7 s", True),
+        ({**APPLICATION, "pool": HIKARI}, "HikariCP, socketTimeout=3000", False),
+        (APPLICATION, "time-outs are not known", False),
+        ({"engine": "oracle-xe"}, "time-outs are not known", True),
+        ({"site": "ours"}, "did not record which database client", False),
+    ],
+)
+def test_the_report_names_the_client_that_ran(values: dict, expected: str, is_patched: bool) -> None:
+    run_data = with_metadata(sound_run(), **values)
+    text = render_report_html(run_data, compute_run_verdict(run_data))
+    assert expected in text and "s own driver" not in text
+    assert ("patched python-oracledb" in text) == is_patched
