@@ -233,17 +233,18 @@ class Measurement:
 
     def _find_group_gaps(self, group: Sequence[str], kind: str) -> list[Outage]:
         """Return the times in which no target of a group served."""
-        measured = [target for target in group if target not in self.dropped]
-        gaps = reduce(intersect_outages, (self.gaps[target, kind] for target in group))
-        if len(measured) == len(group):
-            return gaps
-        # A target that was dropped may have served afterwards. So only the start of a later gap is known.
-        dropped_at = min(map(self.end_of, group))
-        if measured:
-            later = reduce(intersect_outages, (self.gaps[target, kind] for target in measured))
-            gaps += [gap for gap in later if gap.start > dropped_at]
+        gaps_of_targets = []
+        for target in group:
+            own = self.gaps[target, kind]
+            if len(group) > 1 and target in self.dropped and all(gap.ended for gap in own):
+                own = [*own, Outage(target, kind, self.end_of(target), self.end, ended=False)]
+            gaps_of_targets.append(own)
+        gaps = list(reduce(intersect_outages, gaps_of_targets))
+        # A target that was dropped may have served afterwards. So the time after that cannot fail the run.
+        dropped_at = min((self.end_of(target) for target in group if target in self.dropped), default=inf)
         for index, gap in enumerate(gaps):
-            if gap.end > dropped_at or not gap.ended:
+            would_fail = not gap.ended or gap.end - gap.start > (self.run.rto_s or inf)
+            if would_fail and gap.end >= dropped_at:
                 gaps[index] = replace(gap, end=max(gap.start, dropped_at), ended=False, successor="")
         return gaps
 

@@ -71,11 +71,12 @@ def test_three_sites_replace_each_other() -> None:
 
 
 @pytest.mark.parametrize(
-    ("until", "dropped_at", "verdict"), [(60, 5, "pass"), (10, 5, "unknown"), (10, 14, "unknown"), (10, 40, "fail")]
+    ("back", "dropped_at", "verdict"),
+    [(14, 5, "pass"), (40, 5, "unknown"), (99, 5, "unknown"), (99, 14, "unknown"), (99, 40, "fail")],
 )
-def test_a_dropped_target_may_have_served(until: int, dropped_at: int, verdict: str) -> None:
+def test_a_dropped_target_may_have_served(back: int, dropped_at: int, verdict: str) -> None:
     drop = LedgerRecord(dropped_at, OK, "", DROPPED, "", 1, "", {"target": "#2", "reason": "ORA-01017"})
-    assert judge_outage(served(1, 0, until), [drop]).verdict == verdict
+    assert judge_outage(served(1, 0, 10), served(1, back, 60), [drop]).verdict == verdict
 
 
 @pytest.mark.parametrize(
