@@ -35,15 +35,29 @@ NOTES = {
     "oracle-free": _("The database was Oracle Database Free 23. {}").format(EDITION_LIMITS),
 }
 LAB_CLIENT = _(
-    "The lab's own database client ran: a patched python-oracledb in thin mode, with the lab's pool and reconnection. "
+    "The lab's own database client ran: a patched python-oracledb, with the lab's pool and reconnection. "
     "It does not show how an unchanged driver recovers; python-oracledb's own pool can stay down after a node freezes."
 )
 SITE_CLIENT = _("The site's application ran with its own database driver and pool.")
 UNKNOWN_CLIENT = _("The run did not record which database client ran.")
-TIMEOUTS = _(" Its time-outs: ")
+TIMEOUTS = _(" Its time-outs, in seconds: ")
+TIMEOUT_NAMES = {
+    "call_timeout": _("database call"),
+    "connect_timeout": _("logon attempt"),
+    "request_timeout": _("whole request"),
+    "transport_connect_timeout": _("TCP connection"),
+}
 NO_TIMEOUTS = _(" Its time-outs are not known.")
 FOUND_SETTINGS = _(" Found in its files and logs, and perhaps not all in use: ")
-CLIENT_PHRASES = (LAB_CLIENT, SITE_CLIENT, UNKNOWN_CLIENT, TIMEOUTS, NO_TIMEOUTS, FOUND_SETTINGS)
+CLIENT_PHRASES = (
+    LAB_CLIENT,
+    SITE_CLIENT,
+    UNKNOWN_CLIENT,
+    TIMEOUTS,
+    NO_TIMEOUTS,
+    FOUND_SETTINGS,
+    *TIMEOUT_NAMES.values(),
+)
 NO_DATA_GUARD = _(
     "The standby is not Data Guard. It is PostgreSQL's streaming replication on the stand-in, and shipped archived "
     "logs on XE and Free, so its lag and its times are not those of the hospital. The hospital's plan has no steps for "

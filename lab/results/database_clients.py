@@ -4,7 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 
-from lab.plan.engine_note import FOUND_SETTINGS, LAB_CLIENT, NO_TIMEOUTS, SITE_CLIENT, TIMEOUTS, UNKNOWN_CLIENT
+from lab.core.text import COMMA
+from lab.plan.engine_note import (
+    FOUND_SETTINGS,
+    LAB_CLIENT,
+    NO_TIMEOUTS,
+    SITE_CLIENT,
+    TIMEOUT_NAMES,
+    TIMEOUTS,
+    UNKNOWN_CLIENT,
+)
 from lab.results.metadata import ConnectionPools, RunMetadata
 
 
@@ -23,8 +32,8 @@ def describe_database_clients(runs: Iterable[RunMetadata]) -> list[str]:
 
 
 def _describe_lab_client(timeouts_s: Mapping[str, float]) -> str:
-    values = ", ".join(f"{name} {seconds:g} s" for name, seconds in sorted(timeouts_s.items()))
-    return LAB_CLIENT + (TIMEOUTS + f"{values}." if values else NO_TIMEOUTS)
+    values = COMMA.join(TIMEOUT_NAMES.get(name, name) + f" {seconds:g}" for name, seconds in sorted(timeouts_s.items()))
+    return LAB_CLIENT + (TIMEOUTS + values + "." if values else NO_TIMEOUTS)
 
 
 def _describe_application(pool: ConnectionPools) -> str:

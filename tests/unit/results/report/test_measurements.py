@@ -73,7 +73,7 @@ HIKARI = {"names": ["HikariCP"], "settings": [["read", "socketTimeout=3000 (his.
 @pytest.mark.parametrize(
     ("values", "expected", "is_patched"),
     [
-        ({"database_clients": [{"is_site_application": False, "timeouts_s": {"call": 7}}]}, "call 7 s", True),
+        ({"database_clients": [{"is_site_application": False, "timeouts_s": {"call_timeout": 7}}]}, "call 7.", True),
         ({**APPLICATION, "pool": HIKARI}, "HikariCP, socketTimeout=3000", False),
         (APPLICATION, "time-outs are not known", False),
         ({"engine": "oracle-xe"}, "time-outs are not known", True),

@@ -82,7 +82,7 @@ def test_chinese_forms_have_no_english_and_no_patient(original: Path) -> None:
     text = " ".join(form(original, f"{number:02}") for number in range(13))
     rac_terms = "RAC One Node|Cache Fusion|Application Continuity|RAC|SCAN|VIP|FAN|TAF"
     english = set(re.findall(r"[A-Za-z]{3,}", re.sub(rac_terms + r"|SHA256:\S+|[0-9a-f-]{10,}", "", text)))
-    assert english <= {"Oracle", "PostgreSQL", "SQL", "Data", "Pump", "ISO", "HIPAA"}
+    assert english <= {"Oracle", "PostgreSQL", "SQL", "Data", "Pump", "ISO", "HIPAA", "python", "oracledb"}
     assert "2026年12月25日 11:36:42" in text
     patients, everything = (
         recorded().states_before_and_after.tables["patients"].after,
