@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import re
 from collections.abc import Collection, Mapping
+from functools import partial
 from typing import Any
 
 from lab.core.text import Language, Text, local
@@ -46,13 +47,22 @@ SECRET_PATTERNS = (
     rf"""({SECRET_NAME}(?:\d|_hash)?\\?["']?(?: +value| +\w*char2?\(.*?\))?(?>[ \t]*(?:=>|:=|[=:：])[ \t]*)){WORD}""",
     rf"(<[\w.-]*?{SECRET_NAME}>)[^<\n]+",
     rf"((?:(?<!\S)-[\w-]*?{SECRET_NAME}|\b(?:re)?setPassword(?:\.sh)?|\bbearer) +){WORD}",
-    rf"((?<!\S)(?:-u|--user)[ =]+[\"']?[\w.-]+:|\b(?:sshpass|mysql)\b.*? -p *|\bipmitool\b.*? (?-i:-P) *){WORD}",
+    rf"((?<!\S)(?:-u|--user)[ =]+[\"']?[\w.-]+:|\bipmitool\b.*? set password +\d+ +){WORD}",
     r"(\b(?:echo|printf) +|\{\{ *)[^|\n]+(?=\| *(?:sudo +)?(?:chpasswd|passwd|password_hash)\b)",
     r"(://)[^/\s]+(?=@)",
     rf"""({ACCOUNT})(?:\\?"[^"\n]*"|[^\s/]+)(?=@[^\s.])""",
     rf"""({ORACLE_CLIENT}(?:[\s,="'\\]+-\w+)*[\s,="'\\]+(?:\$?\{{[^/\n]*)?{ACCOUNT})(?!@){WORD}""",
     r"\b(eyJ)[\w-]+\.[\w.-]+",  # a JSON Web Token
 )
+# Programs, and those of their options that take a secret. They count up to the end of the line.
+SECRET_OPTIONS = {
+    r"fence_\w+": r"-[Pvxz46]*p|--hexadecimal-kg|--community",
+    r"fence_(?:\w+_snmp|ifmib|ipdu|ibmblade|cisco_mds|intelmodular)": r"-[cP]",
+    r"ipmitool|ipmiutil": r"-[Pky]",
+    r"ipmipower|ipmiconsole|ipmi-[a-z-]+|bmc-(?:config|device|info)": r"-[pk]",
+    r"sshpass|mysql|racadm|ilorest|redfishtool|pcs": r"-p",
+    r"snmp(?:bulk)?(?:get|set|walk)": r"-[cAX]",
+}
 
 
 def format_masked_row(row: Mapping[str, Any], key_columns: Collection[str]) -> str:
@@ -104,7 +114,15 @@ def mask_secrets(text: str, known: Collection[str] = ()) -> str:
         text = text.replace(secret, HIDDEN).replace(base64.b64encode(secret.encode()).decode(), HIDDEN)
     for pattern in SECRET_PATTERNS:
         text = re.sub(pattern, rf"\1{HIDDEN}", text, flags=re.IGNORECASE | re.MULTILINE)
+    for program, options in SECRET_OPTIONS.items():
+        text = re.sub(rf"(?i)\b(?:{program})\b(?:\\\n|.)*", partial(_mask_options, options), text)
     return text
+
+
+def _mask_options(options: str, command: re.Match[str]) -> str:
+    """Mask the values of these options in a command line, or in a printed list of arguments."""
+    separator = r"""(?>["']?, *|(?:[ \t=]|\\\n)*)"""
+    return re.sub(rf"""((?<=[\s"',])(?:{options}){separator}){WORD}""", rf"\1{HIDDEN}", command[0])
 
 
 def list_secret_values(secrets: object) -> list[str]:

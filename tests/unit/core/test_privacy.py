@@ -37,6 +37,24 @@ export DB_PASS=hush
 curl -u admin:hush https://bmc
 sshpass -p hush ssh db
 ipmitool -U admin -P hush power off
+fence_ipmilan -a 10.0.0.1 -P -l admin -p hush -o status
+/usr/sbin/fence_ilo5 -l admin -p'a hush'
+fence_idrac -a bmc \⏎  -p hush
+fence_ipmilan -Pp hush --hexadecimal-kg=hush
+fence_apc_snmp -c hush -p hush -P hush
+fence_apc_snmp --community hush --snmp-priv-passwd=hush
+['fence_redfish', '-l', 'admin', '-p', 'hush']
+argv: [ipmitool, -P, hush]
+sh -c 'fence_ipmilan -p '"'"'a hush'"'"' -o status'
+ipmitool -p 623 -k hush -y hush -P hush power off
+ipmitool user set password 2 hush
+ipmipower -h bmc -u admin -p hush --stat
+ipmi-chassis -p hush
+racadm -r bmc -u root -p hush serveraction powerstatus
+ilorest login bmc -u admin -p hush
+redfishtool -r bmc -u admin -p hush Systems
+pcs host auth a b -u hacluster -p hush
+snmpget -v3 -A hush -X hush pdu
 echo oracle:hush | chpasswd
 echo "a hush" | passwd --stdin oracle
 x: "{{ 'hush' | password_hash('sha512') }}"
@@ -69,6 +87,9 @@ sqlplus -s / as sysdba @/tmp/scripts/a.sql
 /etc/systemd/system/ce@00.service and multi-user.target.wants/ce@01.service
 ALTER PROFILE DEFAULT LIMIT PASSWORD_LIFE_TIME 90
 the rehearsal did not pass: outage
+fence_ipmilan -P -a bmc -o status
+mkdir -p /tmp/a
+ipmitool -p 623 power status
 cannot connect to db-scan:1521/HIS
 rolling it back leaves dbserver-a: /etc/his/password (changed)
 ORA-01918 (a.sql: ALTER USER a IDENTIFIED BY ***): the change cannot be made
