@@ -104,6 +104,11 @@ def test_root_and_the_database_user_are_in_the_hospitals_database(server: Server
     assert "ORA-00942" in server.sql(ROOT_CONTAINER, "SELECT COUNT(*) FROM his.patients;")
 
 
+def test_automatic_maintenance_is_off_in_both_containers(server: Server) -> None:
+    containers = server.run(f"cat {ORADATA}/*/no-maintenance").split()
+    assert len(containers) == 2 and "CDB$ROOT" in containers
+
+
 def test_nobody_else_may_enter_the_images_files(server: Server) -> None:
     assert "Permission denied" in server.run(f"runuser -u nobody -- {HERE}/chroot /oracle /bin/true 2>&1 || true")
 

@@ -95,4 +95,5 @@ def test_make_goes_on_whenever_the_database_opens(tmp_path: Path, doctor: int, r
     command = ["make", "-s", "rehearse-oracle", f"BIN={tmp_path}", "READY="]
     result = subprocess.run(command, cwd=PROJECT, capture_output=True, text=True)
     assert ("rehearse " in result.stdout) == (doctor != 1)
-    assert bool(result.returncode) == ("--bug-report" in result.stdout) == bool(doctor or rehearse)
+    assert bool(result.returncode) == bool(doctor or rehearse)
+    assert "--bug-report" in result.stdout
