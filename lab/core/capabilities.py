@@ -20,7 +20,7 @@ class EngineCapabilities:
 
     Attributes:
         encrypts_dumps: Whether Data Pump accepts ENCRYPTION_PASSWORD.
-        oracle_dumps: Whether impdp reads real Oracle dump files and accepts TRANSFORM.
+        oracle_dumps: Whether impdp reads real Oracle dump files and accepts every TRANSFORM.
         own_grammar: Whether `standin.api` can check SQL for this engine without a running database.
         needs_control_experiment: Whether the engine is slow and changes things by itself, so that the lab
             measures both before the first rehearsal. See `lab.rehearsal.control`.

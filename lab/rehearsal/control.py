@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -25,7 +26,14 @@ from lab.replica.site.dump import DATA_PUMP_DIR
 from lab.results.control import TITLE, ControlResult, can_be_noise, control_result_from_dict
 from lab.results.state_diff import Facts, diff_replica_snapshots
 from lab.results.store import write_atomically
-from lab.services.emergency.datapump import COMPLETED_STATUSES, SYSDBA, find_error_cause
+from lab.services.emergency.datapump import (
+    COMPLETED_STATUSES,
+    NEW_OIDS,
+    SCN_QUERY,
+    SYSDBA,
+    find_error_cause,
+    find_unexplained_errors,
+)
 
 SCHEMA, DUMP = "LAB_CONTROL", "lab-control.dmp"
 MOVE = "switchover"  # as a recorded fault, it is healed even after a kill
@@ -126,18 +134,24 @@ class ControlExperiment:
     def _export_and_import(self) -> None:
         owner = self.lab.hospital.account[0]
         try:
-            self._run_data_pump("export", "expdp", f"schemas={owner}", "flashback_time=systimestamp")
-            self._run_data_pump("import", "impdp", f"remap_schema={owner}:{SCHEMA}")
+            self._run_data_pump("export", "expdp", f"schemas={owner}", self._read_scn_argument())
+            self._run_data_pump("import", "impdp", f"remap_schema={owner}:{SCHEMA}", NEW_OIDS)
         finally:
             with self._record_failure(SCHEMA):
                 self._remove_dump_and_schema()
+
+    def _read_scn_argument(self) -> str:
+        answer = self.lab.exec(self._wait_for_active_node(), ["sqlplus", "-s", "/", "as", "sysdba"], stdin=SCN_QUERY)
+        if argument := re.search(r"flashback_scn=\d+", answer.stdout):
+            return argument[0]
+        raise StepFailed(_("The current SCN cannot be read"), where=find_error_cause(answer.stdout))
 
     def _run_data_pump(self, step: str, program: str, *arguments: str) -> None:
         node = self._wait_for_active_node()
         command = [program, SYSDBA, "directory=DATA_PUMP_DIR", f"dumpfile={DUMP}", "nologfile=y", *arguments]
         with self._record_longest_time(step):
             job = self.lab.exec(node, command, timeout=DATA_PUMP_TIMEOUT_S, check=False)
-            if job.status not in COMPLETED_STATUSES:
+            if job.status not in COMPLETED_STATUSES or find_unexplained_errors(job.stdout + job.stderr):
                 text = _("`{}` exited with status {} on {}").format(program, job.status, node)
                 raise StepFailed(text, where=find_error_cause(job.stdout + job.stderr))
 

@@ -16,7 +16,8 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import list_commands_without_equivalent
 from lab.plan.production import list_notes_on_inventory
 from lab.rehearsal.suites.session import collect_rehearsals
-from lab.replica.site.export_reader import PASSED_OVER, PRIVATE_VALUES, format_notes
+from lab.replica.site.dump import is_data_pump_file_name
+from lab.replica.site.export_reader import PASSED_OVER, PRIVATE_VALUES, find_owner_in_code, format_notes
 from lab.replica.site.left_out import format_warnings
 from lab.replica.site.loader import check_site
 from lab.replica.site.scaffold import (
@@ -113,7 +114,8 @@ def validate_site_folder(folder: Path | None) -> int:
     place = folder or selected_site_folder() or Path()
     site, left_out, problems = check_site(place)
     problems += find_plan_drill_and_form_errors(place.resolve())
-    for warning in (warnings := [*format_warnings(left_out), *_warn_of_private_values(site)]):
+    warnings = [*format_warnings(left_out), *_warn_of_private_values(site), *_warn_of_owner_in_code(site)]
+    for warning in warnings:
         echo(warning)
     if errors := dict.fromkeys([*problems, *find_private_files_open_to_git(place.resolve())]):
         echo(NEWLINE.join(errors))
@@ -153,6 +155,21 @@ def _warn_of_private_values(site: Site) -> list[str]:
     files = sorted({statement.path.name for statement in skipped if PRIVATE_VALUES.search(statement.sql)})
     message = _("warning: schema/{}: it has passwords, or statistics with real values. Remove them; for impdp, use {}")
     return [message.format(escaped(file), "exclude=STATISTICS,USER,DB_LINK") for file in files]
+
+
+def _warn_of_owner_in_code(site: Site) -> list[str]:
+    message = _(
+        "warning: {}: {} {} names {}. Oracle's REMAP_SCHEMA does not change that, so a copy of this code fails "
+        "or uses the original schema. Remove the owner from the name"
+    )
+    owners = {site.owner.upper(), (site.exported or site.owner).upper()}
+    warnings: list[str] = []
+    for statement, name in find_owner_in_code(site.schema_statements, owners).items():
+        warnings.append(escaped(message.format(statement.place, *statement.subject, name)))
+    for dump in filter(is_data_pump_file_name, site.schema):
+        unread = _("warning: schema/{}: not checked for code that names its owner, which REMAP_SCHEMA does not change")
+        warnings.append(unread.format(escaped(dump.name)))
+    return warnings
 
 
 def _print_warnings_about_production(site: Path) -> bool:

@@ -20,7 +20,7 @@ from lab.rehearsal.final_reads import Rows, connect_as_system
 from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_schema_copy_with_source
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.dump import DATA_PUMP_DIR, DUMP_TIMEOUT_S
-from lab.services.emergency.datapump import COMPLETED_STATUSES, build_import_arguments
+from lab.services.emergency.datapump import COMPLETED_STATUSES, build_import_arguments, find_unexplained_errors
 
 DEFAULTS = ANSIBLE / "roles/logical_backup/defaults/main.yml"
 SCRATCH = "lab-comparison"  # a folder and a dump in DATA_PUMP_DIR
@@ -91,7 +91,7 @@ class BackupRestoreVerifier:
         with self._copy_dump_to_active_node() as node, self._create_temporary_schema(schema) as password:
             arguments = build_import_arguments(f"{SCRATCH}.dmp", lab.hospital.account[0], schema, PARFILE)
             result = lab.exec(node, ["impdp", *arguments, "nologfile=y"], timeout=DUMP_TIMEOUT_S, check=False)
-            if result.status not in COMPLETED_STATUSES:
+            if result.status not in COMPLETED_STATUSES or find_unexplained_errors(result.stdout + result.stderr):
                 raise UnreadableDatabaseCopy.from_program_output(result.stdout + result.stderr)
             connector = partial(oracledb.connect, user=schema, password=password, dsn=lab.hospital.dsn)
             return compare_schema_copy_with_source(

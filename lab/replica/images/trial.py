@@ -27,6 +27,7 @@ from lab.services.emergency.datapump import (
     build_import_arguments,
     find_error_cause,
     find_error_lines,
+    find_unexplained_errors,
     matches_dump,
 )
 
@@ -149,7 +150,10 @@ class EngineSmokeTest:
         )
         result = self._run_on_server("impdp", *COPY, REPLACE, allowed=COMPLETED_STATUSES)
         if warning := find_error_cause(result.stdout + result.stderr):
-            self.warnings.append(_("impdp ended with {}: {}").format(result.status, warning))
+            message = _("impdp ended with {}: {}").format(result.status, warning)
+            if find_unexplained_errors(warning):
+                raise StepFailed(message)
+            self.warnings.append(message)
         output = self._run_on_server("lab-dumpcheck", *COPY, allowed=(0, 1)).stdout
         if failures := find_dump_import_problems(json.loads(output or "{}")):
             raise StepFailed(failures[0])

@@ -11,6 +11,7 @@ import shutil
 import subprocess
 import tarfile
 import threading
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -29,7 +30,13 @@ from lab.replica.faults.fault import LabAccessForFaults
 from lab.replica.images.engines.registry import get_engine as engine_named
 from lab.replica.site.export_reader import ExportedStatement
 from lab.replica.site.left_out import LeftOut, list_left_out
-from lab.services.emergency.datapump import COMPLETED_STATUSES, SYSDBA, find_error_cause
+from lab.services.emergency.datapump import (
+    COMPLETED_STATUSES,
+    NEW_OIDS,
+    SYSDBA,
+    find_error_cause,
+    find_unexplained_errors,
+)
 
 DUMP, ENCRYPTED = ".dmp", ".dmp.enc"
 CIPHER = ("openssl", "enc", "-aes-256-ctr", "-pbkdf2", "-pass", "env:LAB_DUMP_PASSWORD")
@@ -39,12 +46,18 @@ IMPDP = ("sh", "-c", 'chown oracle /dev/stdin; exec impdp "$@"', "sh")
 DATA_PUMP_DIR = "/opt/oracle/admin/dpdump"  # DATA_PUMP_DIR of every database server
 PASSWORD = "LAB_DUMP_PASSWORD"  # environment variable with the file's encryption password
 DUMP_TIMEOUT_S = 4 * 3600.0
-IMPORTED = re.compile(r'imported "(\w+)"\."([^"]+)"\s.*?(\d+) rows')
+# A table, or one of its partitions: `40 rows`, or `40 out of 100 rows`.
+IMPORTED = re.compile(r'imported "[^"]+"\."([^"]+)".*?\s(\d+)(?: out of (\d+))? rows')
 NOT_CREATED = re.compile(
-    r"^ORA-39083: [^\n]*\n(ORA-[^\n]*).*?Failing sql is:\s*(.*?)(?=^ORA-|^Processing |^Job |^\. \. |\Z)",
+    r"^ORA-39083: [^\n]*\n(ORA-[^\n]*)(?:(?!^ORA-39083).)*?"
+    r"Failing sql is:\s*(.*?)(?=^ORA-|^Processing |^Job |^\. \. |\Z)",
     re.MULTILINE | re.DOTALL,
 )
-NOT_LOADED = re.compile(r'^ORA-31693: Table data object "[^"]+"\.("[^"]+")', re.MULTILINE)
+# A skipped table or a rejected row, and the lines with its causes, up to Data Pump's next own message.
+NOT_LOADED = re.compile(
+    r'^(ORA-(?:31693|0237[45])): [^"\n]*"[^"]+"\."([^"]+)".*(?:\n+ORA-(?!316|39[0-3]|0237[45]).*)*', re.MULTILINE
+)
+DEPENDENT_SKIPPED = "ORA-39112"  # it follows the error of the object on which it depends
 STANDIN_MAGIC = b"STANDIN-DUMP"
 
 
@@ -108,6 +121,7 @@ def import_dump(
     arguments += [
         f"schemas={source_schema}",
         f"remap_schema={source_schema}:{owner}",
+        NEW_OIDS,
         *(["parfile=/dev/stdin"] if parfile else []),
     ]
     capabilities = engine_named(engine).capabilities
@@ -120,7 +134,6 @@ def import_dump(
     finally:
         run(["rm", "-f", f"{DATA_PUMP_DIR}/{name}"], check=False)
     output = result.stdout + result.stderr
-    row_counts = {table: int(rows) for _, table, rows in IMPORTED.findall(output)}
     if result.status not in COMPLETED_STATUSES:
         todo = _("See whether ${} is right").format(PASSWORD) if dump.name.lower().endswith(ENCRYPTED) else ""
         if parfile and not capabilities.encrypts_dumps:
@@ -130,15 +143,32 @@ def import_dump(
         raise StepFailed(
             _("{} cannot be imported").format(dump.name), where=find_error_cause(output) or _("no reason"), todo=todo
         )
-    warning = _("; warning: {}").format(find_error_cause(output)) if find_error_cause(output) else ""
-    summary = _("{} held {} rows in {} tables{}").format(dump.name, sum(row_counts.values()), len(row_counts), warning)
-    return [summary], list_left_out_of_import(dump, output)
+    return [_summarise_import(dump, output)], list_left_out_of_import(dump, output)
+
+
+def _summarise_import(dump: Path, output: str) -> str:
+    """Say how many rows were loaded. Raises StepFailed for an error that does not show what is left out."""
+    for line in find_unexplained_errors(NOT_LOADED.sub("", NOT_CREATED.sub("", output))):
+        if not (line.startswith(DEPENDENT_SKIPPED) and NOT_CREATED.search(output)):
+            todo = _("Correct the cause, or export without that object")
+            raise StepFailed(_("{} cannot be imported").format(dump.name), where=mask_data_in_error(line), todo=todo)
+    rows = Counter[str]()
+    for table, loaded, _exported in IMPORTED.findall(output):
+        rows[table] += int(loaded)
+    cause = find_error_cause(output)
+    warning = _("; warning: {}").format(mask_data_in_error(cause)) if cause else ""
+    return _("{} held {} rows in {} tables{}").format(dump.name, rows.total(), len(rows), warning)
 
 
 def list_left_out_of_import(dump: Path, output: str) -> list[LeftOut]:
     """List the objects and rows that impdp reports as failed in its output."""
     errors = {ExportedStatement(dump, sql): mask_data_in_error(error) for error, sql in NOT_CREATED.findall(output)}
-    errors |= {ExportedStatement(dump, f"INSERT INTO {table}"): "ORA-31693" for table in NOT_LOADED.findall(output)}
+    for code, table in NOT_LOADED.findall(output):
+        errors[ExportedStatement(dump, f'INSERT INTO "{table}"')] = code
+    for table, loaded, exported in IMPORTED.findall(output):
+        if exported and loaded != exported:
+            shortfall = _("only {} of {} rows were loaded").format(loaded, exported)
+            errors[ExportedStatement(dump, f'INSERT INTO "{table}"')] = shortfall
     return list_left_out([statement for statement in errors if statement.verb != "GRANT"], errors)
 
 

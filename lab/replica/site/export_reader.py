@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import codecs
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
@@ -321,6 +321,33 @@ def remap_owner(statements: Sequence[ExportedStatement], exported: str, owner: s
         return QUALIFIED_NAME.sub(remap_name, sql)
 
     return [replace(statement, sql=remap_sql(statement.sql)) for statement in statements]
+
+
+def find_owner_in_code(
+    statements: Sequence[ExportedStatement], owners: Collection[str]
+) -> dict[ExportedStatement, str]:
+    """Return the views and stored code that put an owner before an object of the schema, with one such name."""
+    objects = {statement.subject[1] for statement in statements}
+    names = {}
+    for statement in statements:
+        head = HEAD.match(statement.sql)
+        is_code = STORED_CODE.match(statement.sql) or statement.kind.endswith("VIEW")
+        if not head or not is_code or statement.is_foreign:
+            continue
+        for owner, name in _list_qualified_names(statement.sql[head.end() :]):
+            if owner in owners and name in objects:
+                names[statement] = f"{owner}.{name}"
+                break
+    return names
+
+
+def _list_qualified_names(sql: str) -> Iterator[tuple[str, str]]:
+    """Yield both parts of each `a.b` outside comments. Strings count, because they may be dynamic SQL."""
+    for token in QUALIFIED_NAME.finditer(sql):
+        if token["name"]:
+            yield normalize_name(token["owner"]), normalize_name(token["name"])
+        elif token[0].endswith("'") and not token[0].startswith("--"):
+            yield from _list_qualified_names(token[0].replace("'", " "))
 
 
 def format_notes(notes: Iterable[tuple[ExportedStatement, str]]) -> Iterator[str]:

@@ -21,6 +21,7 @@ from lab.services.emergency.datapump import (
     REPLACE,
     build_import_arguments,
     find_error_cause,
+    find_unexplained_errors,
     matches_dump,
 )
 from lab.services.emergency.settings import EmergencySettings, MainServerSettings
@@ -222,7 +223,7 @@ class LocalDatabase:
     def compare_with_dump(self, dump: Path, schema: str, import_error: str = "") -> dict[str, Any]:
         """Compare the imported tables in `schema` with the dump file, and return the comparison report.
 
-        Raise StepFailed if the data differs. Its message includes `import_error`, the error from `impdp`.
+        Raise StepFailed if the data differs, or if `import_error`, the error from `impdp`, is unexplained.
         """
         arguments = ["lab-dumpcheck", *self._build_import_arguments(dump, schema)]
         output = run_program(
@@ -236,6 +237,8 @@ class LocalDatabase:
             differences = answer.get("different") or ["nothing was compared"]
             difference = str(differences[0]) + (f"; the import reported {import_error}" if import_error else "")
             raise StepFailed("The copy differs from its dump", where=difference)
+        if find_unexplained_errors(import_error):
+            raise StepFailed("The import reported an error", where=import_error)
         return answer
 
     def _build_import_arguments(self, dump: Path, schema: str) -> list[str]:

@@ -46,7 +46,8 @@ def backup(database: str, tmp_path: Path) -> Backup:
     role = {"role": "logical_backup", **{f"logical_backup_{name}": value for name, value in settings.items()}}
     play = [{"hosts": "localhost", "connection": "local", "gather_facts": False, "roles": [role]}]
     (tmp_path / "play.yml").write_text(json.dumps(play))
-    places = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "PYTHONPATH": str(ANSIBLE.parent), "HOME": str(tmp_path)}
+    sources = f"{ANSIBLE.parent}:{ANSIBLE.parent}/lab/standin/src"
+    places = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "PYTHONPATH": sources, "HOME": str(tmp_path)}
     own = {"STANDIN_DSN": database, "ANSIBLE_ROLES_PATH": unguarded("logical_backup", tmp_path)}
     command = [str(Path(sys.executable).with_name("ansible-playbook")), "-i", "localhost,", str(tmp_path / "play.yml")]
 
@@ -98,3 +99,12 @@ def test_a_failed_backup_leaves_no_copy_of_patient_data(backup: Backup, database
     assert done.returncode == 2 and "The backup does not match" in done.stdout
     assert schemas(database) == ["backed"]
     assert not (tmp_path / "secret.par").exists() and not (tmp_path / "kept").exists()
+
+
+@pytest.mark.thorough
+def test_an_unexplained_error_fails_a_backup_whose_rows_match(backup: Backup, tmp_path: Path) -> None:
+    program(tmp_path, "expdp", f'{sys.executable} -m standin.datapump expdp "$@"; echo ORA-39127: lost >&2; exit 5')
+    done = backup()
+    assert done.returncode == 2 and "ORA-39127" in done.stdout and not (tmp_path / "kept").exists()
+    assert "flashback_scn=" in (tmp_path / "export.log").read_text()
+    assert "transform=oid:n" in (tmp_path / "import.log").read_text()

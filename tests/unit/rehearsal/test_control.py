@@ -35,7 +35,9 @@ def lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
         if argv[0] == lab.failing:
             return CompletedCommand(1, "", "ORA-31626: job does not exist")
         lab.facts |= {QUEUE: ""} if argv[0] == "expdp" else {}
-        return CompletedCommand(0, "", "")
+        if lab.failing == f"{argv[0]} in part":
+            return CompletedCommand(5, "", "ORA-01555: snapshot too old")
+        return CompletedCommand(0, "flashback_scn=42\n" if "current_scn" in options.get("stdin", "") else "", "")
 
     def move(*arguments: Any) -> None:
         if lab.failing != "start":
@@ -146,3 +148,9 @@ def test_a_failover_is_proved_only_within_one_measured_restart(procedure: str, r
     run = replace(with_metadata(run, **stored), limits=limits)
     assert (not find_unproved_clauses_with_reasons(PLAN, SAMPLE, run)) is proves
     assert "30 s allowed for a restart" in str(compute_run_verdict(run).caveats)
+
+
+def test_the_jobs_use_an_scn_and_new_oids_and_an_unexplained_error_is_a_problem(lab) -> None:
+    lab.failing = "impdp in part"
+    assert "ORA-01555" in str(prepare(lab).control.problems)
+    assert "flashback_scn=42" in str(lab.exec.mock_calls) and "transform=oid:n" in str(lab.exec.mock_calls)

@@ -58,10 +58,15 @@
       changed_when: true
       failed_when: __db_restore_import.rc not in [0, 5]
 
-    - name: Report Data Pump's warnings; the comparison decides
-      ansible.builtin.debug:
-        msg: "{{ (__db_restore_import.stdout_lines + __db_restore_import.stderr_lines) | select('search', 'ORA-') }}"
-      when: __db_restore_import.rc == 5
+    - name: Check that each of Data Pump's errors is explained
+      ansible.builtin.assert:
+        that: __unexplained | length == 0
+        fail_msg: "Data Pump reported {{ __unexplained | map('regex_search', 'ORA-[0-9]+') | unique | join(', ') }}"
+        success_msg: "Warnings: {{ __errors }}"
+        quiet: "{{ __errors | length == 0 }}"
+      vars:
+        __errors: "{{ (__db_restore_import.stdout_lines + __db_restore_import.stderr_lines) | select('search', 'ORA-[0-9]') }}"
+        __unexplained: "{{ __errors | reject('search', __db_restore_explained) }}"
 
     - name: Compare the import with the dump
       ansible.builtin.command: # the lab's own comparison; prints JSON

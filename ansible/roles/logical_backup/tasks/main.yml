@@ -5,6 +5,14 @@
   register: __logical_backup_counted
   changed_when: false
 
+- name: Read the current SCN, so that the export has all counted rows
+  ansible.builtin.command: # no module queries Oracle
+    argv: [sqlplus, -s, /, as, sysdba]
+    stdin: "SELECT 'flashback_scn=' || current_scn AS argument FROM v$database;\nEXIT"
+  register: __logical_backup_scn
+  changed_when: false
+  failed_when: __logical_backup_scn.stdout is not search('flashback_scn=[0-9]')
+
 - name: Export the schema, and prove that it can be restored
   vars:
     __logical_backup_dump:
@@ -13,8 +21,11 @@
       - "dumpfile={{ logical_backup_dumpfile }}"
       - "parallel={{ logical_backup_parallel }}"
       - "parfile={{ logical_backup_secret }}"
-    __logical_backup_remap: ["remap_schema={{ logical_backup_schema }}:{{ logical_backup_proof_schema }}"]
-    __logical_backup_export: ["schemas={{ logical_backup_schema }}", reuse_dumpfiles=y, flashback_time=systimestamp]
+    __logical_backup_remap: ["remap_schema={{ logical_backup_schema }}:{{ logical_backup_proof_schema }}", "transform=oid:n"]
+    __logical_backup_export:
+      - "schemas={{ logical_backup_schema }}"
+      - reuse_dumpfiles=y
+      - "{{ __logical_backup_scn.stdout | regex_search('flashback_scn=[0-9]+') }}"
     __logical_backup_sealed: "{{ ['encryption=all', 'encryption_mode=password'] if logical_backup_encryption_password else [] }}"
   block:
     - name: Write the encryption password file
@@ -40,12 +51,17 @@
       changed_when: true
       failed_when: __logical_backup_import.rc not in [0, 5]
 
-    - name: Report Data Pump's warnings; the comparison decides
-      ansible.builtin.debug:
-        msg: "{{ (__jobs | map(attribute='stdout_lines') + __jobs | map(attribute='stderr_lines')) | flatten | select('search', 'ORA-') }}"
+    - name: Check that each of Data Pump's errors is explained
+      ansible.builtin.assert:
+        that: __unexplained | length == 0
+        fail_msg: "Data Pump reported {{ __unexplained | map('regex_search', 'ORA-[0-9]+') | unique | join(', ') }}"
+        success_msg: "Warnings: {{ __errors }}"
+        quiet: "{{ __errors | length == 0 }}"
       vars:
         __jobs: "{{ [__logical_backup_exported, __logical_backup_import] }}"
-      when: 5 in [__logical_backup_exported.rc, __logical_backup_import.rc]
+        __lines: "{{ __jobs | map(attribute='stdout_lines') + __jobs | map(attribute='stderr_lines') }}"
+        __errors: "{{ __lines | flatten | select('search', 'ORA-[0-9]') }}"
+        __unexplained: "{{ __errors | reject('search', __logical_backup_explained) }}"
 
     - name: Compare the import with the dump
       ansible.builtin.command: # the lab's own comparison; prints JSON

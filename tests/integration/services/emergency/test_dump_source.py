@@ -64,21 +64,29 @@ def test_free_space_for_the_dump_is_checked(command: Path) -> None:
     ("status", "expdp_output", "good"),
     [
         (0, "", True),
-        (5, 'ORA-39127: unexpected error from call to "SYS"."X"\t\\', True),
+        (5, 'ORA-39173: Encrypted data has been stored unencrypted in "X"\t\\', True),
+        (5, "ORA-39127: unexpected error from call", False),
+        (5, "ORA-39181: Only partial table data may be exported due to fine grain access control", False),
         (5, 'ORA-31693: Table data object "HIS"."DRUGS" failed to load/unload\nORA-01555: snapshot too old', False),
         (1, "ORA-39002: invalid operation\nORA-00439: feature not enabled: Dump File Encryption", False),
         (1, "LRM-00108: invalid positional parameter value 'as'", False),
         (137, "", False),
     ],
 )
-def test_an_export_with_warnings_is_reported_and_counts_unless_it_lacks_rows(
+def test_an_export_with_warnings_is_reported_and_counts_only_if_they_are_explained(
     command: Path, monkeypatch: pytest.MonkeyPatch, status: int, expdp_output: str, good: bool
 ) -> None:
     expdp = command.with_name("expdp")
-    expdp.write_text(f"#!/bin/sh\ncat >&2 <<'END'\n{expdp_output}\nEND\nexit {status}\n")
+    expdp.write_text(f"#!/bin/sh\necho $* >$0.arguments\ncat >&2 <<'END'\n{expdp_output}\nEND\nexit {status}\n")
     expdp.chmod(0o755)
+    sqlplus = command.with_name("sqlplus")
+    sqlplus.write_text("#!/bin/sh\necho flashback_scn=42\n")
+    sqlplus.chmod(0o755)
     monkeypatch.setenv("PATH", str(expdp.parent), prepend=os.pathsep)
     done = run(command, "export", "night.dmp")
     assert done.returncode == (0 if good else 1)
     reported = json.loads(done.stdout)["warning"] if good else done.stderr.decode().splitlines()[-1]
     assert bool(reported) == bool(status) and all(line[:9] in reported for line in expdp_output.splitlines())
+    assert "flashback_scn=42" in expdp.with_suffix(".arguments").read_text().split()
+    sqlplus.write_text("#!/bin/sh\necho ORA-01034: ORACLE not available\n")
+    assert b"ORA-01034" in run(command, "export", "night.dmp").stderr

@@ -5,10 +5,14 @@ from __future__ import annotations
 import re
 import shlex
 from pathlib import Path
+from unittest.mock import MagicMock
 
 import pytest
 
+from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE, PROJECT
+from lab.replica.images.engines.oracle import IMAGE_SOURCE
+from lab.services.emergency import commands, datapump
 from lab.services.emergency.commands import run_program
 from lab.services.emergency.datapump import COMPLETED_STATUSES, find_error_cause
 from standin.datapump.messages import JobFailed
@@ -45,8 +49,7 @@ def test_the_runbooks_lines_work_as_typed_also_through_ssh() -> None:
     runbooks = "".join(path.read_text() for path in (PROJECT / "docs" / "runbooks").rglob("*.md"))
     lines = re.findall(r"^(?:ssh .*|docker .*)?\bexpdp .*", runbooks, re.MULTILINE)  # bare in a here-document
     assert len(lines) == runbooks.count("userid=") > 0
-    commands = map(shlex.split, lines)
-    for words in commands:
+    for words in map(shlex.split, lines):
         there = shlex.split(" ".join(words)) if words[0] == "ssh" else words
         assert parse(there[there.index("expdp") + 1 :], "x.log").userid == "/ as sysdba"
 
@@ -65,3 +68,30 @@ def test_the_cause_is_found_on_standard_error_behind_its_preamble() -> None:
         == "ORA-01653: no room"
     )
     assert find_error_cause("ORA-31684: USER exists\nJob completed with 1 error(s)") == ""
+
+
+def test_a_copy_gets_new_oids_and_the_standin_refuses_other_transforms() -> None:
+    arguments = datapump.build_import_arguments("a.dmp", "HIS", "COPY", "/dev/null")
+    assert "transform=oid:n" in arguments and parse(arguments, "x.log").remap
+    for word in ("transform=storage:n", "flashback_scn=now"):
+        with pytest.raises(JobFailed):
+            parse([word, *arguments], "x.log")
+
+
+@pytest.mark.parametrize(
+    "error",
+    ["ORA-00600: internal error", 'ORA-39083: Object type REF_CONSTRAINT:"A"."F" failed', "ORA-31693: T failed"],
+)
+def test_an_unexplained_error_rejects_a_copy_with_equal_rows(monkeypatch: pytest.MonkeyPatch, error: str) -> None:
+    monkeypatch.setattr(commands, "run_program", MagicMock(return_value='{"checksums_equal": true}'))
+    database = commands.LocalDatabase(MagicMock(), MagicMock())
+    warnings = "ORA-39083: Object type OBJECT_GRANT failed\nORA-01917: user or role 'LIS' does not exist\n"
+    assert database.compare_with_dump(Path("a.dmp"), "COPY", find_error_cause(warnings))
+    with pytest.raises(StepFailed, match=error[:9]):
+        database.compare_with_dump(Path("a.dmp"), "COPY", find_error_cause(warnings + error))
+
+
+def test_roles_and_scripts_explain_the_same_errors() -> None:
+    roles = ("logical_backup/vars/main.yml", "db_restore/vars/main.yml", "dump_source/files/lab-dump-source")
+    for path in (IMAGE_SOURCE / "bin/lab-dumpcheck", *(ANSIBLE / "roles" / name for name in roles)):
+        assert f'"{datapump.EXPLAINED.pattern}"' in path.read_text(), path

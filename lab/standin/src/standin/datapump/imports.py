@@ -80,7 +80,7 @@ class Import:
 
     def _refuse_export_only(self) -> None:
         """Parameters that Data Pump has for both tools and this one cannot do are no silent wishes."""
-        given = {"QUERY": self._parameters.query, "FLASHBACK_TIME": self._parameters.flashback}
+        given = {"QUERY": self._parameters.query, "FLASHBACK_SCN or FLASHBACK_TIME": self._parameters.flashback}
         given["COMPRESSION"] = self._parameters.compress
         for name, value in given.items():
             if value:

@@ -20,14 +20,15 @@ KEYS = (
     "table_exists_action", "reuse_dumpfiles", "content", "parfile", "remap_schema", "exclude", "include", "query",
     "tables", "job_name", "metrics", "logtime", "compression", "version", "encryption", "encryption_algorithm",
     "encryption_mode", "encryption_password", "estimate", "estimate_only", "help", "cluster",
+    "flashback_scn", "transform",
 )
 # Oracle's, refused by name.
 REFUSED = (
     "abort_step", "access_method", "attach", "compression_algorithm", "data_options", "encryption_pwd_prompt",
     "filesize",
-    "flashback_scn", "keep_master", "network_link", "partition_options", "remap_data", "remap_datafile", "remap_table",
+    "keep_master", "network_link", "partition_options", "remap_data", "remap_datafile", "remap_table",
     "remap_tablespace", "sample", "service_name", "skip_unusable_indexes", "source_edition", "sqlfile", "status",
-    "streams_configuration", "tablespaces", "target_edition", "transform", "transport_datafiles",
+    "streams_configuration", "tablespaces", "target_edition", "transport_datafiles",
     "transport_full_check",
     "transport_tablespaces", "transportable", "views_as_tables",
 )
@@ -42,6 +43,7 @@ CHOICES = {
     "encryption_algorithm": tuple(ALGORITHMS),
     "encryption_mode": ("password",),
     "estimate": ("blocks",),
+    "transform": ("oid:n",),  # types have no OID here
 }
 MAX_PARALLEL = 16
 
@@ -50,7 +52,7 @@ MAX_PARALLEL = 16
 class Parameters:
     """One job. encryption_password: of the dump, "" where it is plain. remap: source schema -> target; query: table
     (upper case, "" for all) -> WHERE clause; metrics: times in the log; compress: the data; flashback: FLASHBACK_TIME
-    was given; estimate_only: no dump is written; help: nothing is done."""
+    or FLASHBACK_SCN was given; estimate_only: no dump is written; help: nothing is done."""
 
     userid: str = ""
     schemas: tuple[str, ...] = ()
@@ -138,6 +140,7 @@ def _parameters(values: dict[str, list[str]], default_log: str, directory: Calla
     _choice("estimate", one("estimate", "blocks"))
     _yes("cluster", one("cluster", "y"))
     _moment(one("flashback_time"))
+    _check_scn_and_transforms(values)
     password = _encryption(one("encryption"), one("encryption_mode", "password"), one("encryption_password"))
     qualified = tuple(name.rpartition(".")[0] for name in listed("tables") if "." in name)
     if len(set(qualified)) > 1 or (qualified and listed("schemas") not in ((), qualified[:1])):
@@ -162,7 +165,7 @@ def _parameters(values: dict[str, list[str]], default_log: str, directory: Calla
         metrics=_yes("metrics", one("metrics", "n")),
         logtime=_choice("logtime", one("logtime", "none")),
         compress=_choice("compression", one("compression", "none")) in ("data_only", "all"),
-        flashback="flashback_time" in values,
+        flashback="flashback_time" in values or "flashback_scn" in values,
         encryption_password=password,
         estimate_only=_yes("estimate_only", one("estimate_only", "n")),
         help=_yes("help", one("help", "n")),
@@ -239,6 +242,15 @@ def _query(item: str) -> tuple[str, str]:
     if not match:
         raise _bad("query", item)
     return (match[1] or "").upper().rpartition(".")[2], match[2]
+
+
+def _check_scn_and_transforms(values: dict[str, list[str]]) -> None:
+    """Refuse bad values. Good ones change nothing: with any SCN, the export is as of its own beginning."""
+    for scn in values.get("flashback_scn", []):
+        if not scn.isdecimal() or "flashback_time" in values:
+            raise _bad("flashback_scn", scn)
+    for transform in values.get("transform", []):
+        _choice("transform", transform)
 
 
 def _moment(value: str) -> None:

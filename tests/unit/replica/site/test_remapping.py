@@ -1,0 +1,64 @@
+"""What Oracle's Data Pump leaves out of a site's schema, or leaves unchanged, is named."""
+
+from pathlib import Path
+from unittest.mock import MagicMock
+
+import pytest
+
+from lab.cli import main
+from lab.core.errors import StepFailed
+from lab.replica.docker.execution import CompletedCommand
+from lab.replica.site import dump
+from tests.unit.replica.site.test_files import make_site
+
+REJECTED_ROW = """ORA-02374: conversion error loading table "A"."T"
+ORA-12899: value too large for column NAME (actual: 9, maximum: 8)
+
+ORA-02372: data for row: NAME : 'Zhang Wei'
+"""
+SKIPPED_TABLE = 'ORA-31693: Table data object "A"."T" failed to load/unload\nORA-01653: unable to extend table\n'
+CODE = """
+CREATE TABLE staff.beds (id NUMBER);
+CREATE VIEW qualified AS SELECT id FROM "STAFF" . beds;
+CREATE VIEW staff.plain AS SELECT staff.id /* staff.beds */ FROM beds staff;
+CREATE PROCEDURE dynamic AS BEGIN EXECUTE IMMEDIATE 'DELETE FROM staff.beds'; END;
+/
+CREATE TRIGGER staff.on_beds BEFORE INSERT ON staff.beds FOR EACH ROW BEGIN NULL; END;
+/
+"""
+
+
+def import_with_log(monkeypatch: pytest.MonkeyPatch, log: str) -> tuple[str, list[str]]:
+    run = MagicMock(return_value=CompletedCommand(5, "", log))
+    monkeypatch.setenv(dump.PASSWORD, "secret")
+    monkeypatch.setattr(dump, "run_in_container", run)
+    monkeypatch.setattr(dump, "_upload_dump", MagicMock())
+    (summary,), left_out = dump.import_dump(MagicMock(), Path("a.dmp"), "oracle-xe", "HIS", "A")
+    return summary, [item.title for item in left_out]
+
+
+@pytest.mark.parametrize(
+    ("log", "left_out"),
+    [
+        ('. . imported "A"."T"   5.1 KB   40 out of 100 rows', ["INSERT T"]),
+        (f'{REJECTED_ROW}. . imported "A"."T"   5.1 KB   40 out of 41 rows', ["INSERT T"]),
+        (f'{SKIPPED_TABLE}. . imported "A"."U"   5.1 KB   40 rows', ["INSERT T"]),
+        ('. . imported "A$"."T":"P1"   5 KB   30 rows\n. . imported "A$"."T":"P2"   5 KB   10 rows', []),
+    ],
+)
+def test_only_loaded_rows_count(monkeypatch: pytest.MonkeyPatch, log: str, left_out: list[str]) -> None:
+    summary, titles = import_with_log(monkeypatch, log)
+    assert "40 rows in 1 tables" in summary and "Zhang" not in summary and titles == left_out
+
+
+@pytest.mark.parametrize("before", ["", SKIPPED_TABLE])
+@pytest.mark.parametrize("error", ['ORA-39151: Table "A"."U" exists', "ORA-39083: Object type TYPE failed"])
+def test_an_unexplained_error_fails_the_import(monkeypatch: pytest.MonkeyPatch, before: str, error: str) -> None:
+    with pytest.raises(StepFailed, match=error[:9]):
+        import_with_log(monkeypatch, before + error)
+
+
+def test_the_check_names_code_that_names_its_owner(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert main(["site", "check", str(make_site(tmp_path, {"schema/a.sql": CODE}))]) == 0
+    warnings = [line for line in capsys.readouterr().out.splitlines() if "REMAP_SCHEMA" in line]
+    assert [line.split()[3] for line in warnings] == ["QUALIFIED", "DYNAMIC", "ON_BEDS"]
