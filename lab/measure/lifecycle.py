@@ -19,6 +19,7 @@ import oracledb
 from filelock import FileLock, Timeout
 
 from lab.core.errors import BadInput, LabBusy
+from lab.core.ownership import make_folder, without_links
 from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.core.wait import deliberate_sleep
 from lab.measure import statements
@@ -290,12 +291,15 @@ def lock_unfinished_run(path: Path) -> Iterator[MeasurementMetadata]:
         raise BadInput(
             _("Not an unfinished measurement"), where=str(path), todo=_("`lab report --list` lists the runs")
         )
+    lock_file = path / "logs" / "running.lock"
+    make_folder(lock_file.parent)
+    open(lock_file, "ab", opener=without_links).close()  # FileLock would empty a linked file
     try:
-        lock = FileLock(path / "logs" / "running.lock").acquire(blocking=False)
+        lock = FileLock(lock_file).acquire(blocking=False)
     except Timeout:
         raise LabBusy(_("This measurement still runs"), where=str(path), todo=_("End it with Ctrl-C")) from None
     with lock:
-        (path / "history.jsonl").touch()
+        open(path / "history.jsonl", "ab", opener=without_links).close()
         if (seal := verify_run_signature(path)).changes:
             raise BadInput(seal.status_line(), where=str(path))
         yield run

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from lab.core.errors import LabError
+from lab.core.ownership import replace_file
 from lab.rehearsal.record import RunTimelineWriter
 from lab.replica.provision import Lab
 from lab.results.details import HostDetail, NodeFailoverDetail, ResourceDetail
@@ -67,7 +68,7 @@ def record_cluster_events(
         text = lab.exec(log_host, command, timeout=20, check=False).stdout
     except LabError:
         return
-    (record.folder.log_folder / f"cluster-{log_host}.log").write_text(text)
+    replace_file(record.folder.log_folder / f"cluster-{log_host}.log", text.encode())
     recorded: set[str] = set()
     for event in parse_cluster_log(text.splitlines()):
         time, kind = record.unix_time_to_run_seconds(event.time), event.kind

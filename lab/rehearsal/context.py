@@ -455,7 +455,7 @@ class RunContext:
         definition = read_emergency_plan().procedure(procedure)
         actions = self.list_staff_actions(definition, steps)
         folder = self.record.folder.path
-        request_folder = Path(tempfile.mkdtemp(prefix=f"desk-{definition.id}-", dir=folder))
+        requests = tempfile.TemporaryDirectory(prefix="desk-")  # not in runs/, where Ansible would follow links
 
         def work(request: dict[str, Any]) -> str:
             clause = str(request["clause"])
@@ -468,10 +468,11 @@ class RunContext:
 
         on_backup = self._prepare_backup_audit(definition)
         self.begin_disturbance()
-        places = {"human_step_desk": str(request_folder), "evidence_directory": str(folder)}
+        places = {"human_step_desk": requests.name, "evidence_directory": str(folder)}
         variables = {"failed_server": self._failed_server(), **places, **self.variables}
         with (
-            ManualStepResponder(request_folder, work) as people,
+            requests,
+            ManualStepResponder(Path(requests.name), work) as people,
             closing(PlaybookStepRecorder(self.record, definition, people, on_backup, repetition)) as watch,
         ):
             play_tags, name = tags or playbook_tags_of_non_excluded_steps(definition), f"{folder.name}-{definition.id}"

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import LabError
+from lab.core.ownership import replace_file, without_links
 from lab.core.text import Say, _
 from lab.core.topology import Topology
 from lab.plan.areas import HospitalArea
@@ -88,7 +89,7 @@ def run_and_evaluate_rehearsal(
             problem = error
             _save_test_error_in_run_folder(folder, error, say)
     _store_comparison_with_plan(lab, scenario, folder)
-    folder.ledger_path.touch()
+    open(folder.ledger_path, "ab", opener=without_links).close()
     verdict = compute_run_verdict(load_run_data(folder.path))
     folder.save_verdict_and_sign(verdict)
     if reason := folder.run.unsealed:
@@ -209,7 +210,7 @@ def _save_test_error_in_run_folder(folder: RunFolderWriter, error: BaseException
         folder.update_run_json(lambda run: replace(run, problem=error.format_one_line()))
         say(error.format_one_line())
         return
-    (folder.log_folder / "traceback.txt").write_text(traceback.format_exc(), encoding="utf-8")
+    replace_file(folder.log_folder / "traceback.txt", traceback.format_exc().encode())
     if isinstance(error, AssertionError | pytest.fail.Exception):
         frames = traceback.extract_tb(error.__traceback__)
         location = next(

@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from lab.core.errors import RunDataIncomplete
+from lab.core.ownership import without_links
 from lab.core.text import _
 
 END, CHAIN = "end", "chain"
@@ -86,7 +87,9 @@ class LedgerFileWriter:
     """
 
     def __init__(self, path: Path) -> None:
-        self._file: TextIO = path.open("a", encoding="utf-8", newline="\n", buffering=1)
+        self._file: TextIO = open(  # noqa: SIM115
+            path, "a", encoding="utf-8", newline="\n", buffering=1, opener=without_links
+        )
         self._written, self._link, self._lock = 0, secrets.token_hex(3), threading.Lock()
 
     def append(self, record: LedgerRecord) -> None:

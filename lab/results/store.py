@@ -13,10 +13,18 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput, RunDataIncomplete
-from lab.core.ownership import give_to_sudo_user
+from lab.core.ownership import (
+    give_to_sudo_user,
+    hand_over_folder,
+    keep_until_handed_over,
+    make_folder,
+    open_folder,
+    open_kept_folder,
+    replace_file,
+    without_links,
+)
 from lab.core.settings import runs_root_folder
 from lab.core.text import _, translations
-from lab.core.wait import deliberate_sleep
 from lab.results.metadata import RunMetadata, parse_metadata, parse_valid_metadata
 from lab.results.run_data import NodeStateSample, hash_run_data
 from lab.results.seal.runs import RunSignatureCheckResult, sign_run_files, verify_run_signature
@@ -26,7 +34,7 @@ from lab.results.verdict import Verdict, verdict_from_dict
 
 # 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies; 5: new primaries; 6: used_by
 SCHEMA = 6
-SCAN_S = 0.3
+LATEST = "latest"  # a link to the newest run; an upload or a copy may have made it a folder
 FINISHED = "finished"
 RUNNING = "running"
 REAL = "real"  # the folder in runs/ for `lab measure`, where nothing looks for a rehearsal
@@ -72,7 +80,7 @@ class RunFolderWriter:
 
     def append_node_sample(self, sample: NodeStateSample) -> None:
         """Append to samples.jsonl one observation of which nodes have the database open."""
-        with (self.path / "samples.jsonl").open("a", encoding="utf-8") as file:
+        with open(self.path / "samples.jsonl", "a", encoding="utf-8", opener=without_links) as file:
             file.write(json.dumps(asdict(sample)) + "\n")
 
     def write_final_rows(self, tables: Mapping[str, Sequence[Mapping[str, Any]]]) -> None:
@@ -93,7 +101,8 @@ class RunFolderWriter:
         except (BadInput, OSError) as error:
             reason = str(error)
             self.update_run_json(lambda run: replace(run, signer="", unsealed=reason))
-        for link in (self.path.parent / "latest", self.path.parent.parent / "latest"):
+        hand_over_folder(self.path)
+        for link in (self.path.parent / LATEST, self.path.parent.parent / LATEST):
             with contextlib.suppress(OSError):  # on Windows, only administrators may make links
                 _replace_symlink(link, self.path)
 
@@ -114,7 +123,8 @@ class RunFolderWriter:
         self.run = replace(self.run, signer=fingerprint(key.public_key()))
         self._add_digests()
         text = json.dumps(self.run.to_json(), ensure_ascii=False, indent=1, default=str) + "\n"
-        sign_run_files(self.path, key, text)
+        with open_kept_folder(self.path) as folder:
+            sign_run_files(folder, key, text)
         write_atomically(self.path / "run.json", text)
 
     def write_json(self, name: str, value: Any, indent: int | None = 1) -> None:
@@ -149,7 +159,7 @@ def create_run_folder(run: RunMetadata, runs_folder: Path | None = None) -> RunF
     folder = RunFolderWriter(
         create_dated_folder((runs_folder or ensure_private_runs_folder()) / run.procedure, started), run
     )
-    folder.log_folder.mkdir()
+    make_folder(folder.log_folder)
     start_time = started.isoformat(timespec="seconds")
     folder.update_run_json(lambda run: replace(run, schema=SCHEMA, state=RUNNING, started=start_time))
     return folder
@@ -162,19 +172,18 @@ def ensure_private_runs_folder() -> Path:
     shared folder such as /tmp, the permissions of that folder are not changed.
     """
     root = runs_root_folder()
-    root.mkdir(parents=True, exist_ok=True, mode=0o700)
-    if root.name == "runs" or not any(root.iterdir()):
-        with contextlib.suppress(PermissionError):  # another user's
-            root.chmod(0o700)
-        give_to_sudo_user(root)
+    with open_folder(root, create=True) as opened:
+        if root.name == "runs" or not any(opened.iterdir()):
+            with contextlib.suppress(PermissionError):  # another user's
+                opened.chmod(0o700)
+            give_to_sudo_user(opened)
     return root
 
 
 def write_suite_file(name: str, text: str) -> Path:
     """Write a file beside the stored runs, and return its path. It is private even if that folder is shared."""
     path = ensure_private_runs_folder() / name
-    write_atomically(path, text, 0o600)
-    give_to_sudo_user(path)
+    replace_file(path, text.encode(), 0o600, hand_over=True)
     return path
 
 
@@ -204,13 +213,17 @@ def find_run(name: str | None) -> Path:
     # Measurements may come from Windows, and then have no link `latest`.
     measurements = sorted((file.parent for file in (root / REAL).glob("*/2*/verdict.json")), reverse=True)
     if name:
-        candidates = [Path(name), root / name, root / name / "latest", root / REAL / name]
+        candidates = [Path(name), root / name, root / name / LATEST, root / REAL / name]
         candidates += [path for path in measurements if path.parent.name == name]
     else:
-        candidates = sorted([root / "latest", *measurements], key=lambda path: path.resolve().name, reverse=True)
+        candidates = sorted([root / LATEST, *measurements], key=lambda path: path.resolve().name, reverse=True)
     for path in candidates:
         if (path / "run.json").is_file():
-            return path.resolve()
+            target = path.resolve()
+            if path.absolute().is_relative_to(root.absolute()) and not target.is_relative_to(root.resolve()):
+                with open_folder(path) as opened:  # root may not follow every link that leads out of runs/
+                    return opened.resolve()
+            return target
     message = _("No stored run {!r}").format(name) if name else _("No stored run")
     raise BadInput(message, where=str(root), todo=_("Name a folder below runs/, or rehearse first"))
 
@@ -248,19 +261,16 @@ def replace_verdict(path: Path, verdict: Verdict) -> None:
 
 def write_atomically(path: Path, text: str, mode: int = 0o666) -> None:
     """Replace a file at once: a reader sees the old text or the new one, never half of it."""
-    part = path.with_name(f".{path.name}.{os.getpid()}.part")  # two labs may write the same file
-    part.touch(mode)
-    part.write_bytes(text.encode())  # Windows must not change the line ends of what is signed
-    try:
-        os.replace(part, path)
-    except PermissionError:  # on Windows, a virus scanner keeps a new file open for a moment
-        deliberate_sleep(SCAN_S)
-        os.replace(part, path)
+    replace_file(path, text.encode(), mode)  # Windows must not change the line ends of what is signed
 
 
 def read_stored_run(path: Path) -> StoredRun | None:
-    """Read the run in this folder and verify its seal. Return None for a symlink or a folder without a run."""
-    if path.is_symlink() or not (path / "run.json").is_file():
+    """Read the run in this folder and verify its seal. Return None for `latest` or a folder without a run."""
+    if path.is_symlink() or path.name == LATEST:
+        return None
+    if path.is_dir() and not os.access(path, os.X_OK):  # root has not finished this run
+        return StoredRun(path, RunMetadata(procedure=path.parent.name), None)
+    if not (path / "run.json").is_file():
         return None
     sealed = verify_run_signature(path, quick=True)
     try:
@@ -277,25 +287,23 @@ def read_stored_run(path: Path) -> StoredRun | None:
 
 
 def create_dated_folder(parent: Path, started: datetime) -> Path:
-    """Create a private folder named after this UTC time."""
-    with contextlib.suppress(FileExistsError):
-        parent.mkdir(parents=True)
-        give_to_sudo_user(parent)
+    """Create a private folder named after this UTC time. The user who called sudo gets it only when it is complete."""
     stem = started.strftime("%Y%m%dT%H%M%SZ")
     for number in range(1, 1000):
         path = parent / (stem if number == 1 else f"{stem}-{number}")
-        with contextlib.suppress(FileExistsError):
-            path.mkdir(mode=0o700)
-            give_to_sudo_user(path)
+        with open_folder(parent, create=True) as opened, contextlib.suppress(FileExistsError):
+            (opened / path.name).mkdir(mode=0o700)
+            keep_until_handed_over(path)
             return path
     raise BadInput(_("No free name is left for the run's folder"), where=str(parent))
 
 
-def _replace_symlink(previous_hash: Path, target: Path) -> None:
-    part = previous_hash.with_name(f".{previous_hash.name}.part")
-    part.unlink(missing_ok=True)
-    part.symlink_to(os.path.relpath(target, previous_hash.parent))
-    os.replace(part, previous_hash)
+def _replace_symlink(link: Path, target: Path) -> None:
+    with open_folder(link.parent) as folder:
+        part = folder / f".{link.name}.part"
+        part.unlink(missing_ok=True)
+        part.symlink_to(os.path.relpath(target, link.parent))
+        os.replace(part, folder / link.name)
 
 
 def _now() -> datetime:

@@ -8,6 +8,8 @@ import uuid
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from threading import Thread
 from typing import Any
 
@@ -176,9 +178,9 @@ class Mishaps:
                 return "already declared"
             raise StepFailed(_("Stopped on purpose: the repeated run need go no further"))
 
-        before, folder = self._opened(), self.context.record.folder.path / "desk-again"
-        with ManualStepResponder(folder, work):
-            extra = {"human_step_desk": str(folder), **self.context.variables}
+        before = self._opened()
+        with TemporaryDirectory(prefix="desk-") as folder, ManualStepResponder(Path(folder), work):
+            extra = {"human_step_desk": folder, **self.context.variables}
             log = f"{self.context.record.folder.path.name}-again"
             result = run_playbook(
                 self.context.lab, read_emergency_plan().procedure(PROCEDURE).playbook, extra, check=False, log_name=log

@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import StepFailed
+from lab.core.ownership import without_links
 from lab.core.settings import LabSettings, state_root_folder
 from lab.core.text import COLON, Say, Text, _
 from lab.rehearsal.runner import RunResult
@@ -47,7 +48,7 @@ class ComparedGitCheckout:
     def __post_init__(self) -> None:
         sources = f"{self.folder}:{self.folder}/lab/standin/src"
         places = {"PYTHONPATH": sources, "LAB_STATE": str(state_root_folder()), "LAB_RUNS": str(self.runs)}
-        with self.log.open("w") as log:
+        with open(self.log, "w", opener=without_links) as log:
             self._process = subprocess.Popen(
                 [sys.executable, "-P", PERFORMER],
                 stdin=subprocess.PIPE,

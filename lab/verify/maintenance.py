@@ -34,7 +34,7 @@ def simulate_staff_who_move_clients(context: RunContext, renamed: Mapping[str, s
     `renamed` maps the playbook's own names for servers to the replica's.
     """
     with (
-        TemporaryDirectory(prefix="desk-", dir=context.record.folder.path) as folder,
+        TemporaryDirectory(prefix="desk-") as folder,
         ManualStepResponder(Path(folder), partial(_move_clients, context, renamed)),
     ):
         yield {"human_step_desk": folder}

@@ -15,7 +15,6 @@ from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
-from lab.core.ownership import give_to_sudo_user
 from lab.core.settings import make_state_folder
 from lab.core.text import NEWLINE, Say, _
 from lab.replica.docker import cleanup, preflight
@@ -61,7 +60,6 @@ def command(options: Options, quick: bool, bug_report: bool) -> int:
     if bug_report:
         path = ensure_private_runs_folder() / f"bug-report-{datetime.now():%Y%m%d-%H%M%S}.zip"
         write_bug_report(path, lab.topology, wanted.command_by_database_action["log"])
-        give_to_sudo_user(path)
         line = _("The logs are in {}. Read them before you send them")
         options.print_json_or_text({"path": str(path)}, line.format(path))
         return 0

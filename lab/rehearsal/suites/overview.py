@@ -41,7 +41,7 @@ from lab.results.report.trend import (
 from lab.results.run_data import load_run_data
 from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import SEAL_DISCLAIMER
-from lab.results.store import FINISHED, StoredRun, read_stored_run, write_suite_file
+from lab.results.store import FINISHED, LATEST, StoredRun, read_stored_run, write_suite_file
 from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Outcome, worst_outcome
 
@@ -170,7 +170,7 @@ def _group_stored_runs() -> RunsByRehearsal:
     runs, groups = [], defaultdict[tuple[str, ...], list[StoredRun]](list)
     for file in runs_root_folder().glob("*/[!.]*/run.json"):
         with suppress(OSError):
-            if not file.parent.is_symlink():
+            if not file.parent.is_symlink() and file.parent.name != LATEST:
                 values = parse_json_object(file.read_bytes())
                 metadata = parse_valid_metadata(values) if values else _describe_unreadable_run(file.parent)
                 runs.append(StoredRun(file.parent, metadata, None))

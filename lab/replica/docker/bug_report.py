@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import json
 import platform
 import zipfile
@@ -11,6 +12,7 @@ from datetime import datetime
 from pathlib import Path
 
 from lab.core.errors import LabError
+from lab.core.ownership import make_folder, read_file, replace_file
 from lab.core.privacy import list_secret_values, mask_secrets
 from lab.core.settings import runs_root_folder
 from lab.core.topology import Topology
@@ -36,11 +38,12 @@ def write_bug_report(path: Path, topology: Topology, db_log_command: str) -> Non
         BadInput: The lab's secrets cannot be read, so they could not be masked.
     """
     logs = _without_secrets(topology, _collect_logs(topology, db_log_command))
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.touch(mode=0o600, exist_ok=False)
-    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, text in logs.items():
             archive.writestr(name, text)
+    make_folder(path.parent)
+    replace_file(path, content.getvalue(), 0o600, hand_over=True)
 
 
 def keep_server_logs(topology: Topology, db_log_command: str) -> None:
@@ -65,12 +68,19 @@ def _collect_logs(topology: Topology, db_log_command: str) -> Iterator[tuple[str
         ("runs", runs_root_folder(), SUITE_FILES + RUN_FILES),
     ):
         for path in (path for pattern in patterns for path in root.glob(pattern) if path.is_file()):
-            yield f"{folder}/{path.relative_to(root)}", path.read_text(errors="replace")
+            yield f"{folder}/{path.relative_to(root)}", _read_log(path)
     for path in runs_root_folder().glob("*/2*/state.json"):
         with suppress(OSError, ValueError, LookupError, TypeError):  # a damaged run
-            servers = json.loads(path.read_bytes())["servers"]  # the rest has the tables' rows
+            servers = json.loads(_read_log(path))["servers"]  # the rest has the tables' rows
             yield f"runs/{path.relative_to(runs_root_folder())}", json.dumps({"servers": servers}, indent=1)
     yield from _read_server_logs(topology, db_log_command)
+
+
+def _read_log(path: Path) -> str:
+    try:
+        return read_file(path).decode(errors="replace")
+    except (LabError, OSError) as error:
+        return f"not read: {error}"
 
 
 def _read_server_logs(topology: Topology, db_log_command: str) -> Iterator[tuple[str, str]]:

@@ -12,6 +12,7 @@ from pathlib import Path
 from docker.errors import DockerException
 
 from lab.core.errors import LabError, ServiceFailedPermanently, TimedOut
+from lab.core.ownership import make_folder, replace_file
 from lab.core.privacy import mask_id_numbers_phones_emails, mask_secrets
 from lab.core.text import _
 from lab.core.wait import wait_until
@@ -101,11 +102,11 @@ def keep_application_logs(lab: LabAccessForFaults, folder: Path) -> Iterator[Non
     try:
         yield
     finally:
-        folder.mkdir(exist_ok=True)
+        make_folder(folder)
         for server in servers:
             if log := _read_log(lab, server):
                 text = _decode_and_mask(lab, log.removeprefix(earlier[server]))
-                (folder / f"{server}.log").write_text(text, encoding="utf-8")
+                replace_file(folder / f"{server}.log", text.encode())
 
 
 def _read_log(lab: LabAccessForFaults, server: str) -> bytes:

@@ -14,6 +14,7 @@ from pathlib import Path
 from types import TracebackType
 
 from lab.core.errors import StepFailed
+from lab.core.ownership import without_links
 from lab.core.settings import PROJECT
 from lab.core.text import _
 from lab.replica.workload.config import (
@@ -57,7 +58,7 @@ class WorkloadProcess:
 
     def __enter__(self) -> WorkloadProcess:
         self.used = {name: name for name in self.config.servers}
-        with self.log.open("ab") as log:
+        with open(self.log, "ab", opener=without_links) as log:
             self._process = subprocess.Popen(
                 [sys.executable, "-X", "faulthandler", "-m", self.module],
                 stdin=subprocess.PIPE,

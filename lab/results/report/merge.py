@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import shutil
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
 from lab.core.errors import BadInput, RunDataIncomplete
+from lab.core.ownership import copy_folder
 from lab.core.text import _
 from lab.results.metadata import GitState
 from lab.results.report.page import write_report
@@ -64,10 +64,7 @@ def _copy_run_unless_tampered(run: StoredRun) -> StoredRun:
         number += 1
         destination = destination.with_name(f"{run.path.name}-{number}")
     if not destination.exists():
-        part = destination.with_name(f".{destination.name}.part")
-        shutil.rmtree(part, ignore_errors=True)
-        shutil.copytree(run.path, part, symlinks=True, ignore=shutil.ignore_patterns("report.html", ".*"))
-        part.rename(destination)
+        copy_folder(run.path, destination, skipped=("report.html", ".*"))
         with suppress(RunDataIncomplete):
             write_report(destination)
     return replace(run, path=destination)

@@ -10,7 +10,6 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.core.errors import RunDataIncomplete
-from lab.core.ownership import give_to_sudo_user
 from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
@@ -69,7 +68,6 @@ def write_report(directory: Path, run_data: RunData | None = None) -> Path:
     path = directory / "report.html"
     run_data = run_data or load_run_data(directory)
     write_atomically(path, render_report_html(run_data, verdict, trend=_build_run_trend(directory)))
-    give_to_sudo_user(path)
     return path
 
 

@@ -15,6 +15,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey,
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, load_ssh_private_key
 
 from lab.core.errors import BadInput
+from lab.core.ownership import replace_file
 from lab.core.settings import make_state_folder, state_root_folder
 from lab.core.text import _
 
@@ -63,8 +64,9 @@ def write_file_and_signature(path: Path, content: bytes, key: Key) -> None:
     """Write `content` to `path`, and write its SSH signature to the same path with `.sig` appended."""
     blob = _encode_ssh_signature(key.public_key().public_bytes_raw(), key.sign(_build_message_to_sign(content)))
     lines = textwrap.fill(base64.b64encode(blob).decode(), 70)
-    Path(f"{path}.sig").write_bytes(f"-----BEGIN SSH SIGNATURE-----\n{lines}\n-----END SSH SIGNATURE-----\n".encode())
-    path.write_bytes(content)
+    signature = f"-----BEGIN SSH SIGNATURE-----\n{lines}\n-----END SSH SIGNATURE-----\n"
+    replace_file(Path(f"{path}.sig"), signature.encode())
+    replace_file(path, content)
 
 
 def verified_signer_fingerprint(path: Path) -> str:

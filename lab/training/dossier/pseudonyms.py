@@ -9,12 +9,12 @@ import hmac
 import json
 import re
 import secrets
-import shutil
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
 from lab.core.errors import RunDataIncomplete
+from lab.core.ownership import read_file
 from lab.core.privacy import extract_error_codes, mask_id_numbers_phones_emails, mask_secrets
 from lab.core.text import SEMICOLON, _
 from lab.results.checkers.judge import compute_run_verdict
@@ -177,9 +177,9 @@ def _copy_run_files_pseudonymised(source: Path, destination: Path, pseudonymiser
     }
     for name in (name for name in (*whole, *cleaned) if (source / name).exists()):
         if name in whole:
-            shutil.copyfile(source / name, destination / whole[name])
+            (destination / whole[name]).write_bytes(read_file(source / name))
         else:
-            _write_json(destination / name, cleaned[name](json.loads((source / name).read_bytes())))
+            _write_json(destination / name, cleaned[name](json.loads(read_file(source / name))))
 
 
 def _pseudonymise_drill_record(record: dict[str, Any], pseudonymiser: PersonalDataPseudonymiser) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from xml.etree.ElementTree import Element, ElementTree, SubElement
 
 from lab.core.errors import BadInput
 from lab.core.installation import require_papers_extra
-from lab.core.ownership import give_to_sudo_user
+from lab.core.ownership import copy_folder
 from lab.core.text import Say, _, reader_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.letterhead import hospital_name, read_letterhead
@@ -85,17 +85,15 @@ def write_signed_audit_documents(
 
 @contextmanager
 def new_dossier_folder(output_folder: Path) -> Iterator[Path]:
-    """Yield a temporary folder; then sign it, and rename it to `output_folder`. Raises BadInput if that has files."""
+    """Yield a temporary folder; then sign it, and copy it to `output_folder`. Raises BadInput if that has files."""
     require_papers_extra()
     if output_folder.exists() and any(output_folder.iterdir()):
         raise BadInput(_("The folder is not empty"), where=str(output_folder), todo=_("Name a new one"))
-    output_folder.parent.mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(dir=output_folder.parent, prefix=".evidence-") as scratch:
+    with tempfile.TemporaryDirectory(prefix="evidence-") as scratch:
         (folder := Path(scratch, "dossier")).mkdir(mode=0o700)
         yield folder
         write_manifest(folder, signing_key())
-        folder.rename(output_folder)
-        give_to_sudo_user(output_folder)
+        copy_folder(folder, output_folder)
 
 
 def create_default_details_and_letterhead(forms_folder: Path) -> dict[Path, bool]:

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
+from lab.core.ownership import open_folder, without_links
 from lab.core.settings import runs_root_folder
 from lab.core.text import _
 from lab.results.seal.runs import save_signed_drill_result_in_run
@@ -22,8 +23,9 @@ def drill_results_file_path() -> Path:
 
 def store_drill_result(drill_result: Mapping[str, Any], file: Path) -> None:
     """Append a drill's result to the training register `file`, and store a signed copy with the run."""
-    file.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-    with file.open("a", encoding="utf-8") as lines:
+    with open_folder(file.parent, create=True) as folder:
+        folder.chmod(0o700)
+    with open(file, "a", encoding="utf-8", opener=without_links) as lines:
         lines.write(to_bilingual_json(drill_result) + "\n")
     save_signed_drill_result_in_run(to_bilingual_json(drill_result))
 

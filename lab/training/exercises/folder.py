@@ -15,7 +15,7 @@ from cryptography import x509
 from cryptography.hazmat.primitives import hashes
 
 from lab.core.errors import BadInput
-from lab.core.ownership import give_to_sudo_user
+from lab.core.ownership import keep_until_handed_over, open_folder, replace_file
 from lab.core.settings import RESOURCES
 from lab.core.text import _, local
 from lab.core.yamlfile import read_and_validate_yaml
@@ -53,13 +53,12 @@ class ExerciseFolder:
         Also write a .gitignore file that excludes the printable documents and the secret keys.
         """
         path.mkdir(parents=True, exist_ok=True, mode=0o700)
-        if not any(path.iterdir()):
-            give_to_sudo_user(path)
-        (path / ".gitignore").write_text("/secrets/\n/papers*/\n")
+        keep_until_handed_over(path)
+        replace_file(path / ".gitignore", b"/secrets/\n/papers*/\n")
         schema = os.path.relpath(RESOURCES / "docs" / "schemas" / "exercise.json", path)
         values = config.model_dump(mode="json") | {"date": config.date}
         head = f"# yaml-language-server: $schema={schema}\n# {local(format_message('file.head'))}\n"
-        (path / FILE).write_text(head + yaml.safe_dump(values, allow_unicode=True, sort_keys=False), encoding="utf-8")
+        replace_file(path / FILE, (head + yaml.safe_dump(values, allow_unicode=True, sort_keys=False)).encode())
         return cls(path.resolve(), config)
 
     @property
@@ -101,8 +100,7 @@ class ExerciseFolder:
     def _ensure_secret_file(self, name: str, initial_content: str) -> Path:
         path = self.path / "secrets" / name
         if not path.exists():
-            path.parent.mkdir(exist_ok=True, mode=0o700)
-            (part := path.with_suffix(".part")).touch(mode=0o600)
-            part.write_text(initial_content)
-            part.rename(path)
+            with open_folder(self.path) as folder:
+                (folder / "secrets").mkdir(exist_ok=True, mode=0o700)
+            replace_file(path, initial_content.encode(), 0o600)
         return path

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from itertools import count
 from pathlib import Path
 
-from lab.core.ownership import give_to_sudo_user
+from lab.core.ownership import copy_folder
 from lab.core.plugins import load_plugin
 from lab.core.text import SEMICOLON, Say, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
@@ -58,7 +58,7 @@ def write_printable_documents(folder: ExerciseFolder, paper_forms: Forms, letter
         "date": format_date(programme.date),
     }
     values |= {"title": format_message("title.whole"), "fingerprint": "", "digest": format_date(programme.date)}
-    with tempfile.TemporaryDirectory(dir=folder.path, prefix="papers-") as scratch:
+    with tempfile.TemporaryDirectory(prefix="papers-") as scratch:
         (staging := Path(scratch, "papers")).mkdir(mode=0o700)
         say(_("writing the papers"))
         files = _build_forms_by_file_name(folder, paper_forms)
@@ -75,8 +75,7 @@ def write_printable_documents(folder: ExerciseFolder, paper_forms: Forms, letter
         for file in staging.iterdir():
             file.chmod(0o600)
         earlier = _archive_old_documents(folder.printouts_folder)
-        staging.rename(folder.printouts_folder)
-        give_to_sudo_user(folder.printouts_folder)
+        copy_folder(staging, folder.printouts_folder)
     return earlier
 
 

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import re
+import shutil
 from dataclasses import replace
 from pathlib import Path
 
@@ -100,3 +102,12 @@ def test_missing_killed_or_other_build_runs_count_as_not_rehearsed(runs: Path, o
 def test_a_later_pass_replaces_only_a_starved_run(runs: Path, first: str, second: str, status: int) -> None:
     parts = [part(runs, 1, "freeze", first), part(runs, 2, "kill-database"), part(runs, 3, "freeze", second, hour=5)]
     assert main(["report", "--merge", *parts]) == status
+
+
+def test_the_index_links_dated_folders_if_an_upload_has_made_latest_a_folder(runs: Path) -> None:
+    parts = [part(runs, 1, "freeze"), part(runs, 2, "kill-database")]
+    uploads = [shutil.copytree(folder, f"{folder}-uploaded") for folder in parts]
+    assert main(["report", "--merge", *uploads]) == 0
+    assert len(store.stored_runs()) == 2
+    links = re.findall(r'href="([^"#]+report.html)', (runs / "index.html").read_text())
+    assert {runs / link for link in links} == set(runs.glob("*/2*/report.html"))
