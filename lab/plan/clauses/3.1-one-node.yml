@@ -47,11 +47,13 @@ clauses:
           zh: 用 `CREATE DIRECTORY` 另建一个；磁盘写满可能使数据库停止。
         page: servers
       - note:
-          en: Export on one server only. `SERVICE` connects to that very server's database (the PDB, if any). `DATE` is the date and hour.
-          zh: 只在一台服务器上导出。`SERVICE` 为连到该服务器自身数据库（如有 PDB 则为 PDB）的连接名，`DATE` 为日期和钟点。
+          en: >-
+            Export on one server only. `SERVICE` connects to that very server's database (the PDB, if any). `DATE` is the date and hour, and `SCN`
+            the answer to `SELECT TO_CHAR(current_scn) FROM v$database;`.
+          zh: 只在一台服务器上导出。`SERVICE` 为连到该服务器自身数据库（如有 PDB 则为 PDB）的连接名，`DATE` 为日期和钟点，`SCN` 为 `SELECT TO_CHAR(current_scn) FROM v$database;` 的结果。
         page: servers
       - at: [dbservers]
-        run: expdp system@SERVICE full=y directory=DIR dumpfile=full-DATE.dmp flashback_time=systimestamp cluster=n
+        run: expdp system@SERVICE full=y directory=DIR dumpfile=full-DATE.dmp flashback_scn=SCN cluster=n
         user: oracle
         only: survivor
         page: servers
@@ -86,7 +88,8 @@ clauses:
       - at: [dbservers]
         run: >-
           expdp 'userid="/ as sysdba"' schemas={schema} directory=DATA_PUMP_DIR dumpfile=his-backup.dmp reuse_dumpfiles=y
-          flashback_time=systimestamp parfile=/etc/lab-dump-source.par
+          flashback_scn=$(echo 'SELECT TO_CHAR(current_scn) FROM v$database;' | sqlplus -s / as sysdba | grep -xE ' *[0-9]+ *' | xargs)
+          parfile=/etc/lab-dump-source.par
         user: oracle
         only: survivor
         page: replica
