@@ -141,7 +141,8 @@ class ControlExperiment:
                 self._remove_dump_and_schema()
 
     def _read_scn_argument(self) -> str:
-        answer = self.lab.exec(self._wait_for_active_node(), ["sqlplus", "-s", "/", "as", "sysdba"], stdin=SCN_QUERY)
+        script = f"{SCN_QUERY};\nEXIT\n"
+        answer = self.lab.exec(self._wait_for_active_node(), ["sqlplus", "-s", "/", "as", "sysdba"], stdin=script)
         if argument := re.search(r"flashback_scn=\d+", answer.stdout):
             return argument[0]
         raise StepFailed(_("The current SCN cannot be read"), where=find_error_cause(answer.stdout))

@@ -15,7 +15,7 @@ COMPLETED_STATUSES = (0, 5)
 REPLACE = "table_exists_action=replace"
 NEW_OIDS = "transform=oid:n"  # a type's second copy in one database cannot keep its identifier
 # It prints expdp's argument. FLASHBACK_TIME would choose only a nearby SCN, which may lack the last commits.
-SCN_QUERY = "SELECT 'flashback_scn=' || current_scn AS argument FROM v$database;\nEXIT\n"
+SCN_QUERY = "SELECT 'flashback_scn=' || current_scn AS argument FROM v$database"
 ERROR = re.compile(r"\b(ORA|LRM|UD[EI]?|TNS|SP2)-\d{4,5}\b")
 EXPECTED_ERROR = "ORA-31684"  # an object exists already: the schema's owner is created before the import
 # These errors lose no row and no object. The roles and `lab-dumpcheck` have the same pattern.

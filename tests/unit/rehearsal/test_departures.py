@@ -103,7 +103,8 @@ def test_a_reworded_clause_does_not_get_the_samples_five_minutes(tmp_path: Path)
     run_data = make_run(step(), plan=make_site_plan(tmp_path, {"clauses/a.yml": REWORDED}))
     assert set(list_kinds(run_data)) == {"not compared"}
     assert not compare(run_data).times
-    assert "your wording of 3.1-both-F" in compare(run_data).findings[-1].title
+    titles = {finding.number: finding.title for finding in compare(run_data).findings}
+    assert "your wording of 3.1-both-F" in titles[14]
 
 
 @pytest.mark.parametrize("wait_s, as_written", [(120, [154]), (10, [])])
@@ -126,7 +127,7 @@ def test_an_entry_for_an_unknown_clause_is_refused(tmp_path: Path) -> None:
 
 def test_an_excluded_clause_has_no_finding_and_makes_no_client_wait(tmp_path: Path) -> None:
     plan = make_site_plan(tmp_path, {"struck.yml": "3.2.1-R: It is for everyone."})
-    assert [finding.number for finding in compare(make_run(clauses=["3.2.1-R"])).findings] == [2, 8]
+    assert [finding.number for finding in compare(make_run(clauses=["3.2.1-R"])).findings] == [2, 8, 16]
     assert [finding.number for finding in compare(make_run(clauses=["3.2.1-R"], plan=plan)).findings] == [2]
     topology = read_topology(make_settings())
     assert list_waiting_servers_by_fallback(read_base_plan(), topology) == {"emergency": [WARDS], "offline": [WARDS]}
