@@ -26,6 +26,12 @@ crm_resource --ban:
 crm_resource --clear:
   en: This node can take over again.
   zh: 本节点重新具备接管能力。
+expdp:
+  en: It exports one moment, and overwrites no earlier backup.
+  zh: 按同一时间点导出，且不覆盖以前的备份。
+impdp:
+  en: It changes no schema in use, and imports no jobs, database links or triggers.
+  zh: 不改动在用的模式，不导入作业、数据库链接和触发器。
 
 systemctl start --no-block emergency-nightly:
   en: >-
@@ -42,8 +48,8 @@ lab-emergency status:
 lab-emergency declare:
   en: >-
     It records who, when, and which copy. It refuses a copy that was changed after its verification, or is older than that of the
-    last emergency. It asks before it accepts a stale copy, or a main database that answers.
-  zh: 记录决定人、时间和所用副本。副本在验证后被改动，或比上次应急所用的更旧时，拒绝执行；副本过期或主库仍有应答时，须经确认。
+    last emergency. It asks before it accepts a stale copy, or a main database that answers. It blocks the nightly copy.
+  zh: 记录决定人、时间和所用副本。副本在验证后被改动，或比上次应急所用的更旧时，拒绝执行；副本过期或主库仍有应答时，须经确认。此后阻止夜间同步。
 lab-emergency empty:
   en: It refuses on the main database, and from the opening until the merge is complete. It keeps patients, prices and stock.
   zh: 在主库上，以及从开放到并库完成期间，拒绝执行。保留患者、价表和库存。
@@ -65,8 +71,8 @@ lab-emergency merge:
   en: >-
     It refuses while the emergency system is open. It carries the work of all days, with its patients, registrations, prescriptions,
     refunds and stock. Each operation arrives whole, marked, and once, even after an interruption. It overwrites no work of the main
-    system, lists each conflict, and deletes nothing.
-  zh: 应急系统尚未关闭时拒绝执行。导回应急期间各天的业务，包括患者、挂号、处方、退费和库存。每笔业务完整导入、带有标记且只导入一次，中断后重做也是如此。不覆盖主系统的业务，列出全部冲突，不删除任何数据。
+    system, lists each conflict, and deletes nothing. It raises the main sequences and invoice numbers above the emergency's.
+  zh: 应急系统尚未关闭时拒绝执行。导回应急期间各天的业务，包括患者、挂号、处方、退费和库存。每笔业务完整导入、带有标记且只导入一次，中断后重做也是如此。不覆盖主系统的业务，列出全部冲突，不删除任何数据。把主库的序列和发票号调到高于应急系统的号码。
 lab-emergency takings:
   en: It compares each cashier's emergency takings in both databases, and shows every difference.
   zh: 比较两个数据库中每位收费员的应急收款，并列出全部差异。

@@ -81,8 +81,10 @@ clauses:
           zh: 立即按步骤F停用。
         page: servers
       - note:
-          en: No cashier may charge before step K.
-          zh: 完成步骤K之前，收费员不得收费。
+          en: >-
+            Stop charging on the PCs; no cashier may charge before step K. If you open again after a merge, first raise the sequences by hand above
+            the main database's.
+          zh: 停止单机收费；完成步骤K之前不得收费。并库之后再次开放时，先手工把序列调到高于主库的序列。
         page: servers
       - {at: [emergency], run: lab-emergency open}
       - {at: [emergency], run: systemctl start ce@00 ce@01 haproxy}
@@ -139,9 +141,10 @@ clauses:
     hand:
       - note:
           en: >-
-            If the pair is off, repair the array, do only 3.1-both-D and E, and return here. Before a restore, copy the surviving redo logs and
-            control files; afterwards, note up to when it is complete. After dr-failover, leave the pair off: the main database is the new primary.
-          zh: 双机若处于关机状态，修复阵列，只执行 3.1-both-D 和 E，再回到这里。还原之前先复制尚存的重做日志和控制文件，还原之后记下数据完整到哪个时刻。若已执行 dr-failover，双机保持关机，主库即指新主库。
+            After dr-failover, leave the pair off: the main database is the new primary. Otherwise, if the pair is off, repair the array, do only
+            3.1-both-D and E, and return here. Before a restore, copy the surviving redo logs and control files; afterwards, note up to when it is
+            complete.
+          zh: 若已执行 dr-failover，双机保持关机，主库即指新主库。否则，双机若处于关机状态，修复阵列，只执行 3.1-both-D 和 E，再回到这里。还原之前先复制尚存的重做日志和控制文件，还原之后记下数据完整到哪个时刻。
         page: servers
         destructive: true
       - by_hand:
@@ -171,9 +174,9 @@ clauses:
         page: replica
       - note:
           en: >-
-            Settle conflicts by hand. Repeat the script only if it enters nothing twice. If the main system fails again first, go back to step I,
-            never to G. After another restore or a failover, merge all work again.
-          zh: 有冲突时手工处理。只有脚本不会重复录入，才可再次执行。若主系统在此之前再次故障，回到步骤I，切勿回到步骤G。再次还原或故障切换之后，须把全部业务重新并库。
+            Settle conflicts by hand. Repeat the script only if it enters nothing twice. If the main system fails again before step Q's copy, stop
+            its application and go back to step I, never to G. After another restore or a failover, merge all work again.
+          zh: 有冲突时手工处理。只有脚本不会重复录入，才可再次执行。若主系统在步骤Q的同步之前再次故障，停止其应用并回到步骤I，切勿回到步骤G。再次还原或故障切换之后，须把全部业务重新并库。
         page: servers
       - by_hand:
           en: >-
@@ -188,8 +191,8 @@ clauses:
           en: leave the main application stopped, and call its vendor. If the desks cannot wait, open the emergency system again, without steps G and H.
           zh: 主系统的应用保持停止，联系其厂商。窗口不能再等时，重新开放应急系统，但不要执行步骤G、H。
       - note:
-          en: After dr-failover, do dr-failover-F and G in place of the rest of this step.
-          zh: 若已执行 dr-failover，本步骤其余部分改为执行 dr-failover-F 和 G。
+          en: After dr-failover, do dr-failover-F to H in place of the rest of this step.
+          zh: 若已执行 dr-failover，本步骤其余部分改为执行 dr-failover-F 至 H。
         page: servers
       - {at: [appservers], power: "On", added: true}
       - {at: [appservers], run: systemctl start ce@00 ce@01 haproxy, expect: retry, added: true}
@@ -214,9 +217,9 @@ clauses:
       - {at: [emergency], run: lab-emergency reconcile --signed-by 'NAME' <FILE, page: replica}
       - by_hand:
           en: >-
-            Enter from paper what a restore or failover has lost, and the wards' work; take no money twice. If PCs still hold charges, do 3.3.1-H.
-            Repair or rebuild the standby.
-          zh: 凭纸质单据补录还原或故障切换丢失的业务以及病区的业务，不得重复收款。收费电脑上仍有未导入的收费时，执行 3.3.1-H。修复或重建备库。
+            Enter from paper what a restore or failover has lost, and the wards' work; take no money twice. If charges on PCs are not imported yet,
+            do 3.3.1-H. Repair or rebuild the standby; after dr-failover, only by dr-reinstate.
+          zh: 凭纸质单据补录还原或故障切换丢失的业务以及病区的业务，不得重复收款。收费电脑上仍有未导入的收费时，执行 3.3.1-H。修复或重建备库；若已执行 dr-failover，只能按 dr-reinstate 进行。
         page: servers
       - check:
           en: The takings agree, the export of step P is kept, and the main database has a new backup.

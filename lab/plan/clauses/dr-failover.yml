@@ -38,9 +38,9 @@ clauses:
     hand:
       - check:
           en: >-
-            The standby can be activated, its loss is accepted, and the departments cannot work on the main site. A cut link between the sites is
+            The standby can be activated, its loss is accepted, and the departments cannot work on the main database. A cut link between the sites is
             no reason.
-          zh: 备库可以激活，数据丢失可以接受，且各科室确实无法在主站点办理业务。仅站点间链路中断不是切换的理由。
+          zh: 备库可以激活，数据丢失可以接受，且各科室确实无法在主库上办理业务。仅站点间链路中断不是切换的理由。
         otherwise:
           en: switch nothing off. If both databases work, use dr-switchover. If neither can serve, use 3.2.1-emergency-server or 3.3.1-desktop.
           zh: 不要断电。两个数据库都正常，执行 dr-switchover；都不能提供服务，执行 3.2.1-emergency-server 或 3.3.1-desktop。

@@ -9,9 +9,11 @@ first:
 back_out:
   en: >-
     If the main system returns intact before the first opening, start its application (after work on PCs: 3.3.1-H), resume the nightly copy, and
-    make a new copy. Otherwise finish with steps P and Q. If the emergency server fails, use 3.3.1-desktop. Restore its disks or last export on a
-    spare server without a nightly copy, do step P there, and enter the rest from paper.
-  zh: 首次开放之前主系统若完好恢复，启动其应用（用过收费电脑的，执行 3.3.1-H），恢复夜间同步并重做一份副本。其他情况都必须完成步骤P、Q。应急服务器故障时，执行 3.3.1-desktop；在一台不做夜间同步的备用服务器上还原其硬盘或最近的导出文件，在那里执行步骤P，其余凭纸质单据补录。
+    make a new copy. Otherwise finish with steps P and Q. If the emergency server fails, unplug its network, and use 3.3.1-desktop. Restore its
+    disks or last export on a spare server without a nightly copy, do steps P and Q with that address, and enter the rest from paper.
+  zh: >-
+    首次开放之前主系统若完好恢复，启动其应用（用过收费电脑的，执行 3.3.1-H），恢复夜间同步并重做一份副本。其他情况都必须完成步骤P、Q。应急服务器故障时，拔掉其网线，执行
+    3.3.1-desktop；在一台不做夜间同步的备用服务器上还原其硬盘或最近的导出文件，改用该机地址执行步骤P、Q，其余凭纸质单据补录。
 limits:
   rto_s: 900
 proofs:

@@ -128,7 +128,7 @@ def test_an_entry_for_an_unknown_clause_is_refused(tmp_path: Path) -> None:
 def test_an_excluded_clause_has_no_finding_and_makes_no_client_wait(tmp_path: Path) -> None:
     plan = make_site_plan(tmp_path, {"struck.yml": "3.2.1-R: It is for everyone."})
     assert [finding.number for finding in compare(make_run(clauses=["3.2.1-R"])).findings] == [2, 8, 16]
-    assert [finding.number for finding in compare(make_run(clauses=["3.2.1-R"], plan=plan)).findings] == [2]
+    assert [finding.number for finding in compare(make_run(clauses=["3.2.1-R"], plan=plan)).findings] == [2, 16]
     topology = read_topology(make_settings())
     assert list_waiting_servers_by_fallback(read_base_plan(), topology) == {"emergency": [WARDS], "offline": [WARDS]}
     assert list_waiting_servers_by_fallback(plan, topology) == {"offline": [WARDS]}

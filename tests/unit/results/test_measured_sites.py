@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Any
 
 import pytest
 
@@ -111,7 +112,7 @@ def test_a_loss_may_have_begun_with_the_last_kept_row(rpo_s: int, verdict: str) 
 
 
 # The attempts after ten answers of 0.6 s, the verdict, the longest outage, and whether a slowdown is named.
-SLOWDOWNS = {
+SLOWDOWNS: dict[str, tuple[Any, ...]] = {
     "after errors": ([-1] * 4 + [1.4] * 13 + [0.6], "pass", 4, True),
     "after a hang": ([4] + [1.4] * 13 + [0.6], "pass", 4, True),
     "until the end": ([-1] * 4 + [3], "pass", 4, True),

@@ -47,11 +47,12 @@ def test_a_value_with_blanks_and_no_quotes_is_refused(tmp_path: Path, argument: 
 
 def test_the_runbooks_lines_work_as_typed_also_through_ssh() -> None:
     runbooks = "".join(path.read_text() for path in (PROJECT / "docs" / "runbooks").rglob("*.md"))
-    lines = re.findall(r"^(?:ssh .*|docker .*)?\bexpdp .*", runbooks, re.MULTILINE)  # bare in a here-document
-    assert len(lines) == runbooks.count("userid=") > 0
-    for words in map(shlex.split, lines):
-        there = shlex.split(" ".join(words)) if words[0] == "ssh" else words
-        assert parse(there[there.index("expdp") + 1 :], "x.log").userid == "/ as sysdba"
+    lines = re.findall(r"^ssh .*\bexpdp .*", runbooks.replace("=SCN", "=4711"), re.MULTILINE)
+    assert len(lines) == runbooks.count("full=y") > 0
+    for line in lines:
+        remote = shlex.split(line, comments=True)[-1]
+        _program, *arguments = shlex.split(shlex.split(remote)[-1])
+        assert parse(arguments, "x.log", lambda _name: Path()).userid == "system@SERVICE"
 
 
 def test_no_role_or_program_has_a_logon_without_quotes() -> None:
