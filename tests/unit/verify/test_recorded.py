@@ -60,7 +60,7 @@ FIRST_LINES = {
     "known-sources": "NO-GO  step 3.3.1-H fails: .*ORA-02290",
 }
 # The first answers that were not the right ones. They stay counted, although the recording is of a later run.
-FIRST_ANSWERS = {"slow-trigger": NO_GO, "new-package": UNDECIDED}
+FIRST_ANSWERS = {"slow-trigger": NO_GO, "new-package": UNDECIDED, "online-column": UNDECIDED}
 FIELDS: dict[str, TypeAdapter[Any]] = {
     name: TypeAdapter(kind)
     for name, kind in get_type_hints(ChangeVerificationReport).items()
