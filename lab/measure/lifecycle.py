@@ -293,7 +293,9 @@ def lock_unfinished_run(path: Path) -> Iterator[MeasurementMetadata]:
         )
     lock_file = path / "logs" / "running.lock"
     make_folder(lock_file.parent)
-    open(lock_file, "ab", opener=without_links).close()  # FileLock would empty a linked file
+    # FileLock would empty a linked file. Create none here: on some systems, its existence is the lock.
+    with suppress(FileNotFoundError):
+        open(lock_file, "rb", opener=without_links).close()
     try:
         lock = FileLock(lock_file).acquire(blocking=False)
     except Timeout:
