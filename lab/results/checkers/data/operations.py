@@ -287,7 +287,7 @@ def check_operations_wrote(run_data: RunData) -> Finding:
         summary = _("{}; not counted, because their code only reads: {}").format(summary, ", ".join(lookups))
     is_certain = any(not row["wrote"] and row["runs"] >= MIN_RUNS_WITHOUT_EFFECT for row in effects)
     outcome = Outcome.FAIL if is_certain else Outcome.UNKNOWN if problems else Outcome.PASS
-    return Finding("operations-wrote", outcome, summary, details=tuple(problems))
+    return Finding("operations-wrote", outcome if effects else Outcome.NOT_CHECKED, summary, details=tuple(problems))
 
 
 @checker(
