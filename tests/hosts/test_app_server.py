@@ -13,6 +13,7 @@ import pytest
 from lab.core.wait import wait_until
 from lab.replica.provision import Lab
 from lab.sample.faults.bad_release import BROKEN, SCRIPT
+from lab.sample.faults.broken_program import FAULTS
 from lab.sample.operations import PATHS
 
 pytestmark = pytest.mark.lab
@@ -126,6 +127,23 @@ def test_a_program_in_backoff_gets_no_requests(lab: Lab, desk: httpx.Client) -> 
     finally:
         lab.exec(SERVER, ["rm", "-f", "/run/his-01/ends"])
     assert len(served) > 1 and all(names == {"CE00"} for names in served[:-1]), served
+
+
+def test_the_only_client_of_a_failing_program_is_moved_to_the_other(lab: Lab, desk: httpx.Client) -> None:
+    """No second operation fails, so the program does not end itself."""
+    (fault,) = [fault for fault in FAULTS if fault.name == "error-ce01"]
+    unknown_prescription = {"prescription_id": 999_999_999, "cashier_id": 1}
+    statuses = []
+    try:
+        fault.inject(lab, SERVER)
+        wait_until(lambda: health(desk).json().get("instance") == "CE01", 60, "the cookie of CE01")
+        for _ in range(6):
+            answer = desk.post(PATHS["charge"], json=unknown_prescription, headers={"Idempotency-Key": "1" * 32})
+            statuses.append(answer.status_code)
+        assert thinks(lab, "ce@01") == "UP"
+    finally:
+        fault.heal(lab, SERVER)
+    assert statuses == [500] * 5 + [404]
 
 
 def test_with_both_programs_stopped_requests_fail_as_not_done(lab: Lab, desk: httpx.Client) -> None:

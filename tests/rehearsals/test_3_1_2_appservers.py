@@ -19,7 +19,7 @@ both_fail = rehearses("3.1.2-trigger-server", "3.1.2-A", "3.1.2-C")
         # Found out by the second check that it misses, after 2.7 s at most. Quicker checks would mistake a busy one.
         case("hang-ce00", "appserver-2", added_latency_s=3),
         case("hang-ce01", "appserver-1", added_latency_s=3),
-        # It ends itself after five errors, and rests longer each time.
+        # After five errors, its client is moved. It ends itself if a second operation fails.
         case("error-ce00", "appserver-1", added_latency_s=2),
         case("error-ce01", "appserver-2", added_latency_s=2),
         # It serves all the same, and the HttpServer gives it less to do.

@@ -2,6 +2,9 @@
 
 Database errors (503, 504) do not count, and at least two different operations must fail. After the restart it waits
 before it reports itself alive, with exponential backoff until an operation succeeds.
+
+If only one operation keeps failing, the request may be at fault. The program stays, and asks the HttpServer to move
+that client to the other program. In a quiet hour, the client would otherwise wait until a second operation fails.
 """
 
 from __future__ import annotations
@@ -20,6 +23,7 @@ from starlette.types import ASGIApp, Message, Receive, Scope, Send
 INTERNAL_ERROR = 500
 MIN_FAILED_OPERATIONS = 2  # operations
 KEY = b"idempotency-key"
+MOVE_CLIENT_HEADER = (b"x-his-move-client", b"1")  # as in haproxy.cfg of the role app_server
 MIN_BACKOFF_S, MAX_BACKOFF_S = 5.0, 60.0
 # the response time is taken from this many responses within this many seconds
 LATENCY_SAMPLES, LATENCY_WINDOW_S = 5, 30.0
@@ -70,8 +74,13 @@ class HealthMonitor:
         return min(durations) if len(durations) == LATENCY_SAMPLES else None
 
     @property
+    def keeps_failing(self) -> bool:
+        """Whether there were `limit` consecutive errors, even if all were retries of one operation."""
+        return self._errors >= self._limit
+
+    @property
     def _has_reached_error_limit(self) -> bool:
-        return self._errors >= self._limit and len(self._failed) >= MIN_FAILED_OPERATIONS
+        return self.keeps_failing and len(self._failed) >= MIN_FAILED_OPERATIONS
 
     def record_response_and_exit_if_failing(self, status: int, idempotency_key: str, seconds: float = 0.0) -> None:
         """Record an HTTP response, and stop the application after too many consecutive HTTP 500 errors.
@@ -122,6 +131,8 @@ class HealthMiddleware:
         async def record_and_send(message: Message) -> None:
             if message["type"] == "http.response.start":
                 self._vitality.record_response_and_exit_if_failing(message["status"], key, time.monotonic() - begin)
+                if self._vitality.keeps_failing:
+                    message["headers"] = [*message["headers"], MOVE_CLIENT_HEADER]
             await send(message)
 
         key, begin = _read_idempotency_key(scope), time.monotonic()
