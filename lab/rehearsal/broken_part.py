@@ -58,6 +58,15 @@ class BrokenPart:
                 servers.update(dependants)
         return sorted(servers) if servers and self._use_path() else []
 
+    def send_all_clients(self, host: str) -> None:
+        """Move all clients of a host to the fault's program, if it has one.
+
+        Patching a program restarts it. At a low rate, it is a matter of chance which clients use it after that.
+        """
+        if isinstance(self.fault, ApplicationInstanceFault):
+            cookie = f"HIS_CE={self.fault.instance.lower()}"
+            self.clients.use_program(UseProgramMessage(host, cookie, all_clients=True))
+
     def _list_dependants(self, name: str) -> list[str]:
         """List the servers in use whose answers need this host."""
         topology = self.lab.topology

@@ -375,15 +375,15 @@ class RunContext:
         definition = registry.get_fault_by_name(fault, self.lab.settings.site)
         idle = self.scenario.idle or target in IDLE_TARGETS
         detail = FaultDetail(fault=fault, title=definition.description, host=", ".join(targets), role=str(target))
+        part = BrokenPart(self.lab, self.clients, self.sampler, definition, targets)
         if kind == Kind.FAULT and not idle and self.scenario.purpose not in WITH_PEOPLE:
-            part = BrokenPart(self.lab, self.clients, self.sampler, definition, targets)
             detail = replace(detail, used_by=part.put_to_work())
         self.record.say(_("{} on {}").format(Text(fault, definition.description), detail.host))
         self.injected_at, proof = self.record.now(), {}
         registry.prepare_fault_on_hosts(self.lab, fault, targets)
         for host in targets:
             self.active_faults.append((definition.name, host))
-            proof[host] = registry.inject(self.lab, fault, host, clients_running=True)
+            proof[host] = registry.inject(self.lab, fault, host, send_work=part.send_all_clients)
         detail = replace(detail, proof=proof, idle=idle)
         self.record.add_timeline_entry(
             EntryKind(kind, FaultDetail), self.injected_at, detail, name=fault, until=self.record.now()

@@ -55,11 +55,12 @@ def prepare_fault_on_hosts(lab: LabAccessForFaults, name: str, hosts: Sequence[s
             list(pool.map(partial(fault.prepare_injection, lab), hosts))
 
 
-def inject(lab: LabAccessForFaults, name: str, host: str, *, clients_running: bool = False) -> str:
+def inject(lab: LabAccessForFaults, name: str, host: str, *, send_work: Callable[[str], None] | None = None) -> str:
     """Inject a fault into a server, and return one line that describes the observed effect.
 
     The fault is first recorded in a file, so that it can be healed even if this process dies.
-    Set `clients_running` if clients are running. The call then also waits for effects that need a workload.
+    If clients are running, pass `send_work`. For a fault that needs work, it is called with the host,
+    and the effect of that work is awaited too.
 
     Raises:
         BadInput: The fault does not apply to this server.
@@ -80,7 +81,8 @@ def inject(lab: LabAccessForFaults, name: str, host: str, *, clients_running: bo
     except BadInput:
         _write_unhealed_faults_file(lab, set(before))
         raise
-    if proof and clients_running and fault.needs_work:
+    if proof and send_work and fault.needs_work:
+        send_work(host)
         proof = _wait_until_fault_detected(lambda: fault.describe_effect(lab, host), EFFECT_TIMEOUT_S)
     if not proof:
         raise StepFailed(_("{} did not take effect on {}").format(name, host), todo=_("See `lab status`"))

@@ -80,7 +80,7 @@ class ClientGroup(Protocol):
         """Send the clients that the message names to another server."""
 
     def use_program(self, message: UseProgramMessage) -> None:
-        """Move half of the clients of the message's server to its program."""
+        """Move clients of the message's server to its program."""
 
     def abandon_visits(self, lost_keys: list[str]) -> None:
         """Stop each visit that has lost one of these operations in a failover."""
@@ -127,8 +127,13 @@ class ClientPool:
             executor.switch_server(message.server, message.url)
 
     def use_program(self, message: UseProgramMessage) -> None:
-        """Give the message's program its share of the clients again, if they use its server."""
-        if any(executor.server == message.server for executor in self.executors):
+        """Give the message's program its share of the clients again, or all of them, if they use its server."""
+        if not any(executor.server == message.server for executor in self.executors):
+            return
+        if message.all_clients:
+            for executor in self.executors:
+                executor.set_cookie(message.cookie)
+        else:
             self.spread_over_programs()
 
     def spread_over_programs(self) -> None:

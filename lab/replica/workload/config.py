@@ -132,13 +132,14 @@ class RedirectClientsMessage(WorkloadControlMessage):
 
 @dataclass(frozen=True)
 class UseProgramMessage(WorkloadControlMessage):
-    """A message that moves half of a server's clients to one of its programs.
+    """A message that moves half of a server's clients, or `all_clients`, to one of its programs.
 
     `cookie` is the `NAME=value` with which HAProxy keeps a client with that program.
     """
 
     server: str
     cookie: str
+    all_clients: bool = False
 
 
 @dataclass(frozen=True)

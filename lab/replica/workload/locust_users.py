@@ -148,9 +148,10 @@ class LocustUsers:
                 connection.close()
 
     def use_program(self, message: UseProgramMessage) -> None:
-        """Replace half of a server's users, after their present task, by new ones who log in at this program."""
+        """Replace users of a server, after their present task, by new ones who log in at this program."""
         users = [user for user in self.finished_tasks if self._find_servers_of_user(user)[1] == message.server]
-        for user in users[: (len(users) + 1) // 2]:
+        moved = users if message.all_clients else users[: (len(users) + 1) // 2]
+        for user in moved:
             self._next_cookies[user] = message.cookie
 
     def abandon_visits(self, lost_keys: list[str]) -> None:

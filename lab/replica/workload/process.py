@@ -97,7 +97,7 @@ class WorkloadProcess:
         self.used[message.desks_of] = message.server
 
     def use_program(self, message: UseProgramMessage) -> None:
-        """Move half of a server's clients to one of its programs. Raises StepFailed if the workload has stopped."""
+        """Move clients of a server to one of its programs. Raises StepFailed if the workload has stopped."""
         self._send_control_message(message)
 
     def abandon_visits(self, lost_keys: list[str]) -> None:

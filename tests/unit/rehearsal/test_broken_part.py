@@ -87,6 +87,12 @@ def test_an_idle_part_counts_only_if_work_reaches_it(replica: Replica, fault: st
     assert bool(replica.put_to_work(fault, host)) == can_move
 
 
+def test_a_patched_program_gets_all_clients_of_its_server() -> None:
+    clients = Mock()
+    BrokenPart(Mock(), clients, Mock(), get_fault_by_name("slow-ce01"), BOTH).send_all_clients("appserver-2")
+    clients.use_program.assert_called_once_with(UseProgramMessage("appserver-2", "HIS_CE=ce01", all_clients=True))
+
+
 def test_the_main_site_is_idle_after_a_switchover(replica: Replica) -> None:
     replica.used = dict.fromkeys(BOTH, "standby-appserver")
     assert replica.put_to_work("freeze", "dbserver-a appserver-1 array-disk-1") == []

@@ -13,7 +13,7 @@ import pytest
 from lab.core.wait import deliberate_sleep_async
 from lab.replica.workload import __main__ as workload
 from lab.replica.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
-from lab.replica.workload.config import RateAndTimeouts, ResumeClientsMessage
+from lab.replica.workload.config import RateAndTimeouts, ResumeClientsMessage, UseProgramMessage
 from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.history import read_ledger
@@ -49,6 +49,15 @@ def test_clients_that_left_a_failed_program_are_spread_again(url: str) -> None:
         pool.spread_over_programs()
         assert list_sent_cookies() == ["CE=a", "CE=b", "CE=a"]
         assert list_sent_cookies() == ["CE=b"] * 3
+
+
+@pytest.mark.parametrize(("server", "cookie"), [("app", "b"), ("other", None)])
+def test_all_clients_of_the_named_server_can_be_moved_to_one_program(server: str, cookie: str | None) -> None:
+    clients = [httpx.AsyncClient(base_url="http://app") for _ in range(3)]
+    executors = [RequestExecutor("app", client, Mock(), RateAndTimeouts()) for client in clients]
+    pool = ClientPool("app", "run", Mock(), RateAndTimeouts(), executors, sticky_cookies=("CE=a", "CE=b"))
+    pool.use_program(UseProgramMessage(server, "CE=b", all_clients=True))
+    assert [client.cookies.get("CE") for client in clients] == [cookie] * 3
 
 
 def test_the_next_run_spreads_the_clients_even_with_the_same_seed(monkeypatch: pytest.MonkeyPatch) -> None:
