@@ -86,6 +86,17 @@ def test_no_request_fails_while_one_program_is_stopped(lab: Lab, desk: httpx.Cli
     assert thinks(lab, "ce@00") == "UP"
 
 
+def test_a_sticky_client_leaves_a_program_before_it_stops(lab: Lab, desk: httpx.Client) -> None:
+    wait_until(lambda: health(desk).json().get("instance") == "CE00", 60, "the cookie of CE00")
+    try:
+        lab.exec(SERVER, ["/opt/his/httpserver", "out", "00"])
+        assert desk.get("/alive").json()["instance"] == "CE01"
+    finally:
+        lab.exec(SERVER, ["/opt/his/httpserver", "in", "00"])
+    assert desk.cookies["HIS_CE"] == "ce01"
+    assert "set-cookie" not in desk.get("/alive", headers={"Cookie": "HIS_CE=ce00"}).headers, "it keeps clients again"
+
+
 def test_both_programs_are_restarted_one_by_one(lab: Lab, desk: httpx.Client) -> None:
     assert not_done(during(lab, desk, ["/opt/his/release", "restart"])) in AT_MOST_ONE
 

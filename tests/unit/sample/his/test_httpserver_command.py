@@ -18,8 +18,8 @@ from lab.sample.his.health import MAX_BACKOFF_S
 pytestmark = pytest.mark.slow
 ROLE = ANSIBLE / "roles" / "app_server"
 COMMAND, UNIT = ROLE / "files" / "httpserver", ROLE / "templates" / "ce@.service.j2"
-OUT = "set server ce/ce73 state drain; disable health ce/ce73"
-IN = "enable health ce/ce73; set server ce/ce73 state ready"
+OUT = "set server ce/ce73 state drain; disable health ce/ce73; add acl #100 ce73"
+IN = "enable health ce/ce73; set server ce/ce73 state ready; del acl #100 ce73"
 EMPTY = "," * 16
 STATISTICS = f"# pxname,svname\nhis,ce73{EMPTY}OPEN\nce,ce73{EMPTY}UP 1/2,\nce,ce74{EMPTY}DRAIN,\n"
 
