@@ -231,15 +231,14 @@ class Lab:
     def _ensure_volumes_and_initial_data(self, initial_db_image: str, progress: Say, new_data: bool = True) -> None:
         """Copy the initial database from the image `initial_db_image` to the disk array, if the array has no data.
 
-        If `new_data` is true, also replace data that came from a different image. The containers of the
-        database nodes and the array are removed before copying.
+        If `new_data` is true, also replace data that came from a different image. The standby and the
+        emergency server lose their copies of the replaced data.
         """
         disks = list_volume_names_for_server_type(self.topology, "disk")
         current_image = find_image_that_initialised_disks(self.client, self.settings, disks)
         if current_image is None or (new_data and current_image != initial_db_image):
             progress(_("filling the disk array with the hospital's initial data"))
-            remove_containers(self.client, self._list_db_and_array_containers())
-            self._remove_second_site_servers()
+            self._remove_database_servers_and_copies()
             ensure_disk_volumes_initialised(self.client, self.settings, disks, initial_db_image)
         elif current_image != initial_db_image:
             progress(_("keeping the hospital's data, which an earlier build made; `lab reset` replaces them"))
@@ -256,11 +255,15 @@ class Lab:
         create_and_start_containers_as_needed(self.client, [rack.build_docker_proxy_spec()])
         return create_and_start_containers_as_needed(self.client, rack.specs())
 
-    def _list_db_and_array_containers(self) -> list[Container]:
-        classes = ("dbserver", "controller", "disk")
+    def _remove_database_servers_and_copies(self) -> None:
+        classes = ("dbserver", "controller", "disk", "emergency")
         names = {host.container for host in self.topology.hosts.values() if host.server_class in classes}
         servers = cleanup.list_lab_containers(self.client, self.settings, "server")
-        return [c for c in servers if c.name in names]
+        remove_containers(self.client, (server for server in servers if server.name in names))
+        # This volume is encrypted. A new checkout in the same folder would find it, but not have its key.
+        for volume in list_volume_names_for_server_type(self.topology, "emergency"):
+            remove_volume_if_present(self.client, volume)
+        self._remove_second_site_servers()
 
     def wait_for_boot(self, *hosts: str) -> None:
         """Wait for the servers to boot, and start their enabled services. Raises TimedOut."""
@@ -374,8 +377,6 @@ class Lab:
             with self._record_phase_duration("refill"):
                 progress(_("restoring all servers and the initial data"))
                 remove_containers(self.client, cleanup.list_lab_containers(self.client, self.settings, "server"))
-                for volume in list_volume_names_for_server_type(self.topology, "emergency"):
-                    remove_volume_if_present(self.client, volume)
                 mark_disks_for_reset(self.settings)
                 self._ensure_volumes_and_initial_data(golden, progress)
             watch = ReplicaStartupMonitor(self.topology, progress)

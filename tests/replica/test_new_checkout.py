@@ -1,0 +1,31 @@
+"""A new checkout works in the folder of a deleted one, whose switched-off replica Docker still has."""
+
+import shutil
+
+import pytest
+
+from lab.core.settings import make_settings
+from lab.rehearsal.steady_state import wait_for_steady_state
+from lab.replica.docker.cleanup import switch_off_servers
+from lab.replica.provision import Lab
+from tests.conftest import NAME, say
+
+pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(3600)]
+
+
+def test_a_replica_whose_state_folder_is_gone_starts_healthy_with_new_secrets() -> None:
+    settings = make_settings(f"{NAME[:16]}-new", size="tiny")
+    old = Lab(settings)
+    try:
+        old.up(say)
+        assert wait_for_steady_state(old) == []
+        old_key = old.secrets["seal_key"]
+        switch_off_servers(old.client, old.topology)
+        shutil.rmtree(settings.state)
+
+        new = Lab(settings)
+        new.up(say)
+        assert new.secrets["seal_key"] != old_key
+        assert wait_for_steady_state(new) == []
+    finally:
+        old.down()
