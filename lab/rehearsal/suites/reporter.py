@@ -120,7 +120,8 @@ class ResultTableReporter:
         If the test session was interrupted, the summary also says how many tests did not run.
         Seals are mentioned only if one is missing, broken or untrusted.
         """
-        results, seconds = self.latest_result_of_each_test, time.monotonic() - self._begin
+        results = self.latest_result_of_each_test
+        seconds = round(time.monotonic() - self._begin)
         failed = [run for run in results if run.verdict.verdict is not Outcome.PASS]
         missing = (
             _(", {} not rehearsed").format(remaining) if (remaining := len(self._day.planned) - len(results)) else ""
