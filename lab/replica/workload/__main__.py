@@ -9,7 +9,7 @@ import asyncio
 import sys
 from collections.abc import Sequence
 from contextlib import AsyncExitStack, suppress
-from itertools import cycle
+from itertools import cycle, islice
 
 from lab.core.errors import TimedOut
 from lab.core.plugins import load_plugin
@@ -21,6 +21,8 @@ from lab.replica.workload.config import (
     PauseClientsMessage,
     RedirectClientsMessage,
     ResumeClientsMessage,
+    RushMessage,
+    RushPhase,
     UseProgramMessage,
     WorkloadConfig,
     parse_message,
@@ -30,6 +32,7 @@ from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.history import PROBE
 
 PAUSED = "resting"  # printed when the clients have paused
+RUSH_VISITS = 4
 DRAIN_TIMEOUT_S = 6.0  # seconds in which requests already sent may still be answered
 
 
@@ -85,6 +88,8 @@ async def _handle_control_messages(
             case AbandonVisitsMessage(lost_keys):
                 for pool in pools:
                     pool.abandon_visits(lost_keys)
+            case RushMessage(phase):
+                _rush([pool for pool in pools if isinstance(pool, ClientPool)], phase)
             case PauseClientsMessage():
                 await _pause_clients(pools, ledger)
                 ledger.close()
@@ -98,6 +103,16 @@ async def _handle_control_messages(
                         pool.reseed_and_clear_visit_queues(f"{page.seed} {place}")
                 seed = page.seed
                 ledger.rotate(page.history, page.epoch)
+
+
+def _rush(pools: Sequence[ClientPool], phase: RushPhase) -> None:
+    """Share the extra visits among the pools. Those that take payments come first: a doubled one does most harm."""
+    chosen = [pool for pool in pools if pool.payment_line] or pools
+    for pool in islice(cycle(chosen), RUSH_VISITS):
+        if phase == RushPhase.QUEUE:
+            pool.queue_rush_visit()
+        else:
+            pool.serve_rush_visits()
 
 
 async def _pause_clients(pools: Sequence[ClientGroup], ledger: ClientRequestLogWriter) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
@@ -19,6 +20,7 @@ from lab.replica.workload.ledger import ClientRequestLogWriter
 Answer = dict[str, Any]
 Visit = dict[str, Any]  # a visit's state; `visit`: its key, `number`: its position, from 1
 END_OF_VISIT = ""  # no next queue: the visit ends
+RUSH_S = 0.5  # most faults take effect sooner
 
 
 class SendRequestCallback(Protocol):
@@ -103,6 +105,7 @@ class ClientPool:
         lookups: The object that reads back the data which the clients wrote.
         lost_keys: The keys of the acknowledged operations that a failover has lost.
         sticky_cookies: For each program of the server, the `NAME=value` that keeps a client with it.
+        payment_line: The step in which a patient pays, if there is one.
     """
 
     name: str
@@ -115,6 +118,10 @@ class ClientPool:
     lookups: ReadRequestSender | None = None
     lost_keys: set[str] = field(default_factory=set)
     sticky_cookies: Sequence[str] = ()
+    payment_line: str = ""
+    _visit_count: int = 0
+    _held: list[Visit] = field(default_factory=list)
+    _rush_end: float | None = 0.0  # None while the extra visits are held
 
     @property
     def pending_requests(self) -> int:
@@ -177,14 +184,36 @@ class ClientPool:
         if self.lookups:
             self.lookups.forget_previous_lookups()
 
+    def queue_rush_visit(self) -> None:
+        """Begin an extra visit. It waits before its payment, or else at its beginning, for `serve_rush_visits`."""
+        self._rush_end = None
+        self._begin_visit(rush=True)
+
+    def serve_rush_visits(self) -> None:
+        """Let the extra visits go on."""
+        self._rush_end = time.monotonic() + RUSH_S
+        while self._held:
+            self._enqueue(self._rush_line, self._held.pop())
+
+    @property
+    def _rush_line(self) -> str:
+        return self.payment_line or self.visit_steps[0].line
+
+    def _begin_visit(self, *, rush: bool = False) -> None:
+        self._visit_count += 1
+        visit = {"visit": f"{self.run}-{self.name}-{self._visit_count}", "number": self._visit_count, "rush": rush}
+        self._enqueue(self.visit_steps[0].line, visit)
+
+    def _enqueue(self, line: str, visit: Visit) -> None:
+        if self._rush_end is None and visit["rush"] and line == self._rush_line:
+            self._held.append(visit)
+        else:
+            self.waiting[line].put_nowait(visit)
+
     async def _generate_patient_visits(self) -> None:
-        number = 0
         while True:
             await self.executors[0].ledger.working.wait()
-            number += 1
-            self.waiting[self.visit_steps[0].line].put_nowait(
-                {"visit": f"{self.run}-{self.name}-{number}", "number": number}
-            )
+            self._begin_visit()
             await deliberate_sleep_async(self.patients.seconds_to_next_arrival(self.pace.visits_per_second))
 
     async def _serve_queued_visits(self, step: PatientVisitStep, client_number: int, executor: RequestExecutor) -> None:
@@ -208,7 +237,9 @@ class ClientPool:
 
             next_queue = await step.work(visit, client_number, carry)
             if next_queue:
-                self.waiting[next_queue].put_nowait(visit)
+                self._enqueue(next_queue, visit)
+            elif visit["rush"] and not self.payment_line and time.monotonic() < (self._rush_end or 0):
+                self._begin_visit(rush=True)  # a single operation may be over before the fault takes effect
 
 
 PoolFactory = Callable[[WorkloadConfig, ClientRequestLogWriter, AsyncExitStack], Awaitable[Sequence[ClientGroup]]]

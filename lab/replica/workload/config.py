@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, fields, replace
+from enum import StrEnum
 from typing import Any
 
 from lab.core.errors import BadInput
@@ -175,7 +176,28 @@ class AbandonVisitsMessage(WorkloadControlMessage):
     lost_keys: list[str]
 
 
-MESSAGES = (RedirectClientsMessage, UseProgramMessage, PauseClientsMessage, ResumeClientsMessage, AbandonVisitsMessage)
+class RushPhase(StrEnum):
+    """What the extra patients of a `RushMessage` do."""
+
+    QUEUE = "queue"  # they arrive, and go as far as the payment
+    SERVE = "serve"  # they go on, because the fault comes now
+
+
+@dataclass(frozen=True)
+class RushMessage(WorkloadControlMessage):
+    """A message that brings a few extra patients, so that a fault meets operations at any rate."""
+
+    rush: RushPhase
+
+
+MESSAGES = (
+    RushMessage,
+    RedirectClientsMessage,
+    UseProgramMessage,
+    PauseClientsMessage,
+    ResumeClientsMessage,
+    AbandonVisitsMessage,
+)
 
 
 def parse_message(text: str) -> WorkloadControlMessage:

@@ -22,6 +22,8 @@ from lab.replica.workload.config import (
     PauseClientsMessage,
     RedirectClientsMessage,
     ResumeClientsMessage,
+    RushMessage,
+    RushPhase,
     UseProgramMessage,
     WorkloadConfig,
     WorkloadControlMessage,
@@ -100,6 +102,10 @@ class WorkloadProcess:
         """Move clients of a server to one of its programs. Raises StepFailed if the workload has stopped."""
         self._send_control_message(message)
 
+    def rush(self, phase: RushPhase) -> None:
+        """Let a few extra patients queue, or be served. Raises StepFailed if the workload has stopped."""
+        self._send_control_message(RushMessage(phase))
+
     def abandon_visits(self, lost_keys: list[str]) -> None:
         """Tell the clients to stop each simulated patient visit that has lost an operation in a failover.
 
@@ -111,6 +117,12 @@ class WorkloadProcess:
     def is_running(self) -> bool:
         """Whether the process of the simulated clients is alive, even if the clients are paused."""
         return self._process is not None and self._process.poll() is None
+
+    @property
+    def pid(self) -> int | None:
+        """The id of the process; None after `close`."""
+        process = self._process
+        return process.pid if process else None
 
     def pause(self) -> None:
         """Pause the simulated clients, and wait until they have closed their request log.

@@ -19,6 +19,7 @@ class OutpatientClientPool(ClientPool):
     """
 
     patients: RandomRequestBodyBuilder
+    payment_line: str = "cashier"
 
     def __post_init__(self) -> None:
         self.visit_steps = (

@@ -13,7 +13,7 @@ import pytest
 from lab.core.wait import deliberate_sleep_async
 from lab.replica.workload import __main__ as workload
 from lab.replica.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
-from lab.replica.workload.config import RateAndTimeouts, ResumeClientsMessage, UseProgramMessage
+from lab.replica.workload.config import RateAndTimeouts, ResumeClientsMessage, RushPhase, UseProgramMessage
 from lab.replica.workload.executor import RequestExecutor
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.history import read_ledger
@@ -114,3 +114,21 @@ def test_a_backlog_and_its_retries_do_not_keep_a_server_overloaded(tmp_path: Pat
         executor = RequestExecutor("app", client, ledger, RateAndTimeouts(request_timeout=60, retry_after=0.001))
         assert all(asyncio.run(send_backlog()))
     assert max(parallel) == 2
+
+
+def test_extra_patients_pay_only_when_the_fault_comes() -> None:
+    register = AsyncMock(return_value="pay")
+    pay = AsyncMock(return_value=END_OF_VISIT)
+    steps = (PatientVisitStep("register", register), PatientVisitStep("pay", pay))
+    without_arrivals = Mock(ledger=Mock(working=asyncio.Event()))
+    pool = ClientPool("app", "run", Mock(), RateAndTimeouts(), [without_arrivals], steps, payment_line="pay")
+
+    async def rush() -> None:
+        async with pool.open():
+            for phase, payments in ((RushPhase.QUEUE, 0), (RushPhase.SERVE, workload.RUSH_VISITS)):
+                workload._rush([pool], phase)
+                for _turn in range(10):
+                    await deliberate_sleep_async(0)
+                assert (register.call_count, pay.call_count) == (workload.RUSH_VISITS, payments)
+
+    asyncio.run(rush())
