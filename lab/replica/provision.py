@@ -21,6 +21,7 @@ from lab.core.errors import LabNotRunning, MachineNotReady
 from lab.core.settings import LabSettings, Variables
 from lab.core.text import Say, _
 from lab.core.topology import Topology, read_topology
+from lab.replica.burst_table import prepare_burst_table
 from lab.replica.cluster_timing import restore_default_timing
 from lab.replica.docker import cleanup, preflight, standby
 from lab.replica.docker.array import read_controller_status, rebuild_failed_disks
@@ -299,6 +300,7 @@ class Lab:
                     can_commit = partial(can_appserver_commit_transaction, self.topology, name)
                     monitor.wait(can_commit, 120, _("{} to commit").format(name))
         self.hospital.check_operations(progress)
+        prepare_burst_table(self.hospital.dsn, self.secrets, progress)
 
     def _wait_for_database(self, monitor: ReplicaStartupMonitor) -> None:
         progress = monitor.say

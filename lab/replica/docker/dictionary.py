@@ -10,11 +10,13 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import QueryRejected
+from lab.replica import burst_table
 from lab.replica.docker.changes import hash_with_salt
 from lab.replica.queries import fetch_dictionary_rows
 from lab.results.state_diff import COUNTER, INVALID, NOTE, UNREAD, WAS_SET
 
-IGNORED = re.compile(r"\.BIN\$|^DIRECTORY SYS\.LAB_STRAIGHT$")  # the recycle bin; what each nightly copy creates
+# The recycle bin; what each nightly copy creates; the lab's own account, which no backup holds.
+IGNORED = re.compile(rf"\.BIN\$|^DIRECTORY SYS\.LAB_STRAIGHT$| {burst_table.ACCOUNT}\b")
 USERS = "SELECT username FROM dba_users WHERE oracle_maintained = 'N'"
 OBJECTS = "dba_objects WHERE oracle_maintained = 'N' AND subobject_name IS NULL AND generated = 'N'"
 # Kind, view, the columns that name a row, the columns that are compared. Statistics, sizes, ids and times are left out.
