@@ -57,6 +57,9 @@ class CpuSample(Record):
         busy: How many processors worked, on average.
         slowness: The processor time of a fixed loop, as a multiple of its time on the reference machine.
         servers: How many processors each server used. A server that was nearly idle is omitted.
+        outside: How many were used by others than the servers, the clients and the lab's own process.
+            None if the servers were not measured, and in runs of version 2.3.
+        checking: Whether the lab's own checks were running.
     """
 
     start: float
@@ -65,6 +68,8 @@ class CpuSample(Record):
     busy: float = 0.0
     slowness: float | None = None
     servers: Mapping[str, float] = field(default_factory=dict)
+    outside: float | None = None
+    checking: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

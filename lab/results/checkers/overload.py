@@ -7,9 +7,10 @@ A checker of data or of split brain reports none, so its failure is never excuse
 from __future__ import annotations
 
 import logging
-from collections import defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
+from itertools import groupby
+from math import inf
 from statistics import median
 
 from lab.core.text import _
@@ -20,8 +21,10 @@ from lab.results.verdict import Finding, Miss, Outcome
 logger = logging.getLogger(__name__)
 OVERLOAD = "overload"  # the id of the finding that gives the reason
 OVERLOAD_CPU_PRESSURE = 0.8
-MIN_ADDED_CORES = 0.5  # that a fault or a change must use to be the cause of an overload
+MIN_ADDED_CORES = 0.5  # that a change or other work must use to be the cause of an overload
 MIN_WORK_CORES = 0.25  # above the usual level; less is the noise of the cluster's monitors
+USUAL_SAMPLES = 5  # before the first fault; the clients work by then
+BURST_S = 2.0  # a saturation that began so shortly before the fault may be that of the commit burst
 LAST_WAIT_S = 30.0  # the part of a wait that counts, if the lab has given it up
 SATURATED = _(
     "this machine's processors were saturated from second {:.0f} to {:.0f} (CPU pressure {:.0%}), so the plan "
@@ -56,13 +59,40 @@ def explain_by_overload(run_data: RunData, findings: Sequence[Finding]) -> Findi
 
 
 def explain_miss(run_data: RunData, miss: Miss) -> str:
-    """Return how the machine explains a missed time or a missing answer, or "" if it does not."""
-    loaded = _find_servers_loaded_by_disturbance(run_data, miss)
-    if _is_loaded_by_fault(run_data, miss) or loaded.intersection(_find_active_nodes(run_data, miss.start)):
+    """Return how the machine explains a missed time or a missing answer, or "" if it does not.
+
+    Without the time that the machine took, the limit must be kept. A miss without a limit must be less than half.
+    """
+    samples = _cut_samples(run_data, miss.start, miss.end)
+    seconds = miss.end - miss.start
+    pressure = cpu_pressure_between(run_data, miss.start, miss.end) or 0
+    saturated = SATURATED.format(miss.start, miss.end, pressure)
+    allowed_s = seconds / 2 if miss.limit_s is None else miss.limit_s
+    is_mostly_saturated = _integrate(samples, _is_saturated) > max(seconds / 2, seconds - (miss.limit_s or 0))
+    is_cause_unknown = not any(sample.servers for sample in run_data.cpu)
+    if is_cause_unknown and (pressure >= OVERLOAD_CPU_PRESSURE or is_mostly_saturated):
+        return saturated
+    if not samples:
         return ""
-    if loaded:  # the saturation is the test's own, but work such as a program's start is shorter on a faster machine
-        return _explain_by_slowness(run_data, miss)
-    return _explain_by_saturation(run_data, miss) or _explain_by_slowness(run_data, miss)
+    load = _Load(run_data)
+    slowness = max(1, median_slowness(samples) or 1)
+    share_of_work = load.is_saturated_by_usual_work if miss.limit_s is None else load.share_of_work
+    waited_s = _integrate(samples, load.share_of_waiting)
+    work_s = _integrate(samples, lambda sample: (1 - load.share_of_waiting(sample)) * share_of_work(sample))
+    slower_s = work_s - work_s / slowness  # only work is shorter on faster processors; a time-out is not
+    expected_s = seconds - waited_s - slower_s
+    if expected_s > allowed_s or expected_s == seconds:
+        return ""
+    if waited_s > slower_s or miss.limit_s is None:
+        return saturated
+    return TOO_SLOW.format(slowness, seconds, expected_s, allowed_s)
+
+
+def share_lost_to_outside_load(sample: CpuSample) -> float:
+    """Return the share (0 to 1) of a saturated period that outside load explains: all, if it equals the servers'."""
+    servers = sum(sample.servers.values())
+    outside = sample.busy - servers if sample.outside is None else sample.outside
+    return outside / max(outside, servers) if outside >= MIN_ADDED_CORES else 0.0
 
 
 def cpu_pressure_between(run_data: RunData, start: float, end: float) -> float | None:
@@ -79,116 +109,57 @@ def median_slowness(samples: Sequence[CpuSample]) -> float | None:
     return round(median(values), 2) if values else None
 
 
-def _explain_by_saturation(run_data: RunData, miss: Miss) -> str:
-    """Explain a miss that was saturated on average, or for most of its time and for as long as it was late."""
-    pressure = cpu_pressure_between(run_data, miss.start, miss.end) or 0
-    samples = _cut_samples(run_data, miss.start, miss.end)
-    saturated_s = _integrate(samples, lambda sample: (sample.pressure or 0) >= OVERLOAD_CPU_PRESSURE)
-    seconds = miss.end - miss.start
-    if pressure >= OVERLOAD_CPU_PRESSURE or saturated_s > max(seconds / 2, seconds - (miss.limit_s or 0)):
-        return SATURATED.format(miss.start, miss.end, pressure)
-    return ""
+class _Load:
+    """The load in a run's samples, compared with its usual level."""
+
+    def __init__(self, run_data: RunData) -> None:
+        cpu = run_data.cpu
+        fault = min(
+            (entry.time for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE)), default=inf
+        )
+        before = [sample for sample in cpu if sample.end <= fault][-USUAL_SAMPLES:] or cpu
+        hosts = set[str]().union(*(sample.servers for sample in cpu))
+        self._usual_busy = _lower_quartile([sample.busy for sample in cpu])
+        self._usual = {host: _lower_quartile([sample.servers.get(host, 0.0) for sample in before]) for host in hosts}
+        self._active = next((sample.open for sample in reversed(run_data.samples) if sample.time < fault), ())
+        self._inherited: list[tuple[float, float]] = []  # saturation that no fault has begun
+        for is_saturated, group in groupby(cpu, _is_saturated):
+            period = list(group)
+            if is_saturated and (period[0].start < fault - BURST_S or period[0].checking):
+                self._inherited.append((period[0].start, period[-1].end))
+
+    def share_of_waiting(self, sample: CpuSample) -> float:
+        """Return the share (0 to 1) of a sample that was lost to a load which the servers did not add."""
+        if not (self._usual and _is_saturated(sample)):
+            return 0.0
+        is_inherited = any(start <= sample.start < end for start, end in self._inherited)
+        return 1.0 if is_inherited and self.is_saturated_by_usual_work(sample) else share_lost_to_outside_load(sample)
+
+    def is_saturated_by_usual_work(self, sample: CpuSample) -> bool:
+        """Tell whether a sample is saturated, and no server has added half of the machine's work."""
+        return _is_saturated(sample) and self._most_added(sample, sample.servers) < sample.busy / 2
+
+    def share_of_work(self, sample: CpuSample) -> float:
+        """Estimate the share (0 to 1) of a sample in which the machine or one server worked above its usual level.
+
+        Each server counts by itself, because an outage frees processors elsewhere. Work also waits for a processor.
+        """
+        if self._most_added(sample, self._active) >= max(1, sample.busy / 2):
+            return 0.0  # a runaway job beside the database, and no recovery
+        added = max(sample.busy - self._usual_busy, self._most_added(sample, sample.servers))
+        work = min(1.0, added * (1 + (sample.pressure or 0))) if added >= MIN_WORK_CORES else 0.0
+        return 1.0 if _is_saturated(sample) else work
+
+    def _most_added(self, sample: CpuSample, hosts: Iterable[str]) -> float:
+        return max((sample.servers.get(host, 0.0) - self._usual.get(host, 0.0) for host in hosts), default=0.0)
 
 
-def _explain_by_slowness(run_data: RunData, miss: Miss) -> str:
-    """Explain a miss that would have kept its limit if its work had been done at the reference speed.
-
-    Only work becomes shorter on faster processors, and a time-out does not.
-    """
-    samples = _cut_samples(run_data, miss.start, miss.end)
-    slowness = median_slowness(samples) or 1
-    if miss.limit_s is None or slowness <= 1:
-        return ""
-    work_s = _count_seconds_of_work(run_data, samples)
-    seconds = miss.end - miss.start
-    expected_s = seconds - work_s + work_s / slowness
-    return TOO_SLOW.format(slowness, seconds, expected_s, miss.limit_s) if expected_s <= miss.limit_s < seconds else ""
-
-
-def _count_seconds_of_work(run_data: RunData, samples: Sequence[CpuSample]) -> float:
-    """Estimate for how long, in these samples, the machine or one server worked above its usual level.
-
-    Each server counts by itself, because an outage frees processors elsewhere. Work also waits for a processor.
-    More than one processor at a time counts as one, because that work is parallel.
-    """
-    usual_busy = _lower_quartile([sample.busy for sample in run_data.cpu])
-    usual_cores = {}
-    for host in set[str]().union(*(sample.servers for sample in samples)):
-        usual_cores[host] = _lower_quartile([sample.servers.get(host, 0.0) for sample in run_data.cpu])
-
-    def share_of_work(sample: CpuSample) -> float:
-        by_server = [cores - usual_cores[host] for host, cores in sample.servers.items()]
-        added = max([sample.busy - usual_busy, *by_server])
-        return min(1.0, added * (1 + (sample.pressure or 0))) if added >= MIN_WORK_CORES else 0.0
-
-    return _integrate(samples, share_of_work)
+def _is_saturated(sample: CpuSample) -> bool:
+    return (sample.pressure or 0) >= OVERLOAD_CPU_PRESSURE
 
 
 def _lower_quartile(values: Sequence[float]) -> float:
     return sorted(values)[len(values) // 4]
-
-
-def _is_loaded_by_fault(run_data: RunData, miss: Miss) -> bool:
-    """Tell whether a fault that was active in this period kept its own server, or the database's node, busy.
-
-    That is measured until the first repair or runbook step, whose work is not the fault's.
-    """
-    heals = run_data.timeline_entries(Kind.HEAL)
-    for fault in run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE):
-        own_heals = [heal.time for heal in heals if heal.name == fault.name and heal.time > fault.time]
-        healed = min(own_heals, default=run_data.end)
-        if not fault.detail.host or miss.end < fault.time or miss.start > healed:
-            continue
-        steps = [step.time for step in run_data.performed_steps if step.time > fault.time]
-        before = _cut_samples(run_data, fault.time - LAST_WAIT_S, fault.time)
-        after = _cut_samples(run_data, fault.time, min([healed, *steps]))
-        for host in (*fault.detail.host.split(", "), *_find_active_nodes(run_data, fault.time)):
-            if before and after and _median_cores(after, host) - _median_cores(before, host) >= MIN_ADDED_CORES:
-                return True
-    return False
-
-
-def _find_servers_loaded_by_disturbance(run_data: RunData, miss: Miss) -> set[str]:
-    """Return the servers that a `hospital.disturbance` kept busy for most of this period.
-
-    A disturbance names no server and no end. Besides the database's node, a server counts if it did
-    most of the machine's work.
-    """
-    clients_began = min((record.time for record in run_data.history), default=0.0)
-    loaded = set()
-    for fault in run_data.timeline_entries(Kind.FAULT):
-        before = _cut_samples(run_data, max(clients_began, fault.time - LAST_WAIT_S), fault.time)
-        if fault.detail.host or not before:
-            continue
-        end = min(miss.end, _find_start_of_other_work(run_data, fault.time))
-        active = _find_active_nodes(run_data, fault.time)
-        busy_s: dict[str, float] = defaultdict(float)
-        for sample in _cut_samples(run_data, max(miss.start, fault.time), end):
-            for host, cores in sample.servers.items():
-                has_risen = cores - _median_cores(before, host) >= MIN_ADDED_CORES
-                if has_risen and (host in active or cores >= sample.busy / 2):
-                    busy_s[host] += sample.end - sample.start
-        loaded |= {host for host, seconds in busy_s.items() if seconds > (miss.end - miss.start) / 2}
-    return loaded
-
-
-def _find_start_of_other_work(run_data: RunData, after: float) -> float:
-    """Return when the next fault, repair, nightly copy, runbook step or recovery of the database began."""
-    active = _find_active_nodes(run_data, after)
-    times = [sample.time for sample in run_data.samples if sample.open != active]
-    times += [entry.time for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.HEAL)]
-    times += [entry.time for entry in run_data.timeline_entries(Kind.NIGHT)]
-    times += [step.time for step in run_data.performed_steps]
-    return min((time for time in times if time > after), default=run_data.end)
-
-
-def _find_active_nodes(run_data: RunData, time: float) -> Sequence[str]:
-    nodes = [sample.open for sample in run_data.samples if sample.time < time]
-    return nodes[-1] if nodes else ()
-
-
-def _median_cores(samples: Sequence[CpuSample], host: str) -> float:
-    return median(sample.servers.get(host, 0.0) for sample in samples)
 
 
 def _cut_samples(run_data: RunData, start: float, end: float) -> list[CpuSample]:

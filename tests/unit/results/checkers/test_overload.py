@@ -52,9 +52,34 @@ def test_a_late_failover(outage_s: float, period: tuple, state: dict, slowness: 
     assert verdict_from_dict(verdict.as_dict()) == verdict
 
 
-@pytest.mark.parametrize(("host", "expected"), [("dbserver-a", Outcome.FAIL), ("dbserver-b", Outcome.UNKNOWN)])
-def test_a_load_on_the_faults_server_is_no_excuse_but_the_successors_work_is(host: str, expected: Outcome) -> None:
-    run = on_machine(run_with_outage(60, "default", 0.9), FAULT_AT, 300, {**SATURATED, "servers": {host: 1.5}}, 2)
+def loaded_by(servers: dict[str, float], outside: float = 0.1, **more: object) -> dict:
+    return {**SATURATED, "servers": servers, "outside": outside, **more}
+
+
+@pytest.mark.parametrize("slowness", [1, 1.9])
+@pytest.mark.parametrize(
+    "servers",
+    [{"dbserver-a": 1.7}, {"dbserver-b": 1.7}, {"emergency-server": 1.7}, {"appserver-1": 0.8, "appserver-2": 0.9}],
+    ids=",".join,
+)
+def test_a_load_that_servers_add_after_the_fault_is_no_excuse(servers: dict, slowness: float) -> None:
+    run = on_machine(run_with_outage(25, "default", 0.9), FAULT_AT - 1, 300, loaded_by(servers), slowness)
+    assert compute_run_verdict(run, ["outage"]).verdict is Outcome.FAIL
+
+
+@pytest.mark.parametrize(
+    ("period", "state", "expected"),
+    [
+        pytest.param((0, 25), loaded_by({"dbserver-b": 0.8}, 1.0), Outcome.UNKNOWN, id="heavy load outside"),
+        pytest.param((0, 13), loaded_by({"dbserver-b": 0.8}, 1.0), Outcome.FAIL, id="for too short a time"),
+        pytest.param((0, 25), loaded_by({"dbserver-b": 1.4}, 0.5), Outcome.FAIL, id="light load outside"),
+        pytest.param((-5, 25), loaded_by({"dbserver-b": 0.8}), Outcome.UNKNOWN, id="since before the fault"),
+        pytest.param((2, 25), loaded_by({"dbserver-b": 0.8}, checking=True), Outcome.UNKNOWN, id="the lab's checks"),
+        pytest.param((2, 25), loaded_by({"dbserver-b": 1.7}, checking=True), Outcome.FAIL, id="a job beside them"),
+    ],
+)
+def test_other_load_excuses_only_as_far_as_it_explains(period: tuple, state: dict, expected: Outcome) -> None:
+    run = on_machine(run_with_outage(25, "default", 0.9), FAULT_AT + period[0], FAULT_AT + period[1], state)
     assert compute_run_verdict(run, ["outage"]).verdict is expected
 
 
@@ -122,9 +147,9 @@ def test_only_a_disturbances_own_load_is_no_excuse(servers: dict, start: float, 
     assert compute_run_verdict(run, ["outage"]).verdict is expected
 
 
-def test_a_recovery_or_a_runbook_inside_a_disturbance_is_not_its_load() -> None:
+def test_a_recovery_or_a_runbook_inside_a_disturbance_excuses_no_load() -> None:
     switchover = run_with_disturbance()
     step = replace(sound_run().performed_steps[0], time=FAULT_AT + 3)
     for run in (run_with_disturbance(fails_over=True), replace(switchover, timeline=(*switchover.timeline, step))):
         loaded = on_machine(run, FAULT_AT, FAULT_AT + 20, {**SATURATED, "servers": {"dbserver-a": 1.6}})
-        assert compute_run_verdict(loaded, ["outage"]).verdict is Outcome.UNKNOWN
+        assert compute_run_verdict(loaded, ["outage"]).verdict is Outcome.FAIL
