@@ -26,6 +26,7 @@ from lab.plan.commands import playbook_tags_of_non_excluded_steps
 from lab.plan.procedure import Procedure
 from lab.rehearsal.backlog import wait_for_backlog_to_clear
 from lab.rehearsal.broken_part import BrokenPart
+from lab.rehearsal.burst import BurstRecorder
 from lab.rehearsal.copies.audit import DatabaseCopyVerifier
 from lab.rehearsal.copies.backup import BackupRestoreVerifier
 from lab.rehearsal.emergency.server import EmergencyServer
@@ -87,6 +88,7 @@ class RunContext:
         active_faults: A (fault, host) pair for each injected fault that is not yet healed.
         reads: Functions that are called in order at the end, to collect data for the checkers.
         cleanups: Clean-up actions that run after the faults are healed, even if the rehearsal fails.
+        test_cleanups: Those of `Hospital.add_cleanup`, which run before the final checks.
         asked: The instruction that the playbook gave to staff for each manual step, by clause id.
         after_test_actions: Functions that are called after the test function, unless the test failed.
         injected_at: When the last fault began, in seconds since the start of the run.
@@ -102,6 +104,7 @@ class RunContext:
     active_faults: list[tuple[str, str]] = field(default_factory=list)
     reads: list[Callable[[], Rows]] = field(default_factory=list)
     cleanups: ExitStack = field(default_factory=ExitStack)
+    test_cleanups: list[Callable[[], object]] = field(default_factory=list)
     asked: dict[str, str] = field(default_factory=dict)
     after_test_actions: list[Callable[[], None]] = field(default_factory=list)
     injected_at: float = 0.0
@@ -115,7 +118,8 @@ class RunContext:
     def __post_init__(self) -> None:
         self.sampler = DatabaseNodeSampler(self.lab, self.record.now, self.record.store_node_sample)
         self.states = BeforeAfterSnapshotRecorder(self.lab, self.record)
-        self.reads.append(self.states.take_final_snapshot_and_save_diff)
+        self.bursts = BurstRecorder(self.lab, self.record, self.sampler)
+        self.reads += [self.states.take_final_snapshot_and_save_diff, self.bursts.look_for_rows]
 
     @property
     def emergency_server(self) -> EmergencyServer:
@@ -187,11 +191,12 @@ class RunContext:
         quick = phase == "after" and self.scenario.quick_final_check and not self.scenario.may_start_unhealthy
         settling_s = SETTLING_SECONDS if healed or started else 0.0
         hooks: dict[str, Any] = {"ignore": self.scenario.is_expected, "on_status": self._record_status}
-        if phase == "before" and not settling_s:
-            reasons = wait_unless_repair_is_needed(self.lab, self.record.say, **hooks)
-        else:
-            reasons = wait_for_steady_state(self.lab, deadline, settling_s, power_on=True, quick=quick, **hooks)
-        self._finish_steady_phase(phase, reasons, started)
+        with self.record.own_checks():
+            if phase == "before" and not settling_s:
+                reasons = wait_unless_repair_is_needed(self.lab, self.record.say, **hooks)
+            else:
+                reasons = wait_for_steady_state(self.lab, deadline, settling_s, power_on=True, quick=quick, **hooks)
+            self._finish_steady_phase(phase, reasons, started)
 
     def _finish_steady_phase(self, phase: str, reasons: list[str], started: list[str]) -> None:
         """Run the site's own checks, record the health problems (`reasons`), and take the first snapshot."""
@@ -379,11 +384,13 @@ class RunContext:
         if kind == Kind.FAULT and not idle and self.scenario.purpose not in WITH_PEOPLE:
             detail = replace(detail, used_by=part.put_to_work())
         self.record.say(_("{} on {}").format(Text(fault, definition.description), detail.host))
-        self.injected_at, proof = self.record.now(), {}
-        registry.prepare_fault_on_hosts(self.lab, fault, targets)
-        for host in targets:
-            self.active_faults.append((definition.name, host))
-            proof[host] = registry.inject(self.lab, fault, host, send_work=part.send_all_clients)
+        proof = {}
+        with self.bursts.around_fault(fault, targets, self.clients, rush=bool(detail.used_by)):
+            self.injected_at = self.record.now()
+            registry.prepare_fault_on_hosts(self.lab, fault, targets)
+            for host in targets:
+                self.active_faults.append((definition.name, host))
+                proof[host] = registry.inject(self.lab, fault, host, send_work=part.send_all_clients)
         detail = replace(detail, proof=proof, idle=idle)
         self.record.add_timeline_entry(
             EntryKind(kind, FaultDetail), self.injected_at, detail, name=fault, until=self.record.now()

@@ -273,8 +273,8 @@ class Hospital:
         return get_fault_by_name(fault, self.lab.settings.site).symptom
 
     def add_cleanup(self, undo: Callable[[], object]) -> None:
-        """Call `undo` after the test, when the faults are healed, even if the test fails."""
-        self.context.cleanups.callback(undo)
+        """Call `undo` when the faults are healed, before the final checks, even if the test fails."""
+        self.context.test_cleanups.append(undo)
 
     @contextmanager
     def disturbance(self, name: str) -> Iterator[None]:
@@ -283,8 +283,9 @@ class Hospital:
         The outage is measured from the start of the block. The test must undo what the block changed.
         """
         self.context.begin_disturbance()
-        begin = self.context.record.now()
-        yield
+        with self.context.bursts.around_fault(name, (), self.context.clients):
+            begin = self.context.record.now()
+            yield
         detail = FaultDetail(fault=name, host="", role="")
         self.context.record.add_timeline_entry(Kind.FAULT, begin, detail, name=name, until=self.context.record.now())
 
@@ -350,7 +351,8 @@ class Hospital:
         problems: list[Problem] = []
 
         def reported() -> bool:
-            problems[:] = run_replica_health_checks(self.lab).problems
+            with self.context.record.own_checks():
+                problems[:] = run_replica_health_checks(self.lab).problems
             return any(problem.matches(symptom) for problem in problems if on is None or problem.host == on.name)
 
         what, seconds = (

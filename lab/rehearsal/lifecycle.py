@@ -14,19 +14,19 @@ from dataclasses import replace
 import pytest
 
 from lab.core.errors import LabError, TimedOut
-from lab.core.text import _
+from lab.core.text import SEMICOLON, _
 from lab.core.wait import wait_until
 from lab.rehearsal.application_recovery import ApplicationRecoveryRecorder
+from lab.rehearsal.cluster_state import store_cluster_state
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.database_clients import read_database_clients
 from lab.rehearsal.hospital import StopTestBeforeRunbook
 from lab.rehearsal.sampler import postpone_full_garbage_collections
 from lab.rehearsal.standby.sampler import OpenModeAndLagSampler, wait_until_standby_has_earlier_work
 from lab.replica.cluster_timing import apply_timing_profile, confirm_timing_profile, restore_default_timing
-from lab.replica.docker.cleanup import list_lab_containers
+from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.containers import RUNNING
-from lab.replica.docker.labels import HOST
-from lab.replica.docker.pressure import CpuWaitTimeMeter, sample_processors
+from lab.replica.docker.pressure import CpuWaitTimeMeter, ProcessorSampler, find_server_containers
 from lab.replica.faults import registry
 from lab.replica.health.versions import read_versions_and_timeouts_by_group
 from lab.replica.site.application_servers import keep_application_logs
@@ -48,6 +48,7 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
     __tracebackhide__ = True
     record, scenario, recovery = context.record, context.scenario, ApplicationRecoveryRecorder(context)
     with context.cleanups, recovery.recording(), _keep_application_logs(context), ExitStack() as stack:
+        stack.callback(_call_test_cleanups, context, context.cleanups)  # if the run ends early
         stack.callback(_restore_replica_after_rehearsal, context)
         stack.enter_context(_record_processors(context))
         _prepare_replica(context)
@@ -67,6 +68,7 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
         if problem is not None:
             stack.callback(_raise_unless_interrupted, problem)  # also where the final reads fail because of it
         context.heal_faults()
+        _call_test_cleanups(context, stack)
         recovery.restart_application_if_stuck()
         _power_off_spare_servers(context)
         context.power_on_and_wait_steady("after")
@@ -85,6 +87,7 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
 
 def _prepare_replica(context: RunContext) -> None:
     context.power_on_and_wait_steady("before")
+    context.bursts.prepare_table()
     apply_timing_profile(context.lab, context.scenario.timing)
     context.emergency_server.pause_nightly_copies()
     if context.lab.settings.standby and context.scenario.standby:
@@ -95,9 +98,10 @@ def _prepare_replica(context: RunContext) -> None:
 @contextmanager
 def _record_processors(context: RunContext) -> Iterator[None]:
     """Sample the machine's processors while the block runs, and store the samples however it ends."""
-    servers = list_lab_containers(context.lab.client, context.lab.settings, "server")
-    container_ids = {server.labels[HOST]: str(server.id) for server in servers}
-    with sample_processors(context.record.now, container_ids) as samples:
+    servers = find_server_containers(context.lab.settings.name)
+    record = context.record
+    sampler = ProcessorSampler(servers, record.now, lambda: context.workload.pid, lambda: record.is_checking)
+    with sampler.sampling() as samples:
         try:
             yield
         finally:
@@ -202,8 +206,25 @@ def _run_test_and_return_error(context: RunContext, test_body: Callable[[], obje
                 context.wait_for_service(settle_in_background=True)
     except (LabError, AssertionError, pytest.fail.Exception) as error:
         context.record.say(str(error).partition("\n")[0])
+        reason = store_cluster_state(context.lab, context.record.folder.log_folder, "before-repair")
+        if reason and isinstance(error, TimedOut):
+            error.where = SEMICOLON.join(filter(None, (reason, error.where)))
         return error
     return None
+
+
+def _call_test_cleanups(context: RunContext, ending: ExitStack) -> None:
+    """Call the test's own clean-ups, with all servers on. An error is raised when `ending` closes, after the reads."""
+    if context.test_cleanups:
+        with suppress(LabError):  # the health checks report a server that does not boot
+            registry.start_stopped_servers(context.lab)
+            for host in context.lab.topology.hosts_without_cold_spares:
+                wait_booted(host.container)
+    while context.test_cleanups:
+        try:
+            context.test_cleanups.pop()()
+        except Exception as error:
+            ending.callback(_raise_unless_interrupted, error)
 
 
 def _raise_unless_interrupted(error: BaseException) -> None:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 
 from lab.core.text import Say
@@ -23,11 +24,22 @@ class RunTimelineWriter:
     folder: RunFolderWriter
     say: Say
     epoch: float = field(default_factory=time.monotonic)
+    is_checking: bool = False
     _lock: threading.RLock = field(default_factory=threading.RLock)
 
     def now(self) -> float:
         """Return the seconds since the run began."""
         return time.monotonic() - self.epoch
+
+    @contextmanager
+    def own_checks(self) -> Iterator[None]:
+        """Mark the block as the lab's own checks, whose load the real system does not have."""
+        was_checking = self.is_checking
+        self.is_checking = True
+        try:
+            yield
+        finally:
+            self.is_checking = was_checking
 
     def unix_time_to_run_seconds(self, seconds: float) -> float:
         """Convert a Unix time of this machine or its containers to seconds since the run began."""

@@ -18,6 +18,7 @@ from lab.plan.areas import HospitalArea
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import ClauseKind
 from lab.plan.limits import limits_from_dict
+from lab.rehearsal.cluster_state import store_cluster_state
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.control import ensure_control_experiment, read_control_result
 from lab.rehearsal.departures import add_plan_record
@@ -41,7 +42,7 @@ from lab.results.report.page import write_report
 from lab.results.run_data import RunData, load_run_data
 from lab.results.store import RunFolderWriter, create_run_folder
 from lab.results.timeline import Kind, select_entries
-from lab.results.verdict import Verdict
+from lab.results.verdict import Outcome, Verdict
 
 
 @dataclass(frozen=True)
@@ -91,6 +92,8 @@ def run_and_evaluate_rehearsal(
     _store_comparison_with_plan(lab, scenario, folder)
     open(folder.ledger_path, "ab", opener=without_links).close()
     verdict = compute_run_verdict(load_run_data(folder.path))
+    if verdict.verdict is not Outcome.PASS:
+        store_cluster_state(lab, folder.log_folder, "at-end")
     folder.save_verdict_and_sign(verdict)
     if reason := folder.run.unsealed:
         say(_("the run is not sealed: ") + reason)

@@ -33,7 +33,7 @@ from lab.results.timeline import TimelineEntry
 from lab.results.verdict import Verdict, verdict_from_dict
 
 # 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies; 5: new primaries; 6: used_by
-SCHEMA = 6
+SCHEMA = 7
 LATEST = "latest"  # a link to the newest run; an upload or a copy may have made it a folder
 FINISHED = "finished"
 RUNNING = "running"

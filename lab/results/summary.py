@@ -150,6 +150,11 @@ def _describe_group_outage(group: GroupOutage) -> Text:
 
 
 def _describe_what_was_lost(run_data: RunData, findings: Mapping[str, Finding]) -> Iterator[str]:
+    commits = findings.get("lost-commits")
+    if commits and commits.verdict is Outcome.FAIL:
+        yield _("The database lost {lost:,} of the {acknowledged:,} test commits at the fault.").format(
+            **commits.figures
+        )
     finding = findings.get("lost-operations")
     if not finding or not finding.figures.get("acknowledged"):
         yield _("Whether operations were lost was not checked.")
@@ -158,6 +163,9 @@ def _describe_what_was_lost(run_data: RunData, findings: Mapping[str, Finding]) 
     else:
         yield _("Of {acknowledged:,} acknowledged operations, the database lost {lost:,}.").format(**finding.figures)
         yield from _describe_loss_in_failover(run_data, finding)
+    if commits and commits.figures:
+        sentence = _("The fault met {acknowledged:,} test commits, and {under_way} operations that were under way.")
+        yield sentence.format(**commits.figures)
     yield from _describe_restore(run_data)
     for name, subject in OTHER_DATA.items():
         if name in findings and findings[name].verdict is Outcome.FAIL:

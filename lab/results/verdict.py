@@ -105,9 +105,16 @@ class Verdict:
 
     @property
     def checked_operations(self) -> int:
-        """How many acknowledged operations were looked for in the database: on a site, only those with a key."""
+        """How many acknowledged operations were looked for in the database: on a site, only those with a key.
+
+        The commits at the fault count only if some are lost, here and in the figure `lost`.
+        """
         finding = self.finding_of_checker("lost-operations")
-        return (finding and finding.figures.get("acknowledged")) or self.figures.get("operations") or 0
+        count: int = (finding and finding.figures.get("acknowledged")) or self.figures.get("operations") or 0
+        commits = self.finding_of_checker("lost-commits")
+        if commits and commits.verdict is Outcome.FAIL:
+            count += commits.figures["acknowledged"]
+        return count
 
     def as_dict(self) -> dict[str, Any]:
         """Return the verdict as a dictionary that can be written to verdict.json.

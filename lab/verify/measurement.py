@@ -107,10 +107,11 @@ class Measurement:
 
 def measure(perform_run: Callable[[], RunResult]) -> Measurement:
     """Perform a run, and return its figures. Raise LabError if it cannot run."""
-    result = read_measurement(perform_run())
+    run = perform_run()
+    result = read_measurement(run)
     # A playbook's error or a failed health check does not always say that a time-out caused it.
     is_in_doubt = ABORT in result.failures or HEALTH in result.failures
-    if is_in_doubt and is_machine_busy():
+    if is_in_doubt and is_machine_busy(run.run.lab):
         logger.debug("the run counts as overloaded, because the machine is busy just after: %s", result.reason)
         result = replace(result, overloaded=True)
     logger.debug("outage %s s, overloaded: %s, failed: %s", result.outage_s, result.overloaded, list(result.failures))

@@ -322,7 +322,7 @@ class ChangeTrial:
         settings = report.settings.settings_for_second_lab("before" if self.keep else "after")
         with temporary_replica(settings, report.folder, self.say) as unchanged:
             usual = ServerStateTracker(unchanged.lab).reboot_in_rounds(set(tracker.rebooted), self.say)[1]
-        is_busy = is_machine_busy()  # a load that the change caused has ended with its replica
+        is_busy = is_machine_busy(self.replica.settings.name)
         for problem in problems:
             if problem.replace(self.replica.settings.name, settings.name) in usual:
                 report.doubts.append(CAUSE_AND_PLACE.format(ALSO_WITHOUT_CHANGE.format(problem), step))
@@ -382,7 +382,7 @@ class ChangeTrial:
 
     def _excuse_if_machine_is_busy(self, problems: list[str], step: str) -> list[str]:
         """Return the problems that count against the change. On a busy machine they only become doubts."""
-        if problems and not self.report.added_load and is_machine_busy():
+        if problems and not self.report.added_load and is_machine_busy(self.replica.settings.name):
             self.report.doubts += (CAUSE_AND_PLACE.format(COLON.join((OVERLOADED, text)), step) for text in problems)
             return []
         return problems

@@ -164,7 +164,8 @@ class DatabaseCopyVerifier:
     @contextmanager
     def _measure_audit_time(self) -> Iterator[None]:
         begin = self.record.now()
-        yield
+        with self.record.own_checks():
+            yield
         self._seconds += self.record.now() - begin
 
     # ---- the emergency server

@@ -12,10 +12,11 @@ from typing import NoReturn, cast
 import pytest
 
 from lab.core.errors import BadInput, LabError, QueryRejected
-from lab.core.text import Say, _
+from lab.core.text import SEMICOLON, Say, _
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.runner import RunResult, run_and_evaluate_rehearsal
+from lab.rehearsal.steady_state import move_database_to
 from lab.rehearsal.suites.causes import (
     SNAPSHOT,
     STANDBY_CREATE,
@@ -66,6 +67,7 @@ class RehearsalSuitePlugin:
     not_tried: dict[str, str] = field(default_factory=dict)
     _workload: SimulatedClientsManager | None = None
     _closing: ExitStack = field(default_factory=ExitStack)
+    _first_active_node: str | None = None
     _needs_reset: bool = False
     _start_s: float = 0.0
     __name__ = "lab-day"
@@ -131,6 +133,7 @@ class RehearsalSuitePlugin:
                 self._lock_and_start_replica()
             else:
                 self._clean_up_after_last_rehearsal(self._workload, self.rehearsals[item])
+            self._keep_direction_of_failover(item)
         except LabError as error:
             self.error = error
             pytest.exit(error.format_one_line(), error.exit_status)
@@ -139,6 +142,14 @@ class RehearsalSuitePlugin:
             _("rehearsal {} of {}: {}").format(self.planned.index(rehearsal) + 1, len(self.planned), rehearsal.name)
         )
         return Hospital(self.lab)
+
+    def _keep_direction_of_failover(self, item: pytest.Item) -> None:
+        """Begin a repeat with the first attempt's active node, because a defect may be on one node alone."""
+        if item.nodeid not in self.runs:
+            self._first_active_node = self.lab.find_active_node()
+        elif self._first_active_node:
+            self.say(_("repeating with the database on {}, as in the first attempt").format(self._first_active_node))
+            move_database_to(self.lab, self._first_active_node)
 
     def _end_as_not_tried(self, item: pytest.Item, step: str) -> NoReturn:
         self.not_tried[item.nodeid] = step
@@ -187,7 +198,8 @@ class RehearsalSuitePlugin:
             self.failed_steps[SNAPSHOT] = result.error.format_one_line()
         attempts, verdict = self.runs.setdefault(item.nodeid, []), result.verdict
         facts = {"verdict": verdict.verdict, "engine": verdict.engine, **verdict.figures, "report": result.report}
-        facts |= {"first_attempt": attempts[0].report} if attempts else {}
+        if attempts:
+            facts |= {"first_attempt": attempts[0].report, "repeated_because": attempts[0].verdict.findings[0].summary}
         item.user_properties[:] = {**dict(item.user_properties), **{k: str(v) for k, v in facts.items()}}.items()
         attempts.append(result)
         self._needs_reset, queries = _may_have_damaged_replica(result), list_failed_queries(result.run)
@@ -204,6 +216,16 @@ class RehearsalSuitePlugin:
         if retry and len(attempts) == 1 and len(self.rehearsals[item].wanted) > 1:
             logger.debug("repeating %s once: %s", self.rehearsals[item].name, verdict.findings[0].summary)
         raise (RetryableFailure if retry else pytest.fail.Exception)(text, pytrace=False)
+
+    def describe_repeats(self) -> str:
+        """Return a line that names each rehearsal that was repeated; "" if none was."""
+        names = [case.name for case in self.planned if len(self.runs.get(case.test, ())) > 1]
+        return _('repeated after the verdict "unknown": {}').format(SEMICOLON.join(names)) if names else ""
+
+    def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
+        """Name the repeats above pytest's own total, which only counts them."""
+        if repeats := self.describe_repeats():
+            terminalreporter.write_line(repeats, yellow=True)
 
     def pytest_unconfigure(self) -> None:
         """Stop the simulated clients and release the lab's lock when pytest exits.

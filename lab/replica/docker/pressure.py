@@ -9,10 +9,14 @@ import time
 import zlib
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
+from dataclasses import dataclass
 from pathlib import Path
 
 from lab.core.wait import deliberate_sleep
+from lab.replica.docker.engine import make_local_client
+from lab.replica.docker.labels import HOST, KIND, NAME
+from lab.results.checkers.overload import share_lost_to_outside_load
 from lab.results.run_data import CpuSample
 
 CPU = Path("/proc/pressure/cpu")
@@ -87,52 +91,80 @@ def measure_capacity() -> float:
     return best
 
 
-@contextmanager
-def sample_processors(now: Callable[[], float], container_ids: Mapping[str, str]) -> Iterator[list[CpuSample]]:
-    """Yield a list that gets a sample of the processors every second, until the block ends.
+@dataclass(frozen=True)
+class ProcessorSampler:
+    """A sampler of the machine's processors, and of one lab's share in them.
 
-    Args:
-        now: The run's clock, in seconds.
+    Attributes:
         container_ids: The container of each server, by host name.
+        now: The run's clock, in seconds.
+        clients_pid: Returns the id of the clients' process, if there is one.
+        is_checking: Tells whether the lab's own checks are running.
     """
-    samples: list[CpuSample] = []
-    stop = threading.Event()
 
-    def sample_until_stopped() -> None:
-        while not stop.is_set():
-            samples.append(_take_sample(now, container_ids, stop))
+    container_ids: Mapping[str, str]
+    now: Callable[[], float] = time.monotonic
+    clients_pid: Callable[[], int | None] = lambda: None
+    is_checking: Callable[[], bool] = lambda: False
 
-    thread = threading.Thread(target=sample_until_stopped, daemon=True, name="sampler of the processors")
-    thread.start()
-    try:
-        yield samples
-    finally:
-        stop.set()
-        thread.join()
+    @contextmanager
+    def sampling(self) -> Iterator[list[CpuSample]]:
+        """Yield a list that gets a sample every second, until the block ends."""
+        samples: list[CpuSample] = []
+        stop = threading.Event()
+
+        def sample_until_stopped() -> None:
+            while not stop.is_set():
+                samples.append(self.take_sample(lambda: stop.wait(SAMPLE_PERIOD_S)))
+
+        thread = threading.Thread(target=sample_until_stopped, daemon=True, name="sampler of the processors")
+        thread.start()
+        try:
+            yield samples
+        finally:
+            stop.set()
+            thread.join()
+
+    def take_sample(self, wait: Callable[[], object]) -> CpuSample:
+        """Measure until `wait` returns."""
+        start = self.now()
+        pressure = CpuWaitTimeMeter()
+        idle_before = _read_idle_seconds()
+        own_before = self._read_own_seconds()
+        used_before = self._read_seconds_of_servers()
+        slowness = measure_slowness()
+        wait()
+        seconds = self.now() - start
+        busy = max(0.0, (os.cpu_count() or 1) - (_read_idle_seconds() - idle_before) / seconds)
+        own = max(0.0, self._read_own_seconds() - own_before) / seconds
+        used = self._read_seconds_of_servers()
+        servers = {host: max(0.0, used[host] - used_before[host]) / seconds for host in used}
+        outside = max(0.0, busy - own - sum(servers.values()))
+        return CpuSample(
+            start=round(start, 2),
+            end=round(start + seconds, 2),
+            pressure=pressure.cpu_wait_fraction,
+            busy=round(busy, 2),
+            slowness=round(slowness, 2),
+            servers={host: round(cores, 2) for host, cores in servers.items() if cores >= NEARLY_IDLE_CORES},
+            outside=round(outside, 2) if any(used.values()) else None,
+            checking=self.is_checking(),
+        )
+
+    def _read_seconds_of_servers(self) -> dict[str, float]:
+        return {host: _read_container_cpu_seconds(container) for host, container in self.container_ids.items()}
+
+    def _read_own_seconds(self) -> float:
+        pid = self.clients_pid()
+        return time.process_time() + (_read_process_cpu_seconds(Path(f"/proc/{pid}")) if pid else 0.0)
 
 
-def _take_sample(now: Callable[[], float], container_ids: Mapping[str, str], stop: threading.Event) -> CpuSample:
-    start = now()
-    pressure = CpuWaitTimeMeter()
-    idle_before = _read_idle_seconds()
-    used_before = {host: _read_container_cpu_seconds(container) for host, container in container_ids.items()}
-    slowness = measure_slowness()
-    stop.wait(SAMPLE_PERIOD_S)
-    end = now()
-    idle = (_read_idle_seconds() - idle_before) / (end - start)
-    servers = {}
-    for host, container in container_ids.items():
-        cores = (_read_container_cpu_seconds(container) - used_before[host]) / (end - start)
-        if cores >= NEARLY_IDLE_CORES:
-            servers[host] = round(cores, 2)
-    return CpuSample(
-        start=round(start, 2),
-        end=round(end, 2),
-        pressure=pressure.cpu_wait_fraction,
-        busy=round(max(0.0, (os.cpu_count() or 1) - idle), 2),
-        slowness=round(slowness, 2),
-        servers=servers,
-    )
+def find_server_containers(lab_name: str) -> dict[str, str]:
+    """Return the id of each container of a lab's servers, by host name."""
+    labels = [f"{NAME}={lab_name}", f"{KIND}=server"]
+    with closing(make_local_client(timeout_s=60)) as client:
+        servers = client.api.containers(all=True, filters={"label": labels})
+    return {server["Labels"][HOST]: server["Id"] for server in servers}
 
 
 def _read_idle_seconds() -> float:
@@ -149,21 +181,29 @@ def _read_container_cpu_seconds(container_id: str) -> float:
     return 0.0
 
 
-def is_machine_busy() -> bool:
-    """Measure the CPU pressure for three seconds, and tell whether other work leaves too little for a rehearsal."""
-    meter = CpuWaitTimeMeter()
-    deliberate_sleep(3)
-    return (meter.cpu_wait_fraction or 0) >= BUSY_CPU_PRESSURE
+def is_machine_busy(lab_name: str) -> bool:
+    """Measure for three seconds, and tell whether work from outside this lab leaves too little for a rehearsal."""
+    sample = ProcessorSampler(find_server_containers(lab_name)).take_sample(lambda: deliberate_sleep(3))
+    is_from_outside = sample.outside is None or share_lost_to_outside_load(sample) > 1 / 2
+    return is_from_outside and (sample.pressure or 0) >= BUSY_CPU_PRESSURE
 
 
 def read_cpu_seconds_of_containers(ids: list[str]) -> float:
     """Return the CPU time of these containers' processes and their ended children; 0 if /proc does not show them.
 
-    Docker's own statistics are empty on some machines. The fields are those of proc_pid_stat(5).
+    Docker's own statistics are empty on some machines.
     """
-    ticks = 0
+    seconds = 0.0
     for process in Path("/proc").glob("[0-9]*"):
         with suppress(OSError):  # it has ended
             if any(map((process / "cgroup").read_text().__contains__, ids)):
-                ticks += sum(map(int, (process / "stat").read_bytes().rpartition(b")")[2].split()[11:15]))
-    return ticks / os.sysconf("SC_CLK_TCK")
+                seconds += _read_process_cpu_seconds(process)
+    return seconds
+
+
+def _read_process_cpu_seconds(process: Path) -> float:
+    """Return the CPU time of a process and its ended children, from proc_pid_stat(5); 0 if it has ended."""
+    with suppress(OSError):
+        ticks = (process / "stat").read_bytes().rpartition(b")")[2].split()[11:15]
+        return sum(map(int, ticks)) / os.sysconf("SC_CLK_TCK")
+    return 0.0

@@ -17,6 +17,7 @@ from lab.plan.limits import limits_from_dict
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.checker import Check, CheckerCategory, has_second_site, should_have_before_after_snapshots
 from lab.results.checkers.cleanup import describe_files_modified_before_run
+from lab.results.checkers.data.commits import LOST_COMMITS
 from lab.results.checkers.data.operations import IN_DOUBT
 from lab.results.checkers.measurement import judge_measurement
 from lab.results.checkers.overload import explain_by_overload, median_slowness
@@ -239,9 +240,12 @@ def _select_checkers(run_data: RunData, checkers: Sequence[str] | None) -> list[
 def _collect_verdict_metrics(run_data: RunData, findings: Sequence[Finding]) -> dict[str, Any]:
     by_checker: Mapping[str, Finding] = {finding.checker: finding for finding in findings}
     outage = by_checker.get("outage") or by_checker.get("departments-served")
+    lost = by_checker["lost-operations"].figures.get("lost") if "lost-operations" in by_checker else None
+    if (commits := by_checker.get(LOST_COMMITS)) and commits.verdict is Outcome.FAIL:
+        lost = (lost or 0) + commits.figures["lost"]  # "0 lost" must not stand beside such a failure
     return {
         **{name: outage.figures.get(name) if outage else None for name in (*OUTAGE_FIGURES, *PLANNED_FIGURES)},
-        "lost": by_checker["lost-operations"].figures.get("lost") if "lost-operations" in by_checker else None,
+        "lost": lost,
         "operations": len(first_success_per_operation(run_data.history)),
         "lasted_s": round(run_data.end, 1),
         "cpu_pressure": run_data.cpu_pressure,

@@ -6,6 +6,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from decimal import Decimal
 
+from lab.results.checkers.data.commits import BURSTS
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import ClientRequestState
 from lab.results.run_data import RunData
@@ -384,3 +385,10 @@ def yesterdays_dump(run: RunData) -> RunData:
     copy = good.detail.to_json()["copy"]
     yesterday = datetime.fromisoformat(copy["newest"]) - timedelta(days=1)
     return changed_mark(run, good, copy={**copy, "newest": str(yesterday)})
+
+
+@mutant("lost-commits")
+def last_commit_lost(run: RunData) -> RunData:
+    """The last commit that was acknowledged before the crash is not in the database."""
+    burst = last(run.final_rows(BURSTS))
+    return changed_row(run, BURSTS, burst, missing=[len(burst["acknowledged"]) - 1])

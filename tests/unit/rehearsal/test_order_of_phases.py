@@ -11,7 +11,7 @@ from unittest.mock import MagicMock, Mock
 
 import pytest
 
-from lab.core.errors import StepFailed
+from lab.core.errors import StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
 from lab.rehearsal.lifecycle import _wait_for_end_of_backlog, _wait_for_latency_baseline, run_all_rehearsal_phases
@@ -37,6 +37,7 @@ def done(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     monkeypatch.setattr("lab.rehearsal.lifecycle.read_versions_and_timeouts_by_group", lambda lab: {})
     monkeypatch.setattr("lab.rehearsal.lifecycle.read_database_clients", lambda lab, pace: [])
     monkeypatch.setattr("lab.rehearsal.lifecycle._record_processors", nullcontext)
+    monkeypatch.setattr("lab.rehearsal.lifecycle.store_cluster_state", lambda *_: "a start failed")
     return phases
 
 
@@ -54,16 +55,22 @@ def stage(done: list[str]) -> Any:
     afterwards.callback(done.append, "afterwards")
     nothing = lambda *_, **__: None  # noqa: E731
     folder = SimpleNamespace(
-        path=Path(), write_final_rows=nothing, update_run_json=nothing, run=RunMetadata(procedure="3.1-one-node")
+        path=Path(),
+        log_folder=Path(),
+        write_final_rows=nothing,
+        update_run_json=nothing,
+        run=RunMetadata(procedure="3.1-one-node"),
     )
     return SimpleNamespace(
         lab=SimpleNamespace(
             settings=LabSettings(name="phases"),
             hospital=SimpleNamespace(site=SimpleNamespace(application={})),
-            topology=SimpleNamespace(group=lambda name: []),
+            topology=SimpleNamespace(group=lambda name: [], hosts_without_cold_spares=[]),
         ),
         **{"after_test_actions": [], "disturbed": False, "service_timed_out": False, "begin_disturbance": nothing},
         record=SimpleNamespace(now=lambda: 0.0, add_timeline_entry=nothing, say=nothing, folder=folder),
+        test_cleanups=[],
+        bursts=SimpleNamespace(prepare_table=nothing),
         scenario=Scenario("3.1-one-node", "", warm_up=0.0, opening=0.0),
         emergency_server=SimpleNamespace(pause_nightly_copies=nothing, resume_nightly_copies=nothing),
         power_on_and_wait_steady=lambda when: done.append(f"steady {when}"),
@@ -138,3 +145,26 @@ def test_the_fault_waits_until_the_previous_rehearsals_queue_is_gone(monkeypatch
     times = iter([1.0, 2.5, 3.5, 4.0])  # it is unanswered; it was slow; it is past
     _wait_for_end_of_backlog(Mock(record=Mock(now=times.__next__)))
     assert list(times) == [4.0]
+
+
+def test_a_tests_cleanups_run_before_the_final_checks_even_if_one_fails(done: list[str]) -> None:
+    context = stage(done)
+    context.test_cleanups += [lambda: done.append("undone"), Mock(side_effect=AssertionError)]
+    with pytest.raises(AssertionError):
+        run_all_rehearsal_phases(context, lambda: None)
+    assert done[2:8] == ["repaired", "undone", "steady after", "every kind", "rest", "read"]
+    assert done.count("undone") == 1
+
+
+def test_a_tests_cleanups_run_after_ctrl_c(done: list[str]) -> None:
+    context = stage(done)
+    context.test_cleanups.append(lambda: done.append("undone"))
+    with pytest.raises(KeyboardInterrupt):
+        run_all_rehearsal_phases(context, Mock(side_effect=KeyboardInterrupt))
+    assert done[-3:] == ["healed", "undone", "afterwards"]
+
+
+def test_a_time_out_gets_the_clusters_reason(done: list[str]) -> None:
+    with pytest.raises(TimedOut) as raised:
+        run_all_rehearsal_phases(stage(done), Mock(side_effect=TimedOut("Waited 60 s")))
+    assert raised.value.format_one_line() == "Waited 60 s (a start failed)"

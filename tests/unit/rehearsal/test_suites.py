@@ -165,6 +165,17 @@ def test_only_a_starved_run_is_repeated(attempts, performed: int, status: int, f
         assert listed(capsys, "rehearse", "--lf") == ["3.1-one-node: freeze, active"]
 
 
+def test_a_repeat_begins_on_the_same_node_and_is_named(findings, tmp_path, capsys, monkeypatch) -> None:
+    done = findings["done"]
+    monkeypatch.setattr(Lab, "find_active_node", lambda _: "dbserver-a" if "reset" in done else "dbserver-b")
+    monkeypatch.setattr("lab.rehearsal.suites.day.move_database_to", lambda lab, node: done.append(node))
+    findings["freeze, active"].append(STARVED)
+    assert main(TWO) == 0
+    assert done[:4] == ["freeze, active", "reset", "dbserver-b", "freeze, active"]
+    assert capsys.readouterr().out.endswith('repeated after the verdict "unknown": 3.1-one-node: freeze, active\n')
+    assert len(ElementTree.parse(tmp_path / "runs" / "junit.xml").findall(".//property[@name='repeated_because']")) == 1
+
+
 @pytest.mark.parametrize("as_json", [False, True])
 def test_the_summary_ends_with_seal_problems_and_the_overview(as_json: bool, findings, tmp_path, capsys) -> None:
     assert main([*TWO, *["--json"] * as_json]) == 0

@@ -48,7 +48,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     hospital = MagicMock(site=read_site(None))
     monkeypatch.setattr(sides, "Lab", lambda settings: MagicMock(settings=settings, hospital=hospital))
     monkeypatch.setattr(verification, "connect", MagicMock())
-    monkeypatch.setattr(measurement, "is_machine_busy", lambda: False)
+    monkeypatch.setattr(measurement, "is_machine_busy", lambda lab_name: False)
     monkeypatch.setattr(verification, "snapshot_replica", lambda *others: ReplicaSnapshot({}, {}))
     monkeypatch.setattr(verification, "read_schema", lambda lab: {})
     monkeypatch.setattr("lab.results.run_data.RunData.cpu_pressure", 0.3)

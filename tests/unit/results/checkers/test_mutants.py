@@ -23,6 +23,7 @@ from tests.unit.results.checkers.own_run import sound_own_run
 from tests.unit.results.checkers.recorded import unpack
 from tests.unit.results.checkers.sound_run import compared, owing, sound_run
 from tests.unit.results.checkers.stored_run import write
+from tests.unit.results.checkers.test_commits import burst_at, with_bursts
 
 pytestmark = pytest.mark.slow
 
@@ -41,6 +42,7 @@ def stories() -> Sequence[RunData]:
             with_metadata(sound_run(), schema=SCHEMA_WITH_USED_BY),
             "faults-hit-work",
         ),
+        of("3.1-one-node", with_bursts(sound_run(), burst_at()), "lost-commits"),
         sound_run(),
         sound_own_run(),
         of(

@@ -1,0 +1,143 @@
+"""Data (RPO): the checker for the rows that one session committed right up to each fault."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from lab.core.text import SEMICOLON, _
+from lab.results.checkers.attempts import attempts_from_ledger
+from lab.results.checkers.checker import CHANGE, CheckerCategory, checker
+from lab.results.failovers import list_site_failovers
+from lab.results.history import ClientRequestState
+from lab.results.records import Record
+from lab.results.run_data import RunData
+from lab.results.timeline import Kind
+from lab.results.verdict import Finding, Outcome
+
+LOST_COMMITS = "lost-commits"
+BURSTS = "commit_bursts"  # in final.json
+SCHEMA_WITH_BURSTS = 7  # run.json's `schema` since which a run has them
+
+
+@dataclass(frozen=True, kw_only=True)
+class CommitBurst(Record):
+    """The numbered rows that one session committed at a fault. Times are in seconds since the run began.
+
+    Attributes:
+        fault: The fault's name. It was injected from `fault_began` to `fault_ended`.
+        began: When the session began to log on.
+        servers: The servers, as the ledger names them, whose clients used the same database.
+        acknowledged: When each commit was acknowledged. The index is the row's number.
+        failed_at: When the session got an error, if it got one.
+        missing: The acknowledged rows that the database lacked at the end; None if the table could not be read.
+        error: Why the table could not be read, or else the session's error.
+    """
+
+    fault: str
+    began: float
+    servers: Sequence[str]
+    fault_began: float
+    fault_ended: float
+    acknowledged: Sequence[float]
+    failed_at: float | None = None
+    missing: Sequence[int] | None = None
+    error: str = ""
+
+    @property
+    def has_met_fault(self) -> bool:
+        """Whether the session was committing when the fault began."""
+        has_failed_before = self.failed_at is not None and self.failed_at < self.fault_began
+        return not has_failed_before and any(time <= self.fault_began for time in self.acknowledged)
+
+
+@checker(
+    CheckerCategory.DATA,
+    _("Is every commit stored that was acknowledged just before a fault?"),
+    when=lambda run_data: run_data.run.schema >= SCHEMA_WITH_BURSTS and run_data.run.purpose != CHANGE,
+)
+def check_lost_commits(run_data: RunData) -> Finding:
+    """Check the numbered rows that one session committed, without a pause, at each fault of the database.
+
+    Only a failover to the other site may lose rows: the last ones before it, within the limit `rpo_s`.
+    Rows from before a restore are not checked. The result is "unknown" if the database was committing and
+    the session was not, or if the rows could not be read.
+    """
+    bursts = [CommitBurst.from_json(row) for row in run_data.final_rows(BURSTS)]
+    restored = max((entry.time for entry in run_data.timeline_entries(Kind.RESTORE)), default=0.0)
+    if bursts and bursts[-1].began < restored:
+        summary = _("the commits at the fault were not checked, because the database was restored from a backup")
+        return Finding(LOST_COMMITS, Outcome.NOT_CHECKED, summary)
+    bursts = [burst for burst in bursts if burst.began >= restored]
+    bursts = [burst for burst in bursts if burst.acknowledged or _was_database_committing(run_data, burst)]
+    if not bursts:
+        return Finding(LOST_COMMITS, Outcome.NOT_CHECKED, _("no fault met a database that was committing"))
+    finding = _count_losses(run_data, [burst for burst in bursts if burst.missing is not None])
+    if finding.verdict is Outcome.FAIL:
+        return finding
+    for burst in bursts:
+        details = (burst.error,) if burst.error else ()
+        if not burst.has_met_fault and _was_database_committing(run_data, burst):
+            summary = _("the database was committing, but no checked commit met {}").format(burst.fault)
+            return Finding(LOST_COMMITS, Outcome.UNKNOWN, summary, details=details)
+        if burst.missing is None:
+            summary = _("the commits at {} could not be read afterwards").format(burst.fault)
+            return Finding(LOST_COMMITS, Outcome.UNKNOWN, summary, details=details)
+    return finding
+
+
+def _count_losses(run_data: RunData, bursts: Sequence[CommitBurst]) -> Finding:
+    """Count the missing rows: as `discarded` if a failover to the other site may lose them, or else as `lost`."""
+    figures = {"acknowledged": 0, "lost": 0, "discarded": 0, "under_way": 0}
+    problems = []
+    for burst in bursts:
+        missing = [burst.acknowledged[number] for number in burst.missing or ()]
+        figures["acknowledged"] += len(burst.acknowledged)
+        figures["under_way"] += _count_operations_under_way(run_data, burst)
+        if missing and _is_allowed_tail(run_data, bursts, missing[0]):
+            figures["discarded"] += len(missing)
+        elif missing:
+            figures["lost"] += len(missing)
+            text = _("{}: {} commits are missing, acknowledged from {:.3f} to {:.3f} s")
+            problems.append(text.format(burst.fault, len(missing), missing[0], missing[-1]))
+    parts = [
+        _("{} of {} commits at the fault lost").format(figures["lost"] + figures["discarded"], figures["acknowledged"])
+    ]
+    if figures["discarded"]:
+        parts.append(_("{discarded} are within the loss that a failover to the standby may have").format(**figures))
+    parts.append(_("{under_way} of the clients' operations were under way").format(**figures))
+    outcome = Outcome.FAIL if problems else Outcome.PASS
+    return Finding(LOST_COMMITS, outcome, SEMICOLON.join(parts), figures, tuple(problems))
+
+
+def _is_allowed_tail(run_data: RunData, bursts: Sequence[CommitBurst], since: float) -> bool:
+    """Tell whether the next site failover lost everything that was acknowledged from `since`, and was allowed to."""
+    failover = next((failover for failover in list_site_failovers(run_data) if failover.time > since), None)
+    if failover is None or not run_data.limits.rpo_s or since < failover.kept_until:
+        return False
+    lost = [answer.time for answer in failover.lost]
+    for burst in bursts:
+        tail = {number: time for number, time in enumerate(burst.acknowledged) if since <= time < failover.time}
+        if tail.keys() - set(burst.missing or ()):
+            return False
+        lost += tail.values()
+    return max(lost) - min(lost) <= run_data.limits.rpo_s
+
+
+def _was_database_committing(run_data: RunData, burst: CommitBurst) -> bool:
+    """Tell whether nothing had disturbed the database yet, or its clients were served in the last second."""
+    if all(entry.time > burst.began for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.STEP)):
+        return True
+    faults = [entry.end for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS) if entry.time < burst.began]
+    since = max([burst.began - 1, *faults])
+    for attempt in attempts_from_ledger([*run_data.history, *run_data.probes]):
+        is_served = attempt.phase is ClientRequestState.OK and attempt.server in burst.servers
+        if is_served and since < attempt.invoked and attempt.ended < burst.fault_began:
+            return True
+    return False
+
+
+def _count_operations_under_way(run_data: RunData, burst: CommitBurst) -> int:
+    """Count the unanswered operations at the last commit, or at the end of the injection if that came first."""
+    moment = min(max([burst.fault_began, *burst.acknowledged]), burst.fault_ended)
+    return sum(attempt.invoked <= moment < attempt.ended for attempt in attempts_from_ledger(run_data.history))
