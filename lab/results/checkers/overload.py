@@ -89,7 +89,7 @@ def explain_miss(run_data: RunData, miss: Miss) -> str:
 
 
 def share_lost_to_outside_load(sample: CpuSample) -> float:
-    """Return the share (0 to 1) of a saturated period that outside load explains: all, if it equals the servers'."""
+    """Return the share (0 to 1) of the waiting that outside load explains: all, if it equals the servers' load."""
     servers = sum(sample.servers.values())
     outside = sample.busy - servers if sample.outside is None else sample.outside
     return outside / max(outside, servers) if outside >= MIN_ADDED_CORES else 0.0
@@ -130,8 +130,10 @@ class _Load:
 
     def share_of_waiting(self, sample: CpuSample) -> float:
         """Return the share (0 to 1) of a sample that was lost to a load which the servers did not add."""
-        if not (self._usual and _is_saturated(sample)):
+        if not self._usual:  # no server was measured
             return 0.0
+        if not _is_saturated(sample):
+            return (sample.pressure or 0) * share_lost_to_outside_load(sample)
         is_inherited = any(start <= sample.start < end for start, end in self._inherited)
         return 1.0 if is_inherited and self.is_saturated_by_usual_work(sample) else share_lost_to_outside_load(sample)
 

@@ -13,7 +13,7 @@ from tests.stored_values import with_detail, with_metadata
 from tests.unit.rehearsal.test_timing_profile import run_with_outage
 from tests.unit.results.checkers.sound_run import FAULT_AT, sound_run
 
-SATURATED = {"pressure": 0.96, "busy": 2.0}
+SATURATED = {"pressure": 0.96, "busy": 2.0, "outside": None}
 WORKING = {"pressure": 0.6, "busy": 1.8}
 MOVED_WORK = {"pressure": 0.75, "servers": {"dbserver-b": 0.6}}  # the machine's total stays the same
 
@@ -22,7 +22,7 @@ def on_machine(run: RunData, start: float, end: float, state: dict, slowness: fl
     """Return the run on a quiet machine that has this state from `start` to `end`."""
     samples = []
     for second in range(300):
-        sample = CpuSample(start=second, end=second + 1, pressure=0.3, busy=0.8, slowness=slowness)
+        sample = CpuSample(start=second, end=second + 1, pressure=0.3, busy=0.8, outside=0.1, slowness=slowness)
         samples.append(replace(sample, **state) if start <= second < end else sample)
     return replace(run, cpu=tuple(samples))
 
