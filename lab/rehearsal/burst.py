@@ -47,7 +47,7 @@ class BurstSession:
     acknowledged: list[float] = field(default_factory=list)
     error: str = ""
     failed_at: float | None = None
-    id: str = field(default_factory=lambda: uuid.uuid4().hex)
+    id: str = field(default_factory=lambda: uuid.uuid4().hex[:8])
     answered: threading.Event = field(default_factory=threading.Event)
 
     def commit_rows(self, connect: Callable[[], oracledb.Connection], now: Callable[[], float]) -> None:

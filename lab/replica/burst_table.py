@@ -12,7 +12,7 @@ from lab.core.text import Say, _
 from lab.services.dbclient.loss import describe_error
 
 ACCOUNT = "LAB_BURST"
-CREATE = "CREATE TABLE commits (burst_id VARCHAR2(32) NOT NULL, row_no NUMBER(9) NOT NULL)"
+CREATE = "CREATE TABLE commits (burst_id VARCHAR2(8) NOT NULL, row_no NUMBER(9) NOT NULL)"
 INSERT = "INSERT INTO commits (burst_id, row_no) VALUES (:1, :2)"
 SELECT = "SELECT row_no FROM commits WHERE burst_id = :1"
 CALL_TIMEOUT_MS = 30_000

@@ -32,7 +32,7 @@ from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.history import PROBE
 
 PAUSED = "resting"  # printed when the clients have paused
-RUSH_VISITS = 4
+RUSH_VISITS = 3
 DRAIN_TIMEOUT_S = 6.0  # seconds in which requests already sent may still be answered
 
 

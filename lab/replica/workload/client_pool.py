@@ -119,6 +119,7 @@ class ClientPool:
     lost_keys: set[str] = field(default_factory=set)
     sticky_cookies: Sequence[str] = ()
     payment_line: str = ""
+    _loses_next_answer: bool = False
     _visit_count: int = 0
     _held: list[Visit] = field(default_factory=list)
     _rush_end: float | None = 0.0  # None while the extra visits are held
@@ -190,7 +191,8 @@ class ClientPool:
         self._begin_visit(rush=True)
 
     def serve_rush_visits(self) -> None:
-        """Let the extra visits go on."""
+        """Let the extra visits go on. The next payment loses its answer, which a crash causes only by chance."""
+        self._loses_next_answer = True
         self._rush_end = time.monotonic() + RUSH_S
         while self._held:
             self._enqueue(self._rush_line, self._held.pop())
@@ -227,8 +229,11 @@ class ClientPool:
 
             async def carry(operation: str, body: dict[str, Any], part: str = "", of: Visit = visit) -> Answer | None:
                 key, keys = f"{of['visit']}-{operation}{part}", of.setdefault("keys", [])
+                lose_answer = step.line == self.payment_line and self._loses_next_answer
+                if lose_answer:
+                    self._loses_next_answer = False
                 answer = await executor.execute(
-                    client_name, operation, key, body, lambda: self.lost_keys.isdisjoint(keys)
+                    client_name, operation, key, body, lambda: self.lost_keys.isdisjoint(keys), lose_answer=lose_answer
                 )
                 keys.append(key)
                 if answer and self.lookups:

@@ -132,3 +132,14 @@ def test_extra_patients_pay_only_when_the_fault_comes() -> None:
                 assert (register.call_count, pay.call_count) == (workload.RUSH_VISITS, payments)
 
     asyncio.run(rush())
+
+
+@pytest.mark.parametrize(("statuses", "phases"), [([201, 200], ["ok"]), ([201, 503, 200], ["info", "ok"])])
+def test_a_payment_that_loses_its_answer_is_sent_again_and_is_in_doubt(statuses, phases, tmp_path: Path) -> None:
+    answer = Mock(side_effect=[httpx.Response(status, json={"error": {"code": "not_done"}}) for status in statuses])
+    client = httpx.AsyncClient(transport=httpx.MockTransport(answer), base_url="http://app")
+    with closing(ClientRequestLogWriter(str(tmp_path / "ledger"), 0)) as ledger:
+        executor = RequestExecutor("app", client, ledger, RateAndTimeouts())
+        asyncio.run(executor.execute("cashier", "charge", "key", {}, lose_answer=True))
+    assert answer.call_count == len(statuses)
+    assert [record.phase for record in read_ledger(tmp_path / "ledger")[1::2]] == phases
