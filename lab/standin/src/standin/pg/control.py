@@ -10,6 +10,7 @@ from standin.pg.nls import is_nls
 from standin.pg.settings import role_setting, setting_of
 from standin.pg.system import alter_system
 from standin.sql.cursor import TokenCursor
+from standin.sql.durability import refuse_commit_nowait
 from standin.sql.refusal import refuse
 from standin.sql.tokens import TokenKind
 
@@ -37,6 +38,7 @@ async def run_control(session: PgSession, sql: str) -> ExecuteResult:
     if (last := cursor.tokens[-2]).kind is TokenKind.OP and last.value == ";":
         raise OraError(*_SEMICOLON.get(word, (933, "SQL command not properly ended")), last.start)
     if word == "COMMIT":
+        refuse_commit_nowait(cursor)
         await session.commit()
     elif word == "ROLLBACK":
         await _rollback(session, cursor)

@@ -27,6 +27,7 @@ from standin.sql.compile import block_probes, compile_block
 from standin.sql.cursor import TokenCursor
 from standin.sql.define import define_in_program
 from standin.sql.definitions import Action, User, is_program
+from standin.sql.durability import refuse_commit_nowait
 from standin.sql.exceptions import own_state
 from standin.sql.length_units import with_char_units
 from standin.sql.names import dollar_quoted, fold, literal, quote
@@ -209,6 +210,8 @@ def _block(text: str, parsed: Parsed, question: DynamicRequest, catalog: Catalog
 def _control(text: str, question: DynamicRequest) -> dict[str, Any]:
     """SET ROLE, and ALTER SESSION SET of what is a setting of PostgreSQL's session; the rest needs steps."""
     cursor = TokenCursor(text.rstrip().rstrip(";"))
+    if cursor.at_word("COMMIT"):
+        refuse_commit_nowait(cursor)
     if cursor.at_any({"COMMIT", "ROLLBACK", "SAVEPOINT"}) or cursor.at_word(
         "ALTER", "SESSION", "SET", "CURRENT_SCHEMA"
     ):

@@ -6,6 +6,7 @@ from standin.interface import OraError
 from standin.pg.ddllocks import TIMEOUT, timeout_setting
 from standin.pg.nls import is_nls, nls_setting
 from standin.sql.cursor import TokenCursor
+from standin.sql.durability import COMMIT_PARAMETERS
 from standin.sql.names import literal
 from standin.sql.refusal import refuse
 from standin.sql.tokens import TokenKind
@@ -21,6 +22,8 @@ def setting_of(name: str, value: str) -> str:
         return timeout_setting(value)
     if is_nls(name):
         return nls_setting(name, value)
+    if name in COMMIT_PARAMETERS:
+        refuse(f"ALTER SESSION SET {name}")
     if name not in _IGNORED:
         raise OraError(2248, f"invalid option for ALTER SESSION: {name}")
     return ""

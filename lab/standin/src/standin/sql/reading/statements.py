@@ -6,6 +6,7 @@ from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from standin.sql import plsql, tree
+from standin.sql.durability import refuse_commit_nowait
 from standin.sql.names import fold, is_name
 from standin.sql.plsql import Argument, Statement, Statements
 from standin.sql.refusal import refuse
@@ -112,11 +113,12 @@ def _forall(reader: Programs) -> Statement:
 # ---- transactions
 def _commit(reader: Programs) -> Statement:
     """[WORK] [COMMENT text] [WRITE …]"""
+    refuse_commit_nowait(reader)
     reader.accept("WORK")
     if reader.accept("COMMENT"):
         reader.next()
     if reader.accept("WRITE"):
-        while reader.at_any({"IMMEDIATE", "BATCH", "WAIT", "NOWAIT"}):
+        while reader.at_any({"IMMEDIATE", "BATCH", "WAIT"}):
             reader.next()
     return plsql.Transaction("COMMIT")
 

@@ -163,3 +163,9 @@ def test_settings_are_shown_and_what_is_missing_is_refused_by_name(sqlplus: Run)
 def test_chinese_text_keeps_its_columns(sqlplus: Run) -> None:
     said = sqlplus("column a format a6\nselect '张伟' a, 'x' b from dual;\n").stdout
     assert "张伟   x" in said.split("\n")
+
+
+def test_commit_nowait_is_refused(sqlplus: Run) -> None:
+    output = sqlplus("COMMIT WRITE BATCH NOWAIT;\n").stdout
+    assert "ORA-03001" in output
+    assert "Commit complete." not in output
