@@ -88,6 +88,8 @@ class Code(Enum):
     PRIMARY_NOT_READ = _("the standby was not compared with the primary: {}"), "not checked"
     CAPACITY_NOT_READ = _("the usage of {}: {}"), "not checked"
     CONTENT_NOT_CHECKED = _("the content of {1}; only an import shows that its rows are there: {0}"), "not checked"
+    NOT_ASKED = _("{} could not be asked: {}"), "not checked"
+    ANSWER_NOT_UNDERSTOOD = _("the answer of {} was not understood"), "not checked"
     CHECK_FAILED = _("`{}` failed: {}")
     # Servers
     SERVER_STATE = _("the server is {}")
@@ -138,6 +140,11 @@ class Code(Enum):
     VIP_MOVED = _("the VIP of {} is on the other node, where it refuses clients")
     RESOURCE_BANNED = _("{} is banned from {}")
     RESOURCE_PINNED = _("{} is pinned to {}, and would move back there")
+    FAILOVER_BLOCKED = _("if {1} failed, Pacemaker would not start {0} on the other node: {2}")
+    FAILOVER_WITHOUT_FENCING = _(
+        "if {} failed, Pacemaker could not fence it: check the fence devices' hosts, constraints and levels"
+    )
+    FAILOVER_WITHOUT_QUORUM = _("if {} failed, the cluster would have only {} of the {} votes for its quorum")
     # The database
     DATABASE_UNREACHABLE = _("the database cannot be queried: {}")
     ACCOUNT_CLOSED = _("the database account {} is {}")
@@ -209,6 +216,8 @@ class Code(Enum):
     HTTP_CONFIGURATION = _("{} has a mistake: the HttpServer would not start again")
     HTTP_RELOAD_FAILED = _("HAProxy does not run its saved configuration: its reload failed. Correct {}, and reload it")
     HTTP_NOT_RELOADED = _("HAProxy does not run its saved configuration: {} has changed since"), "warning"
+    HTTP_PROGRAM_DOWN = _("HAProxy does not use {}, whose health check fails: {}")
+    HTTP_NOT_USED = _("HAProxy does not use {}: {}")
     # An application server's way to the database
     CONNECT_STRING_WEAK = _("check the application's connect string: {1}"), "warning"  # subject: the review's code
     NAME_RESOLVES_WRONGLY = _("the name {} resolves to [{}] instead of [{}]: check /etc/hosts")

@@ -26,6 +26,8 @@ from tests.machine.plain_servers import SUDOERS, debian
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 GRANTS = re.findall(r"GRANT [^;]+ TO readiness", (PROJECT / "docs/how-to/real-servers.md").read_text())
+(SOCKET,) = re.findall(r"stats socket /.*", (PROJECT / "docs/how-to/real-servers.md").read_text())
+ADD_SOCKET = f"sed -i '/^global/a {SOCKET}' /etc/haproxy/haproxy.cfg; systemctl restart haproxy"
 SUDO = ("/usr/bin/sudo", "/usr/libexec/sudo", "/etc/sudoers", "/etc/pam.d/sudo")
 SET_UP = """useradd -m -p '*' readiness; mkdir -p ~readiness/.ssh /etc/sudoers.d /run/sshd
 echo "$0" >~readiness/.ssh/authorized_keys; echo "$1" >/etc/sudoers.d/readiness
@@ -70,6 +72,8 @@ def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pa
                 lab.container(own.name).put_archive(str(Path(path).parent), archive)
             address = lab.topology.host(own.name).addresses["lan"]
             host_key = lab.exec(own.name, ["sh", "-ec", SET_UP, public, SUDOERS, own.fence_test]).stdout
+            if own.group == "appservers":
+                lab.exec(own.name, ["sh", "-ec", ADD_SOCKET])
             files |= {"known": f"{files['known']}[{address}]:2200 {host_key}", own.name: own.read_password("bmc", None)}
             database = {"dsn": lab.hospital.dsn, "user": "readiness", "password_file": "db", "accounts": ["HIS"]}
             values = {"database": database} if own.database else {"same_files": ["/etc/his/password"]}

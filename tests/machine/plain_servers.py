@@ -35,6 +35,7 @@ NAMES = ("ora1", "ora2", "other")
 SUDOERS = "\n".join(
     re.findall(r"^readiness ALL.*", (PROJECT / "docs/how-to/real-servers.md").read_text(), re.MULTILINE)
 )
+OWN_SUDOERS = SUDOERS.replace("dbserver-a", NAMES[0]).replace("dbserver-b", NAMES[1])
 CERTIFY = (
     "openssl req -x509 -newkey ed25519 -nodes -keyout /root/his.key -subj /CN=his -out /etc/ssl/certs/his.pem -days"
 )
@@ -44,7 +45,7 @@ SET_UP = f"""
 systemctl stop pacemaker corosync '*.timer'
 for name in readiness oracle admin; do useradd -m -s /bin/bash $name; done
 mkdir -p ~readiness/.ssh /backup/desktop
-echo '{SUDOERS}, /usr/bin/chage -l admin, /usr/bin/sudo -l -U admin *' >/etc/sudoers.d/readiness
+echo '{OWN_SUDOERS}, /usr/bin/chage -l admin, /usr/bin/sudo -l -U admin *' >/etc/sudoers.d/readiness
 echo 'admin ALL=(root) /usr/bin/systemctl' >/etc/sudoers.d/admin
 printf '#!/bin/sh\\ncat >/dev/null; echo "<resource-agent/>"' >/usr/sbin/fence_dummy; chmod +x /usr/sbin/fence_dummy
 install -D -o oracle -m 750 /bin/true {EXPDP}

@@ -39,7 +39,10 @@ STATES = dict(
     )
 )
 # With these, too little is known to call a procedure ready.
-NEVER_READY = "no-right|query-rejected|query-timed-out|not-described:database|not-described:data_guard|primary-not-read"
+NEVER_READY = (
+    "no-right|query-rejected|query-timed-out|not-described:database|not-described:data_guard|primary-not-read"
+    "|not-asked|answer-not-understood"
+)
 COLUMNS = (_("procedure"), _("state"), _("last passed"), _("reason"))
 
 

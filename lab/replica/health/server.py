@@ -96,6 +96,22 @@ class HealthCheckTarget:
             raise HealthCheckAborted(Code.CHECK_FAILED(describe_command(command).split()[0], _first_error_line(result)))
         return str(result.stdout.strip())
 
+    def ask(self, program: str, command: str, *args: str, root: bool = False, end_of_answer: str = "") -> str:
+        """Return the output of a command that queries `program`, and whose failure says nothing about the server.
+
+        Output that contains `end_of_answer` is returned whatever the exit status.
+
+        Raises:
+            HealthCheckAborted: The command failed or timed out. The health check is reported as "not checked".
+        """
+        try:
+            result = self.run(command, *args, root=root)
+        except OSError as error:
+            raise HealthCheckAborted(Code.NOT_ASKED(program, error)) from None
+        if result.rc and not (end_of_answer and end_of_answer in result.stdout):
+            raise HealthCheckAborted(Code.NOT_ASKED(program, _first_error_line(result)))
+        return str(result.stdout.strip())
+
     def list_runbook_commands(self, procedure: Procedure) -> list[ManualCommand]:
         """List the commands that the procedure's runbook runs on this server or on any server of its group."""
         site = [peer.described for peer in self.site] or [self.described]

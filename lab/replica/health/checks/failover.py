@@ -1,0 +1,185 @@
+"""Checks that ask Pacemaker what it would do if the active node failed now.
+
+The scheduler's simulation assumes that fencing succeeds and that the quorum stays, so these are asked separately.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from fnmatch import fnmatchcase
+from xml.etree.ElementTree import Element, ParseError, fromstring
+
+from lab.core.problems import Code
+from lab.core.text import SEMICOLON, _
+from lab.replica.health.check import ONE_NODE, PAIR, Check, HealthCheckAborted, Problems
+from lab.replica.health.checks.cluster import check_both_nodes_online
+from lab.replica.health.server import HealthCheckTarget
+
+# docs/how-to/real-servers.md allows exactly these commands in sudoers.
+SIMULATE = "crm_simulate -L -S -s -U -c --output-as=xml --node-fail %s"  # with scores, utilization and fail counts
+LIST_FENCE_DEVICES = "stonith_admin --output-as=xml --list %s"
+READ_RULES = "cibadmin --query --xpath '//constraints|//fencing-topology'"  # other sections hold passwords
+READ_VOTES = "corosync-quorumtool -s"
+# What a replica's clients need besides the described resources.
+REPLICA_RESOURCES = ("services", "scan-*", "vip-*")
+NO_NODE = "node availability"  # the scheduler's reason whenever it finds no node, whatever the cause
+
+
+@Check(PAIR, [ONE_NODE], name="failover")
+def check_scheduler_would_fail_over(server: HealthCheckTarget) -> Problems:
+    """Simulate the failure of the active node, and report the resources that would not start on the other one."""
+    active = _find_node_to_replace(server)
+    if not active:
+        return
+    # If the simulated failover gets stuck, the exit status is 1, and the answer shows how far it came.
+    simulation = _ask_for_xml(server, SIMULATE, active, end_of_answer="</revised_cluster_status>")
+    outcome = simulation.find("revised_cluster_status")
+    if outcome is None:
+        raise HealthCheckAborted(Code.ANSWER_NOT_UNDERSTOOD("crm_simulate"))
+    blocked = [name for name in _list_needed_resources(server) if not _find_nodes_running(outcome, name) - {active}]
+    if blocked:
+        reason = _explain_blocked_resources(server, simulation, blocked, active)
+        yield Code.FAILOVER_BLOCKED(", ".join(blocked), active, reason)
+
+
+@Check(PAIR, [ONE_NODE], name="failover_fencing")
+def check_fencer_has_device_for_active_node(server: HealthCheckTarget) -> Problems:
+    """Check that Pacemaker's fencer could use a device against the active node, or all devices of a fencing level."""
+    active = _find_node_to_replace(server)
+    if not active:
+        return
+    devices = set()
+    for peer in server.reachable_servers_in_same_group:
+        if peer.name != active:
+            devices |= _list_fence_devices(peer, active)
+    levels = [
+        set(re.split(r"[,\s]+", level.attrib["devices"]))
+        for level in _ask_for_xml(server, READ_RULES).iter("fencing-level")
+        if _is_level_for_node(server.cluster_status_xml, level, active)
+    ]
+    if not devices or (levels and not any(level <= devices for level in levels)):
+        yield Code.FAILOVER_WITHOUT_FENCING(active)
+
+
+@Check(PAIR, [ONE_NODE], name="failover_quorum")
+def check_quorum_survives_active_node(server: HealthCheckTarget) -> Problems:
+    """Check that enough votes for the quorum remain without the active node's vote."""
+    active = _find_node_to_replace(server)
+    if not active:
+        return
+    # Its exit status differs between versions.
+    output = server.ask("corosync-quorumtool", READ_VOTES, root=True, end_of_answer="Flags:")
+    votes = re.search(r"^Total votes: +(\d+)\s+Quorum: +(\d+)", output, re.MULTILINE)
+    if not votes:
+        raise HealthCheckAborted(Code.ANSWER_NOT_UNDERSTOOD("corosync-quorumtool"))
+    remaining = int(votes[1]) - 1
+    needed = int(votes[2])
+    if remaining < needed and "AutoTieBreaker" in output:
+        yield Code.NOT_ASKED("corosync-quorumtool", _("it does not say which node wins a tie"))
+    elif remaining < needed:
+        yield Code.FAILOVER_WITHOUT_QUORUM(active, remaining, needed)
+
+
+def _find_node_to_replace(server: HealthCheckTarget) -> str:
+    """Return the active node's name if `server` should be able to take over from it, or else an empty string.
+
+    The result is also empty if the nodes' states or an unmanaged resource already rule out a safe failover.
+    The checks in `cluster.py` report those as errors, with their cause.
+    """
+    cluster = server.cluster_status_xml
+    active = server.active_database_nodes
+    unmanaged = {resource.get("id") for resource in cluster.findall("resources//resource[@managed='false']")}
+    if len(active) != 1 or any(check_both_nodes_online(server)) or unmanaged & set(_list_needed_resources(server)):
+        return ""
+    if server.name not in active:
+        return active[0]
+    if not any(peer.described.group in PAIR and peer is not server for peer in server.site):
+        raise HealthCheckAborted(Code.NOT_ASKED("crm_simulate", _("the passive node is not described")))
+    return ""
+
+
+def _ask_for_xml(server: HealthCheckTarget, command: str, *args: str, end_of_answer: str = "") -> Element:
+    """Run one of Pacemaker's tools as root. Raises HealthCheckAborted ("not checked") unless it prints XML."""
+    program = command.split()[0]
+    try:
+        return fromstring(server.ask(program, command, *args, root=True, end_of_answer=end_of_answer))
+    except ParseError:
+        raise HealthCheckAborted(Code.ANSWER_NOT_UNDERSTOOD(program)) from None
+
+
+def _list_needed_resources(server: HealthCheckTarget) -> list[str]:
+    """List the resources that run now and that clients need after a failover."""
+    patterns = (*server.described.cluster_resources, *(REPLICA_RESOURCES if server.lab else ()))
+    started = server.cluster_status_xml.findall("resources//resource[@role='Started']")
+    names = dict.fromkeys(resource.attrib["id"] for resource in started)
+    return [name for name in names if any(fnmatchcase(name, pattern) for pattern in patterns)]
+
+
+def _find_nodes_running(status: Element, resource: str) -> set[str]:
+    nodes = status.findall(f"resources//resource[@id='{resource}'][@role='Started']/node")
+    return {node.attrib["name"] for node in nodes}
+
+
+def _list_fence_devices(server: HealthCheckTarget, target: str) -> set[str]:
+    """Return the devices with which this node's fencer could fence `target`."""
+    devices = _ask_for_xml(server, LIST_FENCE_DEVICES, target).find("*[@count]")
+    if devices is None:
+        raise HealthCheckAborted(Code.ANSWER_NOT_UNDERSTOOD("stonith_admin"))
+    return {device.text or "" for device in devices}
+
+
+def _is_level_for_node(cluster: Element, level: Element, node: str) -> bool:
+    """Tell whether a fencing level selects a node: by its name, by a pattern, or by a node attribute."""
+    if pattern := level.get("target-pattern"):
+        return bool(re.search(pattern, node))
+    if name := level.get("target-attribute"):
+        attributes = cluster.findall(f"node_attributes/node[@name='{node}']/attribute[@name='{name}']")
+        return any(attribute.get("value") == level.get("target-value") for attribute in attributes)
+    return level.get("target") == node
+
+
+def _explain_blocked_resources(server: HealthCheckTarget, simulation: Element, blocked: list[str], active: str) -> str:
+    """Return the reasons that the simulation gives, and the constraints that may be the cause."""
+    reasons = list(dict.fromkeys(_list_reasons_in_simulation(simulation, blocked, active)))
+    try:
+        constraints = list(dict.fromkeys(_list_suspect_constraints(server, blocked, active)))
+    except HealthCheckAborted:  # the scheduler's answer stands without them
+        constraints = []
+    if constraints:
+        reasons.append(_("check the constraint {}").format(", ".join(constraints)))
+    return SEMICOLON.join(reasons) or _("see the scores in `crm_simulate -L -S -s --node-fail {}`").format(active)
+
+
+def _list_reasons_in_simulation(simulation: Element, blocked: list[str], active: str) -> Iterator[str]:
+    """Yield what the simulation shows about blocked resources: an unrunnable action, fail counts, and capacity."""
+    for action in simulation.findall(f"actions/rsc_action[@resource='{blocked[0]}'][@reason]"):
+        if action.attrib["reason"] != NO_NODE:
+            yield action.attrib["reason"]
+    for history in simulation.findall(f".//node_history/node[@name!='{active}']/resource_history[@fail-count]"):
+        if history.get("id") in blocked:
+            yield _("the fail count of {} is {}").format(history.get("id"), history.get("fail-count"))
+    scores = simulation.findall(f".//node_weight[@id='{blocked[0]}'][@node!='{active}']")
+    is_allowed = scores and not scores[-1].attrib["score"].startswith("-")
+    is_placed = simulation.findall(f".//utilization[@resource='{blocked[0]}']")
+    if is_allowed and not is_placed:
+        yield _("the node lacks the capacity for the utilization of {}").format(blocked[0])
+
+
+def _list_suspect_constraints(server: HealthCheckTarget, blocked: list[str], active: str) -> Iterator[str]:
+    """Yield the ids of the constraints that ban blocked resources, or tie them to a ticket or to another resource."""
+    cluster = server.cluster_status_xml
+    with_groups = set(blocked)
+    for name in blocked:
+        with_groups |= {parent.attrib["id"] for parent in cluster.findall(f".//resource[@id='{name}']/..[@id]")}
+    rules = _ask_for_xml(server, READ_RULES)
+    for ban in cluster.iter("ban"):
+        if ban.get("resource") in with_groups and ban.get("node") != active:
+            owner = rules.find(f".//rule[@id='{ban.get('id')}']/..")  # a ban by a rule has the rule's id
+            yield (ban if owner is None else owner).attrib["id"]
+    for constraint in rules.iter():
+        if constraint.tag in ("rsc_colocation", "rsc_order", "rsc_ticket"):
+            named = {constraint.get(key) for key in ("rsc", "with-rsc", "first", "then", "ticket")} - {None}
+            named |= {member.get("id") for member in constraint.iter("resource_ref")}
+            if named & with_groups and named - with_groups:
+                yield constraint.attrib["id"]

@@ -1,0 +1,102 @@
+"""A check that asks the running HAProxy to which programs it would send requests."""
+
+from __future__ import annotations
+
+import csv
+
+from lab.core.problems import Code
+from lab.core.text import _
+from lab.replica.faults.application_programs import PROGRAMS
+from lab.replica.health.check import APPSERVERS, Check, HealthCheckAborted, Problems
+from lab.replica.health.checks.replica import HAPROXY
+from lab.replica.health.server import HealthCheckTarget
+from lab.replica.provision import Lab
+
+Row = dict[str, str]  # a frontend, backend or server in `show stat`; see section 9.1 of HAProxy's management guide
+COLUMNS = ("# pxname", "svname", "status", "weight", "type")
+FRONTEND = "0"  # values of the column `type`
+SERVER = "2"
+IN_USE = ("OPEN", "FULL", "UP", "no check")  # how a status begins; "UP 1/2" has failed one check, and is still used
+STOPPED = ("DOWN", "DRAIN")  # the statuses of a program whose unit is stopped
+REPLICA_SOCKET = "/run/haproxy/admin.sock"
+READ_FIXED_PORT = "sed -n 2p /opt/his/own/health"  # of a site's application; empty if the lab chooses the ports
+# Prints only names, because the file may hold passwords.
+NAMES_IN_FILE = """$1 == "stats" && $2 == "socket" { print "socket", $3 }
+$1 == "backend" || $1 == "listen" { backend = $2 }
+$1 == "peers" || $1 == "ring" { backend = "" }
+$1 == "server" && backend { print "server", backend "/" $2 }"""
+SHOW_STAT = """import socket, sys
+for path in sys.argv[1:]:
+    try:
+        console = socket.socket(socket.AF_UNIX)
+        console.settimeout(5)
+        console.connect(path)
+        console.sendall(b"show stat\\n")
+        print(console.makefile().read())
+        sys.exit()
+    except OSError as error:
+        reason = "{}: {}".format(path, error)
+sys.exit(reason)"""
+
+
+@Check(APPSERVERS, name="haproxy")
+def check_haproxy_uses_every_program(server: HealthCheckTarget) -> Problems:
+    """Report each program or frontend that HAProxy would not use. A real server need not have HAProxy."""
+    if server.lab:
+        yield from _check_replica(server, server.lab)
+    elif not server.run("systemctl is-active haproxy || pgrep -x haproxy").rc:
+        yield from _check_real_server(server)
+
+
+def _check_replica(server: HealthCheckTarget, lab: Lab) -> Problems:
+    """Compare HAProxy's answer with the programs that the site has, whatever its configuration file says."""
+    application = lab.hospital.site.application_settings
+    numbers = application.program_numbers if application else [program.removeprefix("CE") for program in PROGRAMS]
+    fixed_port = server.run(READ_FIXED_PORT).stdout.strip() if application else ""
+    ports = {f"ce/ce{number}": fixed_port or f"80{number}" for number in numbers}
+    rows = _read_statistics(server, [REPLICA_SOCKET])
+    is_stopped = application is not None and not server.in_primary_site  # a site's application needs its database
+    yield from _find_unused(rows, ["his/FRONTEND", *ports], is_stopped)
+    for name, port in ports.items():
+        address = rows.get(name, {}).get("addr")
+        if address and not address.endswith(f":{port}"):
+            yield Code.HTTP_NOT_USED(
+                name, _("it has the address {}, but the program's port is {}").format(address, port)
+            )
+
+
+def _check_real_server(server: HealthCheckTarget) -> Problems:
+    """Compare HAProxy's answer with the servers in its configuration file."""
+    lines = server.ask("HAProxy", "awk %s %s", NAMES_IN_FILE, HAPROXY).splitlines()
+    entries = [line.split(" ", 1) for line in lines]
+    sockets = [name.removeprefix("unix@") for kind, name in entries if kind == "socket"]
+    if not sockets:
+        raise HealthCheckAborted(Code.NOT_ASKED("HAProxy", _("{} has no `stats socket`").format(HAPROXY)))
+    expected = [name for kind, name in entries if kind == "server"]
+    yield from _find_unused(_read_statistics(server, sockets), expected, server.described.group == "standby_appservers")
+
+
+def _read_statistics(server: HealthCheckTarget, sockets: list[str]) -> dict[str, Row]:
+    """Return the frontends and servers by `proxy/name`, from the first of the sockets that answers."""
+    answer = server.ask("HAProxy", "python3 -IS -c %s" + " %s" * len(sockets), SHOW_STAT, *sockets)
+    rows = list(csv.DictReader(answer.splitlines()))
+    if not rows or any(row.get(column) is None for row in rows for column in COLUMNS):
+        raise HealthCheckAborted(Code.ANSWER_NOT_UNDERSTOOD("HAProxy"))
+    return {f"{row['# pxname']}/{row['svname']}": row for row in rows if row["type"] in (FRONTEND, SERVER)}
+
+
+def _find_unused(rows: dict[str, Row], expected: list[str], may_be_stopped: bool) -> Problems:
+    """Report what is missing or not in use. With `may_be_stopped`, report only what a start would not correct."""
+    for name in expected:
+        if name not in rows:
+            yield Code.HTTP_NOT_USED(name, _("it is not in the running configuration"))
+    for name, row in rows.items():
+        status = row["status"]
+        if row.get("uweight", row["weight"]) == "0":  # `weight` is also 0 early in a slow start
+            yield Code.HTTP_NOT_USED(name, _("its weight is 0"))
+        elif status.startswith(IN_USE) or (may_be_stopped and status.startswith(STOPPED)):
+            continue
+        elif status.startswith("DOWN"):
+            yield Code.HTTP_PROGRAM_DOWN(name, row.get("check_desc") or status)
+        else:
+            yield Code.HTTP_NOT_USED(name, _("its status is {}").format(status))

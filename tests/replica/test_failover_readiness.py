@@ -1,0 +1,132 @@
+"""`lab status` reports what would stop a failover, or keep HAProxy from a program, while clients are still served."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+import pytest
+
+from lab.core.problems import Problem
+from lab.core.wait import wait_until
+from lab.rehearsal.steady_state import wait_for_steady_state
+from lab.replica.health.checks.replica import HAPROXY
+from lab.replica.health.runner import run_checks
+from lab.replica.health.targets import make_replica_health_check_targets
+from lab.replica.provision import Lab
+from tests.mutants.replica import passive
+
+pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue]
+
+
+class Breakage(NamedTuple):
+    """A shell script, the problem that it must cause, and a part of that problem's text."""
+
+    script: str
+    symptom: str
+    reason: str = ""
+
+
+def create(section: str, xml: str) -> str:
+    return f'cibadmin --create -o {section} -X "{xml}"\n'
+
+
+def tell_haproxy(command: str) -> str:
+    return f"""python3 -c "import runpy; runpy.run_path('/opt/his/httpserver')['ask']('{command}')" """
+
+
+JOB = create("resources", "<primitive id='job' class='ocf' provider='pacemaker' type='Dummy'/>")
+SETTLE = "timeout 30 crm_resource --wait\n"
+RULE = "<rule id='r' score='-INFINITY'><expression id='e' attribute='licensed' operation='not_defined'/></rule>"
+BLOCKED = "failover-blocked:*database*"
+# These run on the passive node. $1 is the active node, and $2 the passive one.
+CLUSTER = {
+    "colocation": Breakage(
+        JOB
+        + create("constraints", "<rsc_location id='home' rsc='job' node='$2' score='50000'/>")
+        + SETTLE
+        + create("constraints", "<rsc_colocation id='apart' rsc='g-db' with-rsc='job' score='-INFINITY'/>"),
+        BLOCKED,
+        "constraint apart",
+    ),
+    "node-attribute": Breakage(
+        "crm_attribute -N $1 -n licensed -v yes\n"
+        + create("constraints", f"<rsc_location id='licence' rsc='g-db'>{RULE}</rsc_location>"),
+        BLOCKED,
+        "constraint licence",
+    ),
+    "utilization": Breakage(
+        "crm_attribute -N $1 -z -n cpu -v 4; crm_resource -r database -z -p cpu -v 2\n"
+        "crm_attribute -n placement-strategy -v utilization",
+        BLOCKED,
+        "capacity",
+    ),
+    "order": Breakage(
+        JOB
+        + "crm_resource -r job --meta -p target-role -v Stopped\n"
+        + SETTLE
+        + create("constraints", "<rsc_order id='job-first' first='job' then='g-db' symmetrical='false'/>"),
+        BLOCKED,
+        "unrunnable job start",
+    ),
+    "fail-count": Breakage("attrd_updater -n 'fail-count-database#start_0' -U INFINITY", BLOCKED, "fail count"),
+    "ban-of-a-member": Breakage("crm_resource --ban -r vip -N $2", "failover-blocked:*vip*", "cli-ban-vip"),
+    "fence-hosts": Breakage(
+        "for device in fence-$1 fence-storage; do crm_resource -r $device -p pcmk_host_list -v old-name; done",
+        "failover-without-fencing",
+    ),
+    "fence-levels": Breakage(
+        """for by in bmc storage; do cibadmin --modify -X "<fencing-level id='$1-by-$by' devices='gone'/>"; done""",
+        "failover-without-fencing",
+    ),
+}
+RESTORE_CLUSTER = f"""cibadmin --replace -o configuration -x /tmp/configuration.xml
+attrd_updater -n 'fail-count-database#start_0' -D; {SETTLE}"""
+UNUSED = "http-not-used:ce/ce01"
+HTTP_SERVER = {
+    "old-port": Breakage(tell_haproxy("set server ce/ce01 addr 127.0.0.1 port 8099"), "http-program-down:ce/ce01"),
+    "port-of-ce00": Breakage(tell_haproxy("set server ce/ce01 addr 127.0.0.1 port 8000"), UNUSED, ":8000"),
+    "maintenance": Breakage(tell_haproxy("disable server ce/ce01"), UNUSED, "MAINT"),
+    "drained": Breakage("/opt/his/httpserver out 01", UNUSED, "DRAIN"),
+    "weight": Breakage(tell_haproxy("set weight ce/ce01 0"), UNUSED, "weight"),
+    "deleted": Breakage(f"sed -i '/server ce01/d' {HAPROXY}; systemctl restart haproxy", UNUSED, "configuration"),
+    "frontend": Breakage(tell_haproxy("disable frontend his"), "http-not-used:his/FRONTEND"),
+}
+
+
+def find_problems(lab: Lab) -> list[Problem]:
+    servers = make_replica_health_check_targets(lab, lab.status(ask_servers=False))
+    results = run_checks(servers, lambda check: check.name.startswith(("failover", "haproxy")))
+    return [problem for result in results for problem in result.problems]
+
+
+def plant_and_expect(lab: Lab, host: str, breakage: Breakage, restore: str) -> None:
+    """Plant a breakage on a healthy replica, wait until it is reported for that server, and restore the server."""
+
+    def find_expected() -> list[str]:
+        problems = [problem for problem in find_problems(lab) if problem.host == host]
+        return [problem.text for problem in problems if problem.matches(breakage.symptom)]
+
+    assert wait_for_steady_state(lab, quick=True) == []
+    assert find_problems(lab) == []
+    try:
+        lab.exec(host, ["sh", "-ec", breakage.script, "sh", str(lab.find_active_node()), host], timeout=60)
+        (text,) = wait_until(find_expected, 15, breakage.symptom, interval=1, context=lambda: str(find_problems(lab)))
+    finally:
+        lab.exec(host, ["sh", "-ec", restore], timeout=60)
+    print(text)
+    assert breakage.reason in text
+
+
+@pytest.mark.parametrize("name", CLUSTER)
+def test_a_blocked_failover_is_reported_with_its_reason(steady_lab: Lab, name: str) -> None:
+    host = passive(steady_lab)
+    steady_lab.exec(host, ["sh", "-ec", "cibadmin --query -o configuration >/tmp/configuration.xml"])
+    plant_and_expect(steady_lab, host, CLUSTER[name], RESTORE_CLUSTER)
+
+
+@pytest.mark.parametrize("name", HTTP_SERVER)
+def test_what_haproxy_does_not_use_is_reported(steady_lab: Lab, name: str) -> None:
+    steady_lab.exec("appserver-1", ["cp", HAPROXY, "/tmp/haproxy.cfg"])
+    plant_and_expect(
+        steady_lab, "appserver-1", HTTP_SERVER[name], f"cp /tmp/haproxy.cfg {HAPROXY}; systemctl restart haproxy"
+    )
