@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from difflib import SequenceMatcher
 from typing import NamedTuple
 
 Facts = Mapping[str, Mapping[str, str]]
@@ -28,6 +29,23 @@ class SnapshotDifference(NamedTuple):
     before: str | None
     after: str | None
     harmless: bool
+
+    @property
+    def is_listing(self) -> bool:
+        """Whether both values are lists of lines, such as firewall rules. Each line ends with a line break."""
+        return all(value == "" or (value or "").endswith("\n") for value in (self.before, self.after))
+
+    def list_changed_lines(self) -> tuple[list[str], list[str]]:
+        """Return the removed lines and the added lines of a listing. A line that has moved is in both."""
+        old = (self.before or "").splitlines()
+        new = (self.after or "").splitlines()
+        removed = []
+        added = []
+        for action, old_start, old_end, new_start, new_end in SequenceMatcher(None, old, new).get_opcodes():
+            if action != "equal":
+                removed += old[old_start:old_end]
+                added += new[new_start:new_end]
+        return removed, added
 
 
 def diff_replica_snapshots(before: Facts, after: Facts) -> Iterator[SnapshotDifference]:

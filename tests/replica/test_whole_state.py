@@ -47,7 +47,7 @@ BREAKAGES = {
     "/etc/shadow": ("bmc-appserver-1", "chmod 666 /etc/shadow"),
     "haproxy ce/ce01": ("appserver-1", CONSOLE),
     "ce@00.service MemoryMax": ("appserver-2", "systemctl set-property --runtime ce@00 MemoryMax=3G"),
-    "firewall rules": ("appserver-2", "nft add table inet planted"),
+    "firewall rules: added `table inet planted`": ("appserver-2", "nft add table inet planted"),
 }
 HARMLESS = {
     "/etc/corosync/corosync.conf": ("passive", "echo '# checked today' >>/etc/corosync/corosync.conf"),

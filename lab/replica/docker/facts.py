@@ -27,6 +27,7 @@ from lab.services.standby.state import DR
 RELEASE = "/opt/his/lib"
 RUNNING_SETTINGS = Path(__file__).with_name("running_settings.sh")
 SECRET = "?"  # a value that begins with this is stored as a hash
+LINE_END = "\x1f"  # stands for a line break within a value
 MOUNT = r"printf 'mount options\t%s\n' $(findmnt -no OPTIONS --target /opt/oracle/oradata/)"
 # Pacemaker's own notes, and switches that stay in the configuration once used. The health checks read their effect.
 VOLATILE = (
@@ -94,7 +95,7 @@ def run_script_and_parse_settings(host: Host, script: str) -> dict[str, str]:
     A value that begins with `?` is secret, and is replaced by its hash.
     """
     lines = run_in_container(host.container, ["bash", "-c", script]).stdout.splitlines()
-    facts = (line.partition("\t")[::2] for line in lines)
+    facts = (line.replace(LINE_END, "\n").partition("\t")[::2] for line in lines)
     return {name: hash_with_salt(value.encode()) if value.startswith(SECRET) else value for name, value in facts}
 
 

@@ -3,11 +3,24 @@
 # Interface names and process ids change at each boot, and are left out.
 exec 2>/dev/null
 fact() { printf '%s\t%s\n' "$1" "${2//$'\n'/ }"; }
+# A fact of several lines. Each ends with the ASCII unit separator, which facts.py turns into a line break again.
+listing() { printf '%s\t%s\n' "$1" "${2:+${2//$'\n'/$'\037'}$'\037'}"; }
+
+# Prints each rule after its table and chain. The table `ip nat` is Docker's.
+firewall_rules() {
+  nft --stateless list ruleset | awk '
+    /^table ip nat/, /^}/ { next }
+    { $1 = $1 }
+    !NF { next }
+    $0 == "}" { depth--; next }
+    sub(/ [{]$/, "") { print place[depth] $0; place[depth + 1] = place[depth] $0 ": "; depth++; next }
+    { print place[depth] $0 }' depth=0
+}
 
 fact "time zone" "$(date +%z)"
 [ ! -L /opt/his/lib ] || fact release "$(basename "$(readlink /opt/his/lib)")"
 fact "name resolution" "?$(grep -hvE "^\s*(#|$)|\s$HOSTNAME$" /etc/hosts /etc/resolv.conf | sort -u)"
-fact "firewall rules" "?$(nft --stateless list ruleset | sed '/^table ip nat/,/^}/d')" # that table is Docker's
+listing "firewall rules" "$(firewall_rules)"
 fact routes "$(ip route | sed -E 's/ dev [^ ]+//' | sort)"
 fact links "$(ip -o link show up | grep -oE 'mtu [0-9]+ qdisc [^ ]+' | sort -u)"
 awk '$2 !~ "^/(dev|proc|sys|run|srv)(/|$)|^/oracle/(dev|proc|sys|run|tmp)(/|$)|^/oracle/.*/dpdump/|/oradata" { print "mount " $2 "\t" $3, substr($4, 1, 2) }' /proc/1/mounts
@@ -26,7 +39,7 @@ systemctl show -p Id,MainPID,DropInPaths,Restart,RestartUSec,MemoryMax,CPUQuotaP
       fact "$name" up
       command=${words[*]}
       [ "$name" = haproxy.service ] || fact "$name command" "?$command" # a reload changes HAProxy's
-      fact "$name limits" "?$(<"$process/limits")"
+      listing "$name limits" "$(<"$process/limits")"
       read -ra words <"$process/stat" && fact "$name nice" "${words[18]}"
       while IFS='=' read -rd '' key value; do
         [[ $key =~ ^(INVOCATION_ID|JOURNAL_STREAM|.*PID|HAPROXY_.*)$ ]] || fact "$name environment $key" "?$value"

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from itertools import pairwise
 from statistics import median
+from textwrap import shorten
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.terms import translate_status_word
@@ -73,6 +75,7 @@ def check_steady_state(run_data: RunData) -> Finding:
     return Finding("steady-state", Outcome.FAIL if problems else Outcome.PASS, summary, {}, tuple(problems), misses)
 
 
+LONGEST_VALUE = 200  # characters shown of a new setting
 DIFFERENCES_PER_LINE = 4  # differences of one kind; state.json has all of them
 
 
@@ -131,7 +134,7 @@ def _join_first_texts_and_count_rest(texts: Sequence[str]) -> str:
     )
 
 
-def _describe_change(change: SnapshotDifference) -> Text:
+def _describe_change(change: SnapshotDifference) -> str:
     name, before, after = change.name, change.before, change.after
     if name.startswith(COUNTER):
         positions = (str(value).split()[0] for value in (before, after))
@@ -140,9 +143,23 @@ def _describe_change(change: SnapshotDifference) -> Text:
         return _("{} was added or changed").format(name)
     if after in (None, DELETED):
         return (_("{} is down") if before == UP else _("{} is gone")).format(name)
+    if change.is_listing:
+        return labelled(name, SEMICOLON.join(_describe_changed_lines(change)))
     if before is None:
-        return _("{} is new ({})").format(name, after or "-")
+        return _("{} is new ({})").format(name, shorten(after or "-", LONGEST_VALUE))
     return _("{} was {}, is {}").format(name, before or "-", after or "-")
+
+
+def _describe_changed_lines(change: SnapshotDifference) -> Iterator[Text]:
+    """Yield the removed and the added lines of a listing, without a heading that the next line repeats."""
+    for message, lines in zip((_("removed {}"), _("added {}")), change.list_changed_lines(), strict=True):
+        texts = [
+            f"`{' '.join(line.split())}`"
+            for line, following in pairwise([*lines, ""])
+            if not following.startswith(f"{line}: ")
+        ]
+        if texts:
+            yield message.format(_join_first_texts_and_count_rest(texts))
 
 
 def describe_files_modified_before_run(files_by_host: Mapping[str, Sequence[str]]) -> Iterator[str]:

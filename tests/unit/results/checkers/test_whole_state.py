@@ -228,3 +228,20 @@ def test_no_value_can_be_written_into_a_finished_run(forged: Row, tmp_path: Path
 
 def test_the_same_seed_makes_the_same_changes() -> None:
     assert list(random_changes(recorded(), 2, 1)) == list(random_changes(recorded(), 2, 1))
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "expected"),
+    [
+        ("", "table t\ntable t: chain c\ntable t: chain c: drop\n", "added `table t: chain c: drop`"),
+        ("table t\n", "", "removed `table t`"),
+        ("log\ndport 22 drop\n", "log\ndport  23 drop\n", "removed `dport 22 drop`; added `dport 23 drop`"),
+        ("log\naccept\ndrop\n", "drop\nlog\naccept\n", "removed `drop`; added `drop`"),
+    ],
+)
+def test_a_changed_firewall_rule_is_shown(before: str, after: str, expected: str) -> None:
+    run = with_state(recorded(), ("servers", "before", "appserver-1", "firewall rules"), before)
+    run = with_state(run, ("servers", "after", "appserver-1", "firewall rules"), after)
+    finding = CHECKERS["as-before"](run)
+    assert finding.verdict is FAIL
+    assert finding.details[0] == f"appserver-1: firewall rules: {expected}"
