@@ -25,8 +25,11 @@ def alter_system(lab: Lab, *clauses: str) -> None:
 
 LAZY_COMMIT = LiveMutant(
     ("lost-commits",),
-    lambda: at_lowest_rate("kill-database"),
-    lambda lab: alter_system(lab, "SET synchronous_commit = off", "SET wal_writer_delay = '10s'"),
+    lambda: at_lowest_rate("power-loss"),
+    lambda lab: alter_system(
+        lab, "SET synchronous_commit = off", "SET wal_writer_delay = '10s'", "SET wal_writer_flush_after = '1GB'"
+    ),
+    lambda lab: alter_system(lab, "RESET synchronous_commit", "RESET wal_writer_delay", "RESET wal_writer_flush_after"),
     what="The database acknowledges a commit up to ten seconds before it writes the redo.",
 )
 
