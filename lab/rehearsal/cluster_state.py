@@ -31,13 +31,17 @@ def store_cluster_state(lab: Lab, folder: Path, moment: str) -> str:
         What keeps the cluster from running the database, such as a failed action; "" if no node names anything.
     """
     reasons: list[str] = []
+    has_answered = False
     for node in lab.topology.group("dbservers"):
         with suppress(LabError, OSError):  # the run's own error is the one to report
             answers = _ask_node(lab, node.name) if is_running(lab, node.name) else {}
             text = "".join(f"===== {command}\n{answer}\n" for command, answer in answers.items())
             replace_file(folder / f"cluster-{node.name}-{moment}.log", (text or "It is off or frozen.\n").encode())
             with suppress(ParseError, KeyError):  # its cluster does not run
-                reasons += list_reasons(fromstring(answers[STATUS]), fromstring(answers[CONSTRAINTS]), answers[WHY])
+                reasons += _list_reasons(fromstring(answers[STATUS]), fromstring(answers[CONSTRAINTS]), answers[WHY])
+                has_answered = True
+    if not has_answered:
+        return _("no node's cluster answers")
     return SEMICOLON.join(list(dict.fromkeys(reasons))[:MAX_REASONS])
 
 
@@ -50,7 +54,7 @@ def _ask_node(lab: Lab, node: str) -> dict[str, str]:
     return answers
 
 
-def list_reasons(status: Element, constraints: Element, why: str) -> Iterator[str]:
+def _list_reasons(status: Element, constraints: Element, why: str) -> Iterator[str]:
     """Yield the failed actions, and then the scheduler's reasons. The arguments answer STATUS, CONSTRAINTS and WHY."""
     unfenced = {node.get("name") for node in status.findall("nodes/node[@unclean='true']")}
     for event in status.findall("fence_history/fence_event[@status='failed']"):
