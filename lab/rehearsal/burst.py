@@ -6,21 +6,28 @@ The checker `lost-commits` judges the result; docs/design/verdicts.md has the ru
 
 from __future__ import annotations
 
-import threading
+import json
+import os
+import subprocess
+import sys
 import uuid
-from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field
+from tempfile import TemporaryFile
 
 import oracledb
 
-from lab.core.wait import deliberate_sleep
+from lab.core.errors import TimedOut
+from lab.core.settings import PROJECT
+from lab.core.text import _
+from lab.core.wait import deliberate_sleep, wait_until
 from lab.rehearsal.final_reads import Rows
 from lab.rehearsal.record import RunTimelineWriter
 from lab.rehearsal.sampler import DatabaseNodeSampler
 from lab.rehearsal.standby.sampler import find_dsn_of_site
 from lab.rehearsal.states import find_primary_database
-from lab.replica.burst_table import INSERT, SELECT, connect_to_burst_table, prepare_burst_table
+from lab.replica import burst_table
 from lab.replica.provision import Lab
 from lab.replica.workload.config import RushPhase
 from lab.replica.workload.process import WorkloadProcess
@@ -30,50 +37,55 @@ from lab.services.dbclient.loss import describe_error
 from lab.services.standby.state import DR
 
 LEAD_S = 0.5  # from the first commit to the fault
-MAX_BURST_S = 3.0
-FIRST_COMMIT_TIMEOUT_S = 5.0  # then the fault comes without a burst
+FIRST_COMMIT_TIMEOUT_S = 10.0
 DATABASE_CLASSES = ("dbserver", "controller", "disk", "standby")
 
 
-@dataclass
 class BurstSession:
-    """One session that commits until its first error, and never reconnects. `CommitBurst` explains the fields."""
+    """The process of one burst. A thread would stall while the lab injects the fault.
 
-    fault: str
-    began: float
-    servers: Sequence[str]
-    fault_began: float = 0.0
-    fault_ended: float = 0.0
-    acknowledged: list[float] = field(default_factory=list)
-    error: str = ""
-    failed_at: float | None = None
-    id: str = field(default_factory=lambda: uuid.uuid4().hex[:8])
-    answered: threading.Event = field(default_factory=threading.Event)
+    The process is killed when `cleanups` closes. `CommitBurst` explains the attributes.
+    """
 
-    def commit_rows(self, connect: Callable[[], oracledb.Connection], now: Callable[[], float]) -> None:
-        """Commit for MAX_BURST_S. Set `answered` at the first commit or error. `now` is the run's clock."""
-        try:
-            with connect() as connection, connection.cursor() as cursor:
-                while not self.acknowledged or now() < self.acknowledged[0] + MAX_BURST_S:
-                    cursor.execute(INSERT, [self.id, len(self.acknowledged)])
-                    self.acknowledged.append(round(now(), 4))
-                    self.answered.set()
-        except (oracledb.Error, OSError) as error:
-            self.error = describe_error(error)
-            self.failed_at = round(now(), 4)
-        finally:
-            self.answered.set()
+    def __init__(self, fault: str, servers: Sequence[str], record: RunTimelineWriter, cleanups: ExitStack) -> None:
+        self.fault = fault
+        self.servers = servers
+        self.began = record.now()
+        self.fault_began = self.began
+        self.fault_ended = self.began
+        self._epoch = record.epoch
+        self._id = uuid.uuid4().hex[:8]
+        self._output = cleanups.enter_context(TemporaryFile()).fileno()  # noqa: SIM115
+        command = [sys.executable, "-m", burst_table.__name__]
+        process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=self._output, cwd=PROJECT, start_new_session=True
+        )
+        self._process = cleanups.enter_context(process)
+        cleanups.callback(process.kill)
 
-    def look_for_rows(self, connect: Callable[[], oracledb.Connection]) -> CommitBurst:
+    def start(self, dsn: str, password: str) -> None:
+        """Begin to commit, and wait for the first commit or error."""
+        assert self._process.stdin is not None
+        with self._process.stdin as stdin:
+            stdin.write(json.dumps([dsn, password, self._id]).encode())
+        with suppress(TimedOut):  # the fault then comes without a burst, which the checker reports
+            wait_until(self._read_lines, FIRST_COMMIT_TIMEOUT_S, _("{} to commit").format(dsn), interval=0.02)
+
+    def look_for_rows(self, dsn: str, password: str) -> CommitBurst:
         """Return the burst with its missing rows, or with the error that kept the table from being read."""
-        acknowledged = list(self.acknowledged)  # before the query, because the session may still be committing
+        acknowledged = []
+        failed_at = None
+        message = ""
+        for line in self._read_lines():  # before the query, because the session may still be committing
+            clock, _space, message = line.partition(" ")
+            time = round(float(clock) - self._epoch, 4)
+            if message:
+                failed_at = time
+            else:
+                acknowledged.append(time)
         missing = None
-        message = self.error
         try:
-            with connect() as connection, connection.cursor() as cursor:
-                cursor.execute(SELECT, [self.id])
-                stored = {number for (number,) in cursor}
-            missing = sorted(set(range(len(acknowledged))) - stored)
+            missing = sorted(set(range(len(acknowledged))) - burst_table.read_row_numbers(dsn, password, self._id))
         except (oracledb.Error, OSError) as error:
             message = describe_error(error)
         return CommitBurst(
@@ -83,10 +95,14 @@ class BurstSession:
             fault_began=self.fault_began,
             fault_ended=self.fault_ended,
             acknowledged=acknowledged,
-            failed_at=self.failed_at,
+            failed_at=failed_at,
             missing=missing,
             error=message,
         )
+
+    def _read_lines(self) -> list[str]:
+        """Return the complete lines that the process has printed so far."""
+        return os.pread(self._output, os.fstat(self._output).st_size, 0).decode(errors="replace").split("\n")[:-1]
 
 
 @dataclass
@@ -96,6 +112,7 @@ class BurstRecorder:
     lab: Lab
     record: RunTimelineWriter
     sampler: DatabaseNodeSampler
+    cleanups: ExitStack
     _sessions: list[BurstSession] = field(default_factory=list)
 
     @property
@@ -106,7 +123,7 @@ class BurstRecorder:
     def prepare_table(self) -> None:
         """Delete the rows of earlier runs. A database that was restored from a backup gets the table again."""
         if self.is_enabled:
-            prepare_burst_table(self.lab.hospital.dsn, self.lab.secrets, self.record.say)
+            burst_table.prepare_burst_table(self.lab.hospital.dsn, self.lab.secrets, self.record.say)
 
     @contextmanager
     def around_fault(
@@ -124,7 +141,10 @@ class BurstRecorder:
             return
         if rush:
             clients.rush(RushPhase.QUEUE)
-        session = self._start_session(fault, dsn, clients)
+        session = BurstSession(fault, list(clients.used.values()), self.record, self.cleanups)
+        self._sessions.append(session)
+        session.start(dsn, self.lab.secrets["burst_password"])
+        deliberate_sleep(LEAD_S)
         if rush:
             clients.rush(RushPhase.SERVE)
         session.fault_began = self.record.now()
@@ -137,23 +157,9 @@ class BurstRecorder:
         """Look for each acknowledged row in the database that is the primary now. Return the bursts for final.json."""
         bursts = []
         for session in self._sessions:
-            connect = self._make_connector(find_primary_database(self.lab).dsn)
-            bursts.append(session.look_for_rows(connect).to_json())
+            dsn = find_primary_database(self.lab).dsn
+            bursts.append(session.look_for_rows(dsn, self.lab.secrets["burst_password"]).to_json())
         return {BURSTS: bursts}
-
-    def _start_session(self, fault: str, dsn: str, clients: WorkloadProcess) -> BurstSession:
-        session = BurstSession(fault, self.record.now(), list(clients.used.values()))
-        self._sessions.append(session)
-        # The thread is never joined: a server without power does not answer its last call.
-        arguments = (self._make_connector(dsn), self.record.now)
-        threading.Thread(target=session.commit_rows, args=arguments, daemon=True, name="commit burst").start()
-        session.answered.wait(FIRST_COMMIT_TIMEOUT_S)
-        if session.acknowledged:
-            deliberate_sleep(LEAD_S)
-        return session
-
-    def _make_connector(self, dsn: str) -> Callable[[], oracledb.Connection]:
-        return lambda: connect_to_burst_table(dsn, self.lab.secrets)
 
     def _find_database_at_risk(self, hosts: Sequence[str], clients: WorkloadProcess) -> str:
         """Return the connect string of the clients' database; "" if it is down, or needs none of these hosts."""

@@ -118,7 +118,7 @@ class RunContext:
     def __post_init__(self) -> None:
         self.sampler = DatabaseNodeSampler(self.lab, self.record.now, self.record.store_node_sample)
         self.states = BeforeAfterSnapshotRecorder(self.lab, self.record)
-        self.bursts = BurstRecorder(self.lab, self.record, self.sampler)
+        self.bursts = BurstRecorder(self.lab, self.record, self.sampler, self.cleanups)
         self.reads += [self.states.take_final_snapshot_and_save_diff, self.bursts.look_for_rows]
 
     @property

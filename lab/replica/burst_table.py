@@ -1,9 +1,16 @@
-"""The lab's own account and table, for the rows that `lab.rehearsal.burst` commits at each fault."""
+"""The lab's own account and table, and the program with which `lab.rehearsal.burst` commits rows at each fault."""
 
 from __future__ import annotations
 
+import json
+import os
+import signal
+import sys
+import time
 from collections.abc import Mapping
 from contextlib import suppress
+from itertools import count
+from math import inf
 from typing import Any
 
 import oracledb
@@ -16,11 +23,16 @@ CREATE = "CREATE TABLE commits (burst_id VARCHAR2(8) NOT NULL, row_no NUMBER(9) 
 INSERT = "INSERT INTO commits (burst_id, row_no) VALUES (:1, :2)"
 SELECT = "SELECT row_no FROM commits WHERE burst_id = :1"
 CALL_TIMEOUT_MS = 30_000
+MAX_BURST_S = 3.0
+MAX_LIFE_S = 30  # a server without power never answers the last call
 
 
-def connect_to_burst_table(dsn: str, secrets: Mapping[str, Any]) -> oracledb.Connection:
-    """Log on as the table's owner, with a commit after each statement. Raises oracledb.Error or OSError."""
-    return _connect(dsn, ACCOUNT, secrets["burst_password"])
+def read_row_numbers(dsn: str, password: str, burst_id: str) -> set[int]:
+    """Return the numbers of a burst's stored rows. Raises oracledb.Error or OSError."""
+    with _connect(dsn, ACCOUNT, password) as connection, connection.cursor() as cursor:
+        cursor.arraysize = 2_000
+        cursor.execute(SELECT, [burst_id])
+        return {number for (number,) in cursor}
 
 
 def prepare_burst_table(dsn: str, secrets: Mapping[str, Any], say: Say) -> None:
@@ -32,16 +44,17 @@ def prepare_burst_table(dsn: str, secrets: Mapping[str, Any], say: Say) -> None:
 
 
 def _empty_or_create_table(dsn: str, secrets: Mapping[str, Any]) -> None:
-    with suppress(oracledb.DatabaseError), connect_to_burst_table(dsn, secrets) as owner:
+    password = secrets["burst_password"]
+    with suppress(oracledb.DatabaseError), _connect(dsn, ACCOUNT, password) as owner:
         owner.cursor().execute("DELETE FROM commits")
         return
     with _connect(dsn, "system", secrets["oracle_password"]) as system, system.cursor() as cursor:
         cursor.execute("SELECT 1 FROM all_users WHERE username = :1", [ACCOUNT])
         if cursor.fetchall():
             cursor.execute(f"DROP USER {ACCOUNT} CASCADE")
-        cursor.execute(f'CREATE USER {ACCOUNT} IDENTIFIED BY "{secrets["burst_password"]}"')
+        cursor.execute(f'CREATE USER {ACCOUNT} IDENTIFIED BY "{password}"')
         cursor.execute(f"GRANT CREATE SESSION, CREATE TABLE, UNLIMITED TABLESPACE TO {ACCOUNT}")
-    with connect_to_burst_table(dsn, secrets) as owner:
+    with _connect(dsn, ACCOUNT, password) as owner:
         owner.cursor().execute(CREATE)
         owner.cursor().execute(INSERT, ["first", 0])  # Oracle allocates a table's space with its first row
 
@@ -51,3 +64,29 @@ def _connect(dsn: str, user: str, password: str) -> oracledb.Connection:
     connection.autocommit = True
     connection.call_timeout = CALL_TIMEOUT_MS
     return connection
+
+
+def commit_rows(dsn: str, password: str, burst_id: str) -> None:
+    """Commit numbered rows for MAX_BURST_S, or until the first error. Never reconnect.
+
+    Print a line with `time.monotonic()` for each acknowledgement. An error's line has its message after the time.
+    """
+    end = inf
+    try:
+        with _connect(dsn, ACCOUNT, password) as connection, connection.cursor() as cursor:
+            for number in count():
+                cursor.execute(INSERT, [burst_id, number])
+                now = time.monotonic()
+                print(now, flush=True)
+                end = min(end, now + MAX_BURST_S)
+                if now >= end:
+                    break
+    except (oracledb.Error, OSError) as error:
+        print(time.monotonic(), describe_error(error), flush=True)
+
+
+if __name__ == "__main__":
+    signal.alarm(MAX_LIFE_S)
+    with suppress(PermissionError):
+        os.nice(-10)  # the injection takes the processors in the very milliseconds that count
+    commit_rows(*json.load(sys.stdin))

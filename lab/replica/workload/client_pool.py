@@ -7,7 +7,9 @@ import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from itertools import cycle
+from math import inf
 from typing import Any, Protocol
 
 from lab.core.plugins import Plugin
@@ -191,11 +193,22 @@ class ClientPool:
         self._begin_visit(rush=True)
 
     def serve_rush_visits(self) -> None:
-        """Let the extra visits go on. The next payment loses its answer, which a crash causes only by chance."""
+        """Let the extra visits go on."""
         self._loses_next_answer = True
         self._rush_end = time.monotonic() + RUSH_S
         while self._held:
             self._enqueue(self._rush_line, self._held.pop())
+
+    def _take_lost_answer(self, step: PatientVisitStep) -> bool:
+        """Return True for the first payment that is answered after a fault, which leaves one in doubt only by chance.
+
+        An answer just before the crash is never ignored: it may be the proof of a loss.
+        """
+        if step.line != self.payment_line or time.monotonic() < (self._rush_end or inf):
+            return False
+        is_first = self._loses_next_answer
+        self._loses_next_answer = False
+        return is_first
 
     @property
     def _rush_line(self) -> str:
@@ -229,11 +242,13 @@ class ClientPool:
 
             async def carry(operation: str, body: dict[str, Any], part: str = "", of: Visit = visit) -> Answer | None:
                 key, keys = f"{of['visit']}-{operation}{part}", of.setdefault("keys", [])
-                lose_answer = step.line == self.payment_line and self._loses_next_answer
-                if lose_answer:
-                    self._loses_next_answer = False
                 answer = await executor.execute(
-                    client_name, operation, key, body, lambda: self.lost_keys.isdisjoint(keys), lose_answer=lose_answer
+                    client_name,
+                    operation,
+                    key,
+                    body,
+                    lambda: self.lost_keys.isdisjoint(keys),
+                    loses_answer=partial(self._take_lost_answer, step),
                 )
                 keys.append(key)
                 if answer and self.lookups:

@@ -58,14 +58,14 @@ class RequestExecutor:
         body: dict[str, Any],
         still_wanted: Callable[[], bool] = lambda: True,
         *,
-        lose_answer: bool = False,
+        loses_answer: Callable[[], bool] = lambda: False,
     ) -> dict[str, Any] | None:
         """Send a POST request with retries, log every attempt, and return the response body.
 
         If the clients are paused, wait until they resume. Return None if the server rejects the request,
         or if the client stops retrying. `client_name` is the client's name, and `key` is the idempotency key.
         No further attempt is made once `still_wanted` returns False.
-        With `lose_answer`, the first good answer is ignored and the request is sent again, as after a commit in doubt.
+        If `loses_answer` returns True for a good answer, the request is sent again, as after a commit in doubt.
         """
         deadline = inf
         for attempt in count(1):
@@ -82,8 +82,7 @@ class RequestExecutor:
                 )
                 self.ledger.append(record)
                 outcome = await self._post(operation, key, body)
-                if lose_answer and outcome.phase is ClientRequestState.OK:
-                    lose_answer = False
+                if outcome.phase is ClientRequestState.OK and loses_answer():
                     outcome = await self._post(operation, key, body)
                     if outcome.should_retry:  # "not done" would be true of the second request only
                         outcome = replace(outcome, phase=ClientRequestState.INFO)

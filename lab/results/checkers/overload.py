@@ -24,7 +24,7 @@ OVERLOAD_CPU_PRESSURE = 0.8
 MIN_ADDED_CORES = 0.5  # that a change or other work must use to be the cause of an overload
 MIN_WORK_CORES = 0.25  # above the usual level; less is the noise of the cluster's monitors
 USUAL_SAMPLES = 5  # before the first fault; the clients work by then
-BURST_S = 2.0  # a saturation that began so shortly before the fault may be that of the commit burst
+BURST_S = 2.5  # a saturation that began so shortly before the fault may be that of the commit burst
 LAST_WAIT_S = 30.0  # the part of a wait that counts, if the lab has given it up
 SATURATED = _(
     "this machine's processors were saturated from second {:.0f} to {:.0f} (CPU pressure {:.0%}), so the plan "

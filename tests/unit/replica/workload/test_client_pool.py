@@ -140,6 +140,6 @@ def test_a_payment_that_loses_its_answer_is_sent_again_and_is_in_doubt(statuses,
     client = httpx.AsyncClient(transport=httpx.MockTransport(answer), base_url="http://app")
     with closing(ClientRequestLogWriter(str(tmp_path / "ledger"), 0)) as ledger:
         executor = RequestExecutor("app", client, ledger, RateAndTimeouts())
-        asyncio.run(executor.execute("cashier", "charge", "key", {}, lose_answer=True))
+        asyncio.run(executor.execute("cashier", "charge", "key", {}, loses_answer=Mock(side_effect=[True, False])))
     assert answer.call_count == len(statuses)
     assert [record.phase for record in read_ledger(tmp_path / "ledger")[1::2]] == phases
