@@ -71,7 +71,7 @@ lang_option = functools.partial(option, "--lang", type=click.Choice([str(code) f
 
 def echo(text: str = "", *, err: bool = False) -> None:
     """Print a line in the reader's language."""
-    click.echo(local(text), err=err)
+    click.echo(local(text), file=sys.stderr if err else sys.stdout)  # click's own streams bypass a progress line
 
 
 def translate_help_and_add_lang_option(command: click.Command) -> click.Command:

@@ -3,39 +3,93 @@
 from __future__ import annotations
 
 import logging
+import os
 import sys
+import threading
 import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
-from queue import Empty, SimpleQueue
 
 import click
 
-from lab.core.text import Language, Say, _, local
+from lab.core.text import Say, _, local
 
 logger = logging.getLogger(__name__)
 LONGEST_SILENCE_S = 12
 
 
 @contextmanager
-def progress(*, quiet: bool = False, language: Language | None = None) -> Iterator[Say]:
-    """Yield a function that prints progress messages to standard error, or prints nothing if `quiet`.
+def progress(activity: str = _("please wait"), *, quiet: bool = False) -> Iterator[Say]:
+    """Yield a function that shows progress messages on standard error, even if the block redirects that stream.
 
-    On a terminal, each message replaces the previous message, but warnings and notes stay visible.
+    Args:
+        activity: What the command does before its first message. A log gets it only if the wait is long.
+        quiet: Show nothing, except with `lab -v`.
     """
-    if logging.getLogger("lab").handlers:  # `lab -v`
-        yield lambda text: logger.info("%s", local(text, language))
-    elif quiet:
+    is_verbose = bool(logging.getLogger("lab").handlers)
+    if quiet and not is_verbose:
         yield lambda text: None
-    elif sys.stderr.isatty():
-        from rich.console import Console  # slow to import
-
-        with Console(stderr=True).status("…") as status:
-            yield lambda text: (status.console.out if _stays_visible(text) else status.update)(local(text, language))
+        return
+    if is_verbose:
+        display = _show_log_lines(activity, lambda text: logger.info("%s", text))
+    elif sys.stdout.isatty() and sys.stderr.isatty() and os.environ.get("TERM") not in ("dumb", "unknown"):
+        display = _show_moving_line(activity)
     else:
-        say = _make_plain_progress_printer()
-        yield lambda text: say(local(text, language))
+        display = _show_log_lines(activity, _make_plain_progress_printer())
+    with display as say:
+        yield say
+
+
+@contextmanager
+def _show_moving_line(activity: str) -> Iterator[Say]:
+    """Show a clock and the latest message. Warnings, and lines written to `sys.stdout`, stay above them."""
+    from rich.console import Console  # slow to import
+    from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
+    from rich.table import Column
+
+    console = Console(file=sys.stderr, highlight=False)
+    message = TextColumn("{task.description}", markup=False, table_column=Column(overflow="fold"))
+    line = Progress(
+        SpinnerColumn(), TimeElapsedColumn(), message, console=console, transient=True, refresh_per_second=2
+    )
+    task = line.add_task(local(activity), total=None)
+
+    def say(text: str) -> None:
+        if _stays_visible(text):
+            console.out(local(text))
+        else:
+            line.update(task, description=local(text))
+
+    with line:
+        yield say
+
+
+@contextmanager
+def _show_log_lines(activity: str, write: Say) -> Iterator[Say]:
+    """Write each new message. During a long wait, repeat the last one with its age."""
+    since = time.monotonic()
+    finished = threading.Event()
+
+    def say(text: str) -> None:
+        nonlocal activity, since
+        if text != activity:
+            write(local(text))
+            since = time.monotonic()
+        if not _stays_visible(text):
+            activity = text
+
+    def repeat() -> None:
+        while not finished.wait(LONGEST_SILENCE_S):
+            if (age_s := time.monotonic() - since) >= LONGEST_SILENCE_S:
+                write(local(_("{} (for {:.0f} s now)").format(activity, age_s)))
+
+    repeater = threading.Thread(target=repeat, daemon=True)
+    repeater.start()
+    try:
+        yield say
+    finally:
+        finished.set()
+        repeater.join()
 
 
 def _stays_visible(text: str) -> bool:
@@ -43,35 +97,6 @@ def _stays_visible(text: str) -> bool:
 
 
 def _make_plain_progress_printer() -> Say:
-    begin, last = time.monotonic(), [""]
-
-    def say(text: str) -> None:
-        if text != last[0]:
-            click.echo(f"[{time.monotonic() - begin:6.1f} s] {text}", err=True)
-            last[0] = text
-
-    return say
-
-
-@contextmanager
-def progress_without_silence(*, quiet: bool = False) -> Iterator[Say]:
-    """Yield the function of `progress`. During a long wait, the last message is repeated with its age."""
-    messages: SimpleQueue[str | None] = SimpleQueue()
-
-    def show_messages(say: Say) -> None:
-        last, since = "…", time.monotonic()
-        while True:
-            try:
-                if (text := messages.get(timeout=LONGEST_SILENCE_S)) is None:
-                    return
-                say(text)
-                last, since = last if _stays_visible(text) else text, time.monotonic()
-            except Empty:
-                say(_("{} (for {:.0f} s now)").format(last, time.monotonic() - since))
-
-    with progress(quiet=quiet) as say, ThreadPoolExecutor(1) as pool:
-        pool.submit(show_messages, say)
-        try:
-            yield messages.put
-        finally:
-            messages.put(None)
+    begin = time.monotonic()
+    stream = sys.stderr
+    return lambda text: click.echo(f"[{time.monotonic() - begin:6.1f} s] {text}", file=stream)

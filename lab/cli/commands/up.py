@@ -28,7 +28,7 @@ def command(options: Options, standby: bool | None) -> None:
     if standby is False and settings.site and read_site(settings.site).standby:  # the next command would add it again
         raise BadInput(_("Your site has a standby"), todo=_("Write `standby: false` in site.yml first"))
     lab = Lab(replace(settings, standby=True, keep_standby=True) if standby else settings)
-    with progress(quiet=options.json, language=options.language) as say:
+    with progress(quiet=options.json) as say:
         if inventory := options.inventory or default_production_inventory():
             for sentence in describe_replica_shape(inventory):
                 say(sentence)

@@ -12,7 +12,7 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
-from lab.cli.progress import progress_without_silence
+from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
 from lab.core.installation import require_checkout
 from lab.core.settings import (
@@ -150,7 +150,7 @@ class Verifier:
         """Apply the change in this file to a new replica, measure its effect, and roll it back."""
         change = read_planned_change_file(path, read_site(selected_site_folder()))
         plan, settings = self._plan_rehearsals(change, self._make_settings(selected_site_folder()))
-        with progress_without_silence(quiet=self.options.json) as say:
+        with progress(quiet=self.options.json) as say:
             report = verify_change_and_rollback(change, plan, settings, say, keep_replicas=self.keep)
         return self._print_answer(report)
 
@@ -158,7 +158,7 @@ class Verifier:
         """Compare this checkout of the lab with one of its commits."""
         require_checkout("--against")
         plan, settings = self._plan_rehearsals(PlannedProductionChange(), self._make_settings(None))
-        with progress_without_silence(quiet=self.options.json) as say:
+        with progress(quiet=self.options.json) as say:
             report = compare_working_tree_with_commit(commit, plan, settings, say, keep_replicas=self.keep)
         return self._print_answer(report)
 
@@ -178,7 +178,7 @@ class Verifier:
             report = ChangeVerificationReport(difference, new, plan, create_comparison_folder())
             report.unexercised += describe_untested_site_files(Path(new.site), commit)
             report.unexercised += describe_untested_settings(difference)
-            with progress_without_silence(quiet=self.options.json) as say:
+            with progress(quiet=self.options.json) as say:
                 compare_site_versions(report, old, say, keep_replicas=self.keep)
             return self._print_answer(report)
 

@@ -111,7 +111,7 @@ class RehearsalSuitePlugin:
         self.planned = [self.rehearsals[item] for item in session.items if item in self.rehearsals]
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
-        """Keep the replica's start out of the first test's recorded duration, on which estimates and shards rest."""
+        """Keep the replica's start out of the first test's recorded duration, on which the shards rest."""
         report.duration -= self._start_s
         self._start_s = 0.0
 

@@ -127,6 +127,7 @@ class LiveVerdictTable:
     """A console table of rehearsal results that prints each row as soon as the result is known.
 
     `names` holds the (procedure, label) pairs of all expected rows. It determines the column widths.
+    On a terminal that is too narrow for them, each row's name has its own line.
     """
 
     names: Sequence[tuple[str, str]]
@@ -138,22 +139,36 @@ class LiveVerdictTable:
             for title, cells in zip(COLUMNS, zip(*self.names, strict=True), strict=False)
         ]
         self._widths = [*widths, *WIDTHS.values()]
+        table_width = sum(self._widths) + 2 * len(COLUMNS) - 2
+        self._is_narrow = table_width > self.console.width
         self._print_row(COLUMNS)
-        self.console.print("─" * (sum(self._widths) + 2 * len(COLUMNS) - 2), soft_wrap=True)
+        self._print_line(Styled("─" * min(table_width, self.console.width)))
 
     def add(self, verdict: Verdict, note: str = "") -> None:
         """Print one run's result as a table row, followed by any failure reasons and warnings."""
         self._print_row(format_verdict_as_table_row(verdict), STYLES[verdict.verdict], note)
         for text in (*_explain_trigger(verdict), *list_notes(verdict)):
-            self.console.print(Styled(f"  {local(text)}", STYLES[verdict.verdict]), soft_wrap=True)
+            self._print_line(Styled(f"  {local(text)}", STYLES[verdict.verdict]))
 
     def _print_row(self, cells: Sequence[str], style: str = "", note: str = "") -> None:
+        columns = list(zip(COLUMNS, self._widths, cells, strict=True))
+        if self._is_narrow:
+            self._print_line(Styled(f"{local(cells[0])}: {local(cells[1])}  {local(note)}", "bold"))
+            columns = columns[2:]
+            note = ""
         text = Styled()
-        for name, width, cell in zip(COLUMNS, self._widths, cells, strict=True):
+        for name, width, cell in columns:
             gap = " " * (width - cell_len(local(cell)))
             padded = gap + local(cell) if name in NUMERIC_COLUMNS else local(cell) + gap
             text.append(padded, style if name == "verdict" else "").append("  ")
-        self.console.print(text.append(local(note)), soft_wrap=True)
+        self._print_line(text.append(local(note)))
+
+    def _print_line(self, text: Styled) -> None:
+        """Print through `sys.stdout`. The console itself would bypass a progress line, and write into it."""
+        text.rstrip()
+        with self.console.capture() as captured:
+            self.console.print(text, soft_wrap=True)
+        print(captured.get(), end="", flush=True)
 
 
 def failure_reasons(verdict: Verdict) -> list[str]:

@@ -17,7 +17,7 @@ from unittest.mock import Mock, patch
 import pytest
 
 from lab.cli import main
-from lab.cli.progress import progress_without_silence
+from lab.cli.progress import progress
 from lab.core.settings import make_settings
 from lab.core.wait import wait_until
 from lab.plan.limits import FailoverExpectation
@@ -255,7 +255,7 @@ def test_the_first_line_and_the_table_show_the_same_figures(tmp_path: Path) -> N
 
 def test_a_long_wait_is_not_silent(monkeypatch: pytest.MonkeyPatch, capsys) -> None:
     monkeypatch.setattr("lab.cli.progress.LONGEST_SILENCE_S", 0.01)
-    with progress_without_silence() as say:
+    with progress() as say:
         say("rebooting")
         wait_until(lambda: "rebooting (for " in capsys.readouterr().err, 30, "the message to be repeated")
 

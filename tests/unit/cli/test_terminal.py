@@ -1,0 +1,99 @@
+"""Long commands on a pseudo-terminal of 80 columns. Run as a program, this file is `lab` without a replica."""
+
+from __future__ import annotations
+
+import os
+import re
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from io import StringIO
+from pathlib import Path
+from unittest.mock import patch
+
+import pexpect
+import pytest
+from rich.cells import cell_len
+
+from lab.cli import main
+from lab.core.settings import PROJECT
+from lab.rehearsal.runner import RunResult
+from lab.replica.provision import Lab
+from lab.results.verdict import Outcome, Verdict
+
+STEP = "building [timing=rac]"  # rich would take the brackets for markup
+ERASE_LINE = "\x1b[2K"
+Start = Callable[..., pexpect.spawn]
+
+
+@pytest.fixture
+def start_rehearsals(tmp_path: Path) -> Iterator[Start]:
+    """Provide a function that starts two rehearsals, and returns once their first step shows. Enter ends that step."""
+
+    def start(arguments: str = "", term: str = "xterm") -> pexpect.spawn:
+        environment = {
+            "PATH": f"{Path(sys.executable).parent}:{os.defpath}",
+            "TERM": term,
+            "LAB_STATE": str(tmp_path),
+            "LAB_RUNS": str(tmp_path / "runs"),
+            "PYTEST_ADDOPTS": f"-o cache_dir={tmp_path}/cache",
+        }
+        # A background job inherits an ignored SIGINT.
+        command = f"exec env --default-signal=INT python -m {__name__} rehearse 3.1-one-node --trigger freeze"
+        terminal = pexpect.spawn(
+            "sh", ["-c", f"{command} {arguments}"], cwd=PROJECT, env=environment, encoding="utf-8", timeout=60
+        )
+        terminals.enter_context(terminal)
+        terminal.logfile_read = StringIO()
+        terminal.expect_exact(STEP)
+        return terminal
+
+    with ExitStack() as terminals:
+        yield start
+
+
+def read_screen(terminal: pexpect.spawn) -> list[str]:
+    """Wait until the command ends, and return the lines that it has not erased."""
+    terminal.expect(pexpect.EOF)
+    lines = terminal.logfile_read.getvalue().split("\r\n")
+    return [re.sub(r"\x1b\[[\d;?]*\w|\r", "", line.rpartition(ERASE_LINE)[2]) for line in lines]
+
+
+@pytest.mark.parametrize(("language", "passed"), [("en", "pass "), ("zh", "通过 ")])
+def test_progress_shows_at_once_and_the_rows_fit(start_rehearsals: Start, language: str, passed: str) -> None:
+    terminal = start_rehearsals(f"--lang {language}")
+    terminal.sendline()
+    screen = read_screen(terminal)
+    for target in ("active", "passive"):
+        figures = screen[screen.index(f"3.1-one-node: freeze, {target}") + 1]
+        assert figures.startswith(passed) and "6.52 / 10" in figures
+        assert cell_len(figures) <= 80
+
+
+def test_a_redirected_table_reaches_its_file(start_rehearsals: Start, tmp_path: Path) -> None:
+    terminal = start_rehearsals(f">{tmp_path}/table")
+    terminal.sendline()
+    assert "6.52" not in "".join(read_screen(terminal))
+    assert "6.52" in (tmp_path / "table").read_text()
+
+
+def start_replica(_lab: Lab, say, **_options) -> None:
+    say(STEP)
+    sys.stdin.readline()
+
+
+def pass_rehearsal(hospital, rehearsal, *_arguments) -> RunResult:
+    figures = {"outage_s": 6.52, "outage_limit_s": 10, "outage_group": "outpatient"}
+    verdict = Verdict(
+        rehearsal.procedure, rehearsal.trigger, rehearsal.target, "standin", Outcome.PASS, (), figures, {}
+    )
+    folder = Path(os.environ["LAB_RUNS"])
+    return RunResult(folder, verdict, folder / "report.html")
+
+
+if __name__ == "__main__":
+    with (
+        patch.multiple(Lab, up=start_replica, find_active_node=lambda _lab: "dbserver-a"),
+        patch("lab.rehearsal.suites.day.run_and_evaluate_rehearsal", pass_rehearsal),
+    ):
+        sys.exit(main())
