@@ -28,6 +28,10 @@ apt_install() {
 
 make_venv() { "$python" -m venv --clear "$venv" >/dev/null 2>&1; }
 
+# Downloads print nothing, and can take minutes. The loop ends with this script, which holds its input open.
+report_time() { while read -r -t 20 || [ $? -gt 128 ]; do echo "setup: still working, $SECONDS s so far"; done; }
+exec 3> >(report_time)
+
 if [ -e "$unfinished" ] || ! "$venv/bin/python" -m pip --version >/dev/null 2>&1; then
   echo "setup: making the Python environment in $venv"
   if ! make_venv; then

@@ -16,6 +16,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from xml.etree import ElementTree
 
+from lab.cli.progress import progress
 from lab.core.errors import LabError
 from lab.core.interruption import handle_sigterm_as_sigint
 from lab.core.privileges import require_privileges
@@ -78,7 +79,9 @@ def find_why_docker_is_unusable() -> str:
     """Start Docker if necessary, and name other running replicas. Return why no container can run here, or ""."""
     try:
         require_privileges()
-        for name in sorted(list_running_labs(connect(say)) - {NAME}):
+        with progress() as show:
+            client = connect(show)
+        for name in sorted(list_running_labs(client) - {NAME}):
             say(f"The lab {name} is running. The tests leave it alone, but take longer beside it.")
     except LabError as error:
         return error.format_one_line()

@@ -11,6 +11,7 @@ from pathlib import Path
 from statistics import mean
 
 import jinja2
+import rich.text
 from rich.cells import cell_len, set_cell_size
 
 from lab.core.errors import RunDataIncomplete
@@ -20,6 +21,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.emergency.day import INCLUDED_PROCEDURES
 from lab.replica.site.operation import read_sql_statements
 from lab.results.history import ClientRequestState
+from lab.results.report.table import wide_console
 from lab.results.run_data import load_run_data
 from lab.results.store import write_atomically
 from lab.verify.change import PlannedProductionChange
@@ -92,13 +94,27 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
 
 
 def _format_table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> Iterator[str]:
-    """Yield an empty line and the table's lines with aligned columns, or nothing if there are no rows."""
-    if rows:
-        cells = [[local(cell) for cell in row] for row in (head, *rows)]
-        widths = [max(map(cell_len, column)) + 2 for column in zip(*cells, strict=True)]
-        yield ""
-        for row in cells:
-            yield "".join(map(set_cell_size, row, widths)).rstrip()
+    """Yield an empty line and the table's lines with aligned columns, or nothing if there are no rows.
+
+    If the terminal is too narrow, each row's name is followed by its labelled values.
+    """
+    if not rows:
+        return
+    cells = [[local(cell) for cell in row] for row in (head, *rows)]
+    widths = [max(map(cell_len, column)) + 2 for column in zip(*cells, strict=True)]
+    lines = ["".join(map(set_cell_size, row, widths)).rstrip() for row in cells]
+    yield ""
+    console = wide_console()
+    if not console.is_terminal or max(map(cell_len, lines)) <= console.width:
+        yield from lines
+        return
+    title, *labels = cells[0]
+    yield title
+    for name, *values in cells[1:]:
+        yield f"  {name}"
+        pairs = [f"{label} {value}".strip() for label, value in zip(labels, values, strict=True) if value]
+        for line in rich.text.Text(", ".join(pairs)).wrap(console, console.width - 4):
+            yield f"    {line.plain}".rstrip()
 
 
 def _format_figure(template: str, value: float | None) -> str:

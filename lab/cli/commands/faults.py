@@ -10,6 +10,7 @@ import click
 from lab.cli.bilingual import option
 from lab.cli.commands import heal, inject
 from lab.cli.options import Options, add_common_options
+from lab.cli.progress import progress
 from lab.core.text import NEWLINE, SEMICOLON, Language, _, local
 from lab.core.topology import Topology, read_topology
 from lab.replica.faults.catalogue import load_fault_definitions
@@ -62,7 +63,8 @@ def list_faults_command(options: Options, names: tuple[str, ...], present: bool)
     faults = {name: get_fault_by_name(name, settings.site) for name in names} or load_fault_definitions(settings.site)
     if present:
         require_no_running_drill(settings)
-        present_now = [entry for entry in describe_detected_faults(Lab(settings)) if entry.split()[0] in faults]
+        with progress(_("checking the servers"), quiet=options.json):
+            present_now = [entry for entry in describe_detected_faults(Lab(settings)) if entry.split()[0] in faults]
         options.print_json_or_text({"present": present_now}, NEWLINE.join(present_now) or NONE.in_(language))
         return
     topology = read_topology(settings)

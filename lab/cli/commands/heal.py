@@ -6,6 +6,7 @@ import click
 
 from lab.cli.bilingual import option
 from lab.cli.options import Options, add_common_options
+from lab.cli.progress import progress
 from lab.core.errors import BadInput, StepFailed
 from lab.core.text import NEWLINE, SEMICOLON, _
 from lab.rehearsal.steady_state import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
@@ -36,7 +37,7 @@ def command(options: Options, fault: str | None, host: str | None, everything: b
     if everything == bool(fault) or bool(fault) != bool(host):
         raise BadInput(_("Say what to heal"), todo=_("Give FAULT and HOST, or --all"))
     standby_steps: list[str] = []
-    with lab_lock(lab.settings):
+    with lab_lock(lab.settings), progress(_("healing the replica"), quiet=options.json):
         for proxy in list_lab_containers(lab.client, lab.settings, "proxy"):
             proxy.start()  # it is off after `make start`, and no BMC works without it
         healed = registry.heal_all(lab) if everything else _heal_fault(lab, str(fault), str(host))

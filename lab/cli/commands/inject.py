@@ -5,6 +5,7 @@ from __future__ import annotations
 import click
 
 from lab.cli.options import Options, add_common_options
+from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME
 from lab.core.text import Text, _
@@ -26,7 +27,7 @@ def command(options: Options, fault: str, host: str) -> None:
     lab = Lab(options.load_saved_lab_settings())
     if registry.get_fault_by_name(fault, lab.settings.site).needs_second_site:
         lab.topology.require_second_site(fault)
-    with lab_lock(lab.settings):
+    with lab_lock(lab.settings), progress(_("injecting the fault"), quiet=options.json):
         hosts = _resolve_fault_target_hosts(lab, Target(host)) if host in set(Target) else [host]
         for name in hosts:
             lab.container(name)

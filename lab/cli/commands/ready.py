@@ -9,6 +9,7 @@ from rich.console import Console
 
 from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
+from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabNotRunning
 from lab.core.text import _
 from lab.plan.production import default_production_inventory, list_notes_on_inventory
@@ -44,9 +45,10 @@ def command(options: Options, replica: bool, metrics: bool, oracle_client: bool)
     if oracle_client:
         load_oracle_client()
     with (
+        progress(_("checking the servers"), quiet=options.json or metrics),
         nullcontext(_list_replica_servers(options))
         if replica or options.lab
-        else targets.connect_production_servers(options.inventory) as servers
+        else targets.connect_production_servers(options.inventory) as servers,
     ):
         if not servers[0].lab:
             for sentence in list_notes_on_inventory(options.inventory or default_production_inventory()):

@@ -182,7 +182,9 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
             if suite.runs or suite.failed_steps or not suite.error:
                 reporter.print_whole_table()
                 echo(summary := NEWLINE.join(reporter.summary()), err=as_json)
-                echo(reporter.write_overview_and_name_it(), err=as_json)
+                with progress(_("writing the overview"), quiet=as_json):
+                    overview = reporter.write_overview_and_name_it()
+                echo(overview, err=as_json)
                 with suppress(OSError):  # the overview's line has reported a folder that cannot be written
                     write_suite_file("summary.txt", f"{summary}\n")
             with suppress(OSError):  # the same, or pytest has ended before it wrote the file

@@ -11,6 +11,7 @@ import click
 from lab.cli.bilingual import echo, option
 from lab.cli.commands import check
 from lab.cli.commands.check import warn_about_untrusted_signatures
+from lab.cli.progress import progress
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.installation import require_linux
 from lab.core.settings import runs_root_folder
@@ -91,7 +92,8 @@ def _rebuild_overview(runs: Sequence[str], as_json: bool) -> int:
 
     if runs:
         raise BadInput(_("--index takes no RUN"), where=" ".join(runs), todo=_("Run `lab report --index`"))
-    page, outcome = write_overview_of_newest_runs()
+    with progress(_("writing the overview"), quiet=as_json):
+        page, outcome = write_overview_of_newest_runs()
     line = labelled(translate_status_word(outcome), page)
     echo(json.dumps({"index": str(page), "verdict": outcome}) if as_json else line)
     return EXIT_STATUS[outcome]
@@ -101,7 +103,8 @@ def _merge_runs_and_print_verdicts(folders: Sequence[Path], as_json: bool) -> in
     require_linux("report --merge")
     from lab.rehearsal.suites.overview import write_overview
 
-    runs, missing = import_runs_and_pick_per_rehearsal(folders)
+    with progress(_("copying the runs"), quiet=as_json):
+        runs, missing = import_runs_and_pick_per_rehearsal(folders)
     seals = warn_about_untrusted_signatures([run for folder in folders for run in list_runs_in_folder(folder)])
     verdicts = [run.verdict for run in runs if run.verdict]
     if as_json:
@@ -113,7 +116,9 @@ def _merge_runs_and_print_verdicts(folders: Sequence[Path], as_json: bool) -> in
         echo(_("not rehearsed: {}").format(escaped(name)), err=as_json)
     attempts = [(name_of_rehearsal(run), [run.path]) for run in runs] + [(name, []) for name in missing]
     errors = [] if seals is Outcome.PASS else [_("A run in the merged folders has no trusted seal")]
-    echo(_("overview: {}").format(write_overview(attempts, errors)[0]), err=as_json)
+    with progress(_("writing the overview"), quiet=as_json):
+        page = write_overview(attempts, errors)[0]
+    echo(_("overview: {}").format(page), err=as_json)
     return EXIT_STATUS[
         worst_outcome(
             [

@@ -14,6 +14,7 @@ from rich.table import Table
 from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
 from lab.cli.output import wrap_to_terminal
+from lab.cli.progress import progress
 from lab.core.errors import LabNotRunning
 from lab.core.problems import Code, Problem, Severity, format_problem_lines
 from lab.core.terms import translate_status_word
@@ -45,7 +46,7 @@ def command(options: Options, metrics: bool) -> int:
         from lab.cli.commands.drill.display import print_server_states_during_drill  # slow to import
 
         return print_server_states_during_drill(options)
-    with ThreadPoolExecutor(1) as pool:
+    with progress(_("checking the servers"), quiet=options.json or metrics), ThreadPoolExecutor(1) as pool:
         copy = pool.submit(read_emergency_server_status, lab.topology, verify=not metrics)  # too heavy for every scrape
         status = run_replica_health_checks(lab)
     if status.is_switched_off:

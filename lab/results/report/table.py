@@ -104,7 +104,7 @@ def format_verdict_as_table_row(verdict: Verdict) -> tuple[str, ...]:
     )
 
 
-def _print_table(console: Console, names: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
+def print_table(console: Console, names: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
     """Print a table. If the console would cut its cells, print each row as `name: value` pairs instead."""
     texts = [[Styled(_localise_and_escape(cell), STYLES.get(cell, "")) for cell in row] for row in rows]
     table = Table(box=box.SIMPLE_HEAD, pad_edge=False)
@@ -185,7 +185,7 @@ def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) 
     """Print the verdict table, followed by the reasons for each verdict other than pass."""
     console = console or wide_console()
     rows = [*map(format_verdict_as_table_row, verdicts)]
-    _print_table(console, COLUMNS, rows)
+    print_table(console, COLUMNS, rows)
     _print_footnotes(console, (verdict.figures for verdict in verdicts))
     for verdict, row in zip(verdicts, rows, strict=True):
         _print_notes(console, ": ".join(row[:2]), [*_explain_trigger(verdict), *list_notes(verdict)])
@@ -202,7 +202,7 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
         )
         state = translate_status_word(run.finished_or_unfinished)
         rows.append((f"{run.path.parent.name}/{run.path.name}", state, *cells))
-    _print_table(console, (_("run"), _("state"), *COLUMNS[1:]), rows)
+    print_table(console, (_("run"), _("state"), *COLUMNS[1:]), rows)
     _print_footnotes(console, (run.verdict.figures for run in runs if run.verdict))
     for run, row in zip(runs, rows, strict=True):
         if run.verdict:
@@ -227,7 +227,7 @@ def print_trends(trends: Mapping[RehearsalKey, Sequence[RunResultForTrend]], con
             )
             for point in points
         )
-        _print_table(console, (_("started"), _("commit"), _("machine"), *COLUMNS[2:6], *names), rows)
+        print_table(console, (_("started"), _("commit"), _("machine"), *COLUMNS[2:6], *names), rows)
     if trends:
         _print_footnotes(console, (vars(point) for points in trends.values() for point in points))
         console.print(local(_("The other times are seconds after the trigger.")), soft_wrap=True)

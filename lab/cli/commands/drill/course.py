@@ -147,7 +147,8 @@ def finish_and_score_drill(options: Options) -> int:
     Otherwise print the remaining problems; the drill continues. Return 0 for a passed drill, else 1.
     """
     drill_state = print_unread_and_get_drill_state(options)
-    state = drill_state.send_request("done")
+    with progress(quiet=options.json):
+        state = drill_state.send_request("done")
     return (
         _wait_for_score_and_print_it(options, drill_state)
         if state["solved"]

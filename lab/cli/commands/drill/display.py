@@ -3,15 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from typing import Any
 
 from rich.box import SIMPLE_HEAD
+from rich.cells import cell_len
 from rich.console import Console
 from rich.table import Table
 
 from lab.cli.bilingual import echo
 from lab.cli.options import Options
 from lab.cli.output import wrap_to_terminal
+from lab.cli.progress import progress
 from lab.core.text import _, local
+from lab.results.report.table import wide_console
 from lab.training.drills import words
 from lab.training.drills.state import DrillState
 
@@ -34,12 +38,24 @@ def print_unread_and_get_drill_state(options: Options) -> DrillState:
     return drill_state
 
 
+def ask_drill(options: Options, request: str, **detail: Any) -> Any:
+    """Print the unread messages, send a request to the running drill, and show progress until it answers."""
+    drill_state = print_unread_and_get_drill_state(options)
+    with progress(quiet=options.json):
+        return drill_state.send_request(request, **detail)
+
+
 def format_table(headings: Iterable[str], rows: Iterable[Sequence[object]]) -> str:
-    """Render a text table in the reader's language."""
-    grid = Table(*map(local, headings), box=SIMPLE_HEAD, pad_edge=False, show_edge=False)
+    """Render a text table in the reader's language, no wider than the terminal."""
+    grid = Table(*map(local, headings), box=SIMPLE_HEAD, padding=(0, 1, 0, 0), show_edge=False)
     for row in rows:
         grid.add_row(*(local(str(cell)) for cell in row))
-    console = Console(width=200, markup=False, highlight=False)
+    for column in grid.columns:
+        column.overflow = "fold"
+        cells = [str(cell) for cell in column.cells]
+        if all(cell.isascii() and " " not in cell for cell in cells):  # names and figures stay in one piece
+            column.width = max(map(cell_len, [*cells, *str(column.header).split()]))
+    console = Console(width=wide_console().width, markup=False, highlight=False)
     with console.capture() as captured:
         console.print(grid)
     return "\n".join(line.rstrip() for line in captured.get().splitlines())
@@ -50,7 +66,7 @@ def print_server_states_during_drill(options: Options) -> int:
 
     Return the exit status: 1 if there is a problem, otherwise 0.
     """
-    state = print_unread_and_get_drill_state(options).send_request("check")
+    state = ask_drill(options, "check")
     lights = [light for light in state["lamps"] if not (light["well"] and light["host"].startswith("bmc-"))]
     rows = [
         (light["host"], light["role"], light["lamp"] + (ACTIVE if light["host"] == state["active"] else ""))

@@ -8,7 +8,6 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.cli.commands.drill.course import available_drills
-from lab.cli.commands.drill.display import format_table
 from lab.cli.options import Options, add_common_options
 from lab.cli.output import FORCE, write_new_file
 from lab.cli.progress import progress
@@ -16,6 +15,7 @@ from lab.core.errors import BadInput
 from lab.core.text import SEMICOLON, _
 from lab.plan.letterhead import hospital_name
 from lab.replica.provision import Lab
+from lab.results.report.table import print_table, wide_console
 from lab.training.drills import record, register, words
 from lab.training.drills.drill import get_drill_by_name
 from lab.training.drills.selftest import try_wrong_actions_then_solution
@@ -37,10 +37,11 @@ def change_faults_and_show_events(options: Options, add: tuple[str, str] | None,
     Before that, inject the fault given in `add` and repair the fault given in `heal`, if any.
     """
     drill_state = DrillState.for_lab(options.load_saved_lab_settings())  # leaves the trainee's notifications unread
-    if add:
-        drill_state.send_request("add", fault=add[0], target=add[1])
-    if heal and not drill_state.send_request("heal", fault=heal[0], host=heal[1]):
-        raise BadInput(_("{1} does not have {0}").format(*heal))
+    with progress(quiet=options.json):
+        if add:
+            drill_state.send_request("add", fault=add[0], target=add[1])
+        if heal and not drill_state.send_request("heal", fault=heal[0], host=heal[1]):
+            raise BadInput(_("{1} does not have {0}").format(*heal))
     facts, events = drill_state.require_running_drill(), drill_state.read_all_events_and_log_access()
     lines = [
         f"{facts['who']}: {facts['drill']}",
@@ -71,7 +72,10 @@ def print_trainee_results_table(options: Options, who: str, out: Path | None, ho
             out, record.render_training_record_pdf(entries, hospital or hospital_name(), options.language), force=force
         )
     else:
-        output = format_table([head for head, _ in record.COLUMNS.values()], [list(row.values()) for row in rows])
+        console = wide_console()
+        with console.capture() as captured:
+            print_table(console, [head for head, _ in record.COLUMNS.values()], [list(row.values()) for row in rows])
+        output = captured.get().rstrip()
         output += "\n" + record.CAUSE_VIEWED_NOTE if any("*" in row["passed"] for row in rows) else ""
     options.print_json_or_text({"record": rows}, output)
 

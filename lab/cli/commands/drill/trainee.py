@@ -9,7 +9,7 @@ from typing import Any
 import click
 
 from lab.cli.bilingual import echo
-from lab.cli.commands.drill.display import print_unread_and_get_drill_state
+from lab.cli.commands.drill.display import ask_drill, print_unread_and_get_drill_state
 from lab.cli.options import Options, add_common_options
 from lab.core.errors import BadInput
 from lab.core.text import _, local
@@ -48,7 +48,7 @@ def ask_engineer_to_replace_part(options: Options, server: str, part: str | None
     drill_state.require_running_drill()
     part = part or _prompt_for_hardware_part(options, server)
     part = next((key for key, spare in PARTS.items() if part in (spare.name.en, spare.name.zh)), part)
-    _show_reply(options, drill_state.send_request("call", host=server, part=part))
+    _show_reply(options, ask_drill(options, "call", host=server, part=part))
 
 
 def _prompt_for_hardware_part(options: Options, server: str) -> str:
@@ -69,9 +69,7 @@ def _prompt_for_hardware_part(options: Options, server: str) -> str:
 @add_common_options("lang", "json")
 def switch_server_power(options: Options, servers: tuple[str, ...], state: str) -> None:
     """Switch servers on or off during a drill."""
-    _show_reply(
-        options, print_unread_and_get_drill_state(options).send_request("power", hosts=servers, on=state == "on")
-    )
+    _show_reply(options, ask_drill(options, "power", hosts=servers, on=state == "on"))
 
 
 @click.command(
@@ -92,7 +90,7 @@ def simulate_phone_call_to_staff(options: Options, whom: str, what: str) -> None
     If `whom` is an application server, its clients move to the server `what`. If `whom` is a cashier's
     PC, `what` is the code that approves its price list, or `prices` to load the newest list.
     """
-    _show_reply(options, print_unread_and_get_drill_state(options).send_request("tell", whom=whom, message=what))
+    _show_reply(options, ask_drill(options, "tell", whom=whom, message=what))
 
 
 @click.command(
@@ -103,7 +101,7 @@ def simulate_phone_call_to_staff(options: Options, whom: str, what: str) -> None
 @add_common_options("lang", "json")
 def show_unfixed_problems_command(options: Options) -> int:
     """Print the drill's remaining problems."""
-    return print_remaining_drill_problems(options, print_unread_and_get_drill_state(options).send_request("check"))
+    return print_remaining_drill_problems(options, ask_drill(options, "check"))
 
 
 def print_remaining_drill_problems(options: Options, recovery_status: Mapping[str, Any]) -> int:
