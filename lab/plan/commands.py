@@ -171,7 +171,7 @@ class DrillCommandFormatter(CommandFormatter):
         if manual_command.power:
             return CommandLine(f"lab drill power{self.option} {self.name} {manual_command.power.lower()}")
         account = "" if manual_command.user == "root" else f"-- runuser -u {shlex.quote(manual_command.user)} -- "
-        return CommandLine(f"lab shell{self.option} {self.name} {account}{self._quote_for_exec(manual_command.run)}")
+        return CommandLine(f"lab shell -n{self.option} {self.name} {account}{self._quote_for_exec(manual_command.run)}")
 
 
 def describe_power_action(command: ManualCommand) -> str:

@@ -65,7 +65,7 @@ lab drill power appserver-2 on
 lab drill call appserver-2 power-supply
 lab drill done # 1
 lab drill tell appserver-2 appserver-1
-lab shell appserver-2 systemctl start ce@00 ce@01 haproxy
+lab shell -n appserver-2 systemctl start ce@00 ce@01 haproxy
 lab drill stop # 1
 lab drill review
 lab drill answer a a

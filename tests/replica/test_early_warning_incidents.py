@@ -48,7 +48,8 @@ def run_sql(lab: Lab, *statements: str) -> None:
 
 def test_each_line_of_a_pasted_block_runs(steady_lab: Lab) -> None:
     shell = f"{' '.join(LAB)} shell --lab {steady_lab.settings.name}"
-    block = f"{shell} appserver-1 hostname\n{shell} appserver-2 hostname\necho pipe | {shell} appserver-1 cat\nexit\n"
+    block = f"{shell} -n appserver-1 hostname\n{shell} -n appserver-2 hostname\n"
+    block += f"echo pipe | {shell} appserver-1 cat\nexit\n"
     keyboard, terminal = os.openpty()
     try:
         os.write(keyboard, block.encode())

@@ -123,7 +123,7 @@ def _format_action_as_commands(action: TraineeAction, host_by_alias: Mapping[str
     command = replace_host_aliases(action.do or action.until, host_by_alias)
     command = f"sh -c {shlex.quote(command)}" if re.search(r"[;|&]", command) else command
     for host in split_and_resolve_aliases(action.at, host_by_alias):
-        yield f"`lab shell {host} {command}`" + (_(" (until it succeeds)") if action.until else "")
+        yield f"`lab shell -n {host} {command}`" + (_(" (until it succeeds)") if action.until else "")
 
 
 def quiz_questions(drill: Drill) -> list[QuizQuestion]:
