@@ -167,5 +167,5 @@ if __name__ == "__main__":
     try:
         sys.exit(run_parts(read_parts()))
     except KeyboardInterrupt:
-        say("make test: interrupted")
+        say("make test: interrupted. Run it again to start from the first test.")
         sys.exit(130)

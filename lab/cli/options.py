@@ -16,7 +16,7 @@ import click
 
 from lab.cli import site_option
 from lab.cli.bilingual import echo, lang_option, option, use_language_from_arguments
-from lab.core.errors import LabError
+from lab.core.errors import Interrupted, LabError
 from lab.core.settings import (
     DEFAULT_NAME,
     ENGINES,
@@ -32,8 +32,19 @@ from lab.training.drills.state import DrillState
 
 # A command that a text tells the reader to type, if it is one of those that take --lab.
 QUOTED_COMMAND = re.compile(
-    r"`lab ((?:up|down|reset|status|rehearse|faults|inject|heal|bench|drill|exercise|shell|serve|plan runbook)\b[^`]*)`"
+    r"`lab ((?:up|stop|down|reset|status|rehearse|faults|inject|heal|bench|"
+    r"drill|exercise|shell|serve|plan runbook)\b[^`]*)`"
 )
+RUN_AGAIN = _("To go on, run the same command again")
+ADVICE_AFTER_CTRL_C = {
+    "rehearse": _(
+        "Finished runs are kept. The same command repairs the replica and starts from its first rehearsal; "
+        "`lab stop` switches the replica off"
+    ),
+    "drill": _("A drill that has begun keeps running. `lab drill` shows how to go on"),
+    "exercise": _("An open exercise keeps running. `lab exercise` shows its state"),
+    "faults": _("`lab faults heal --all` makes the replica healthy again"),
+}
 
 
 @dataclass(frozen=True)
@@ -137,6 +148,12 @@ def add_common_options(*option_groups: str) -> Callable[[Callable[..., Any]], Ca
             except LabError as error:
                 error.todo = options.add_options_to_command_hints(error.todo)
                 raise
+            except KeyboardInterrupt:
+                command = click.get_current_context().find_root().invoked_subcommand
+                advice = ADVICE_AFTER_CTRL_C.get(str(command), RUN_AGAIN)
+                raise Interrupted(
+                    _("interrupted", context="Ctrl-C"), todo=options.add_options_to_command_hints(advice)
+                ) from None
 
         for add in reversed([LAB, site_option(), *(add for name in option_groups for add in OPTION_GROUPS[name])]):
             wrapped = add(wrapped)

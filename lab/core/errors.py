@@ -98,6 +98,12 @@ class RunDataIncomplete(LabError):
     """
 
 
+class Interrupted(LabError):
+    """An error raised in place of KeyboardInterrupt, to tell the user how to go on."""
+
+    exit_status = 130
+
+
 def format_valid_choices_hint(choices: Iterable[object]) -> Text:
     """Return the hint "Use one of ..." for an error about an invalid choice."""
     return _("Use one of {}").format(", ".join(map(str, choices)))

@@ -51,6 +51,9 @@ lab inject cut-lan appserver-2
 lab status # 1
 lab heal cut-lan appserver-2
 lab faults heal --all
+lab stop
+lab stop
+lab up
 lab reset
 lab status
 """

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, nullcontext, suppress
@@ -13,9 +14,11 @@ from tempfile import TemporaryDirectory
 import click
 
 from lab.cli.bilingual import echo, option
+from lab.cli.commands.stop import SWITCHED_OFF
 from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
+from lab.core.settings import IS_INSTALLED
 from lab.core.text import NEWLINE, SEMICOLON, Text, _, local
 from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
@@ -134,18 +137,25 @@ def command(
         )
     if listing:
         return _print_rehearsal_list(session.planned, options.json)
-    with _switch_off_afterwards(session.lab, options) if switch_off else nullcontext():
-        return _run_rehearsals(RehearsalSuitePlugin(session.lab, choose=choose), pytest_args, options.json)
+    suite = RehearsalSuitePlugin(session.lab, choose=choose)
+    with _switch_off_afterwards(suite.lab, options) if switch_off else nullcontext():
+        status = _run_rehearsals(suite, pytest_args, options.json)
+    if suite.runs and not switch_off:
+        _print_how_to_switch_off(suite.lab, options)
+    return status
+
+
+def _print_how_to_switch_off(lab: Lab, options: Options) -> None:
+    message = _("The lab {} still runs. `lab stop` switches it off, and keeps its data.").format(lab.settings.name)
+    echo(options.add_options_to_command_hints(message), err=options.json)
+    if not (IS_INSTALLED or shutil.which("lab")):  # as after `sudo make rehearse`
+        echo(_("To get the `lab` command, run `sudo -s` and then `. .venv/bin/activate`."), err=options.json)
 
 
 @contextmanager
 def _switch_off_afterwards(lab: Lab, options: Options) -> Iterator[None]:
     """Switch the replica off however the block ends, unless it was running before. Name those that keep running."""
     name = lab.settings.name
-
-    def tell(text: str) -> None:
-        echo(options.add_options_to_command_hints(text), err=options.json)
-
     with lab_lock(lab.settings), convert_docker_errors():
         with progress(quiet=options.json) as say:
             running = list_running_labs(connect(say))
@@ -155,13 +165,9 @@ def _switch_off_afterwards(lab: Lab, options: Options) -> Iterator[None]:
             yield
         finally:
             if name in running:
-                tell(_("The lab {} was running before, and keeps running. `lab down` removes it.").format(name))
+                _print_how_to_switch_off(lab, options)
             elif switch_off_servers(lab.client, lab.topology):
-                tell(
-                    _("The lab {} is switched off, with its data. A rehearsal or `lab up` starts it again.").format(
-                        name
-                    )
-                )
+                echo(options.add_options_to_command_hints(SWITCHED_OFF.format(name)), err=options.json)
 
 
 def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json: bool) -> int:

@@ -93,7 +93,7 @@ def _rebuild_overview(runs: Sequence[str], as_json: bool) -> int:
     if runs:
         raise BadInput(_("--index takes no RUN"), where=" ".join(runs), todo=_("Run `lab report --index`"))
     with progress(_("writing the overview"), quiet=as_json):
-        page, outcome = write_overview_of_newest_runs()
+        page, outcome, _over_limit = write_overview_of_newest_runs()
     line = labelled(translate_status_word(outcome), page)
     echo(json.dumps({"index": str(page), "verdict": outcome}) if as_json else line)
     return EXIT_STATUS[outcome]
@@ -117,7 +117,7 @@ def _merge_runs_and_print_verdicts(folders: Sequence[Path], as_json: bool) -> in
     attempts = [(name_of_rehearsal(run), [run.path]) for run in runs] + [(name, []) for name in missing]
     errors = [] if seals is Outcome.PASS else [_("A run in the merged folders has no trusted seal")]
     with progress(_("writing the overview"), quiet=as_json):
-        page = write_overview(attempts, errors)[0]
+        page = write_overview(attempts, errors).path
     echo(_("overview: {}").format(page), err=as_json)
     return EXIT_STATUS[
         worst_outcome(

@@ -7,12 +7,12 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from lab.core.errors import BadInput, LabError
 from lab.core.settings import runs_root_folder
-from lab.core.text import _
+from lab.core.text import _, labelled
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, describe_engine_limitations
 from lab.rehearsal.suites.coverage import find_plan_clauses_proved_by_run
@@ -94,6 +94,12 @@ class OverviewRow:
         return self.run.verdict.summary.get("broke", "") if self.figures and self.run and self.run.verdict else ""
 
     @property
+    def over_limit(self) -> list[str]:
+        """A sentence for each limit that the run would have missed by the plan as written."""
+        times = self.plan_comparison.times if self.plan_comparison else ()
+        return [time.sentence for time in times if time.is_over_limit]
+
+    @property
     def time_axis(self) -> ChartTimeAxis:
         """The time range of the timeline: all faults, and the time in which the service was measured."""
         periods = [period for group in self.groups for periods in group.periods.values() for period in periods]
@@ -110,9 +116,17 @@ class OverviewRow:
         return ""
 
 
+class Overview(NamedTuple):
+    """A written overview. `over_limit` has a sentence for each limit that the plan as written would miss."""
+
+    path: Path
+    outcome: Outcome
+    over_limit: list[str]
+
+
 def write_overview(
     rehearsals: Sequence[RehearsalAttempts], errors: Sequence[str] = (), title: str = _("Results of the rehearsals")
-) -> tuple[Path, Outcome]:
+) -> Overview:
     """Write `runs/index.html` in the reader's language, and return its path and the overall verdict.
 
     The verdict is "pass" only if all `rehearsals` have passed and there are no `errors`. The newest runs of
@@ -148,10 +162,10 @@ def write_overview(
     except OSError as error:
         todo = _("Make the folder writable, then run `lab report --index`")
         raise BadInput(_("The overview cannot be written"), where=str(error), todo=todo) from None
-    return path, outcome
+    return Overview(path, outcome, [labelled(row.name, text) for row in rows for text in row.over_limit])
 
 
-def write_overview_of_newest_runs() -> tuple[Path, Outcome]:
+def write_overview_of_newest_runs() -> Overview:
     """Write `runs/index.html` from the newest stored run of each rehearsal, and return its path and verdict.
 
     A rehearsal of the last suite that has no run is shown as not rehearsed. Raises BadInput if no run is stored.

@@ -11,7 +11,7 @@ import pytest
 
 from lab.core.errors import LabError
 from lab.core.terms import translate_status_word
-from lab.core.text import _
+from lab.core.text import NEWLINE, _
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.causes import STANDBY_REMOVE, summarise_by_cause
 from lab.rehearsal.suites.day import RehearsalSuitePlugin
@@ -120,13 +120,14 @@ class ResultTableReporter:
         yield from dict.fromkeys(seal.status_line() for seal in seals if not seal.is_trusted())
 
     def write_overview_and_name_it(self) -> str:
-        """Write `runs/index.html`, and return a line with its path, or with the reason why it was not written."""
+        """Write `runs/index.html`, and return its warnings about the plan and its path, or why it was not written."""
         attempts = [(case.name, [run.path for run in self._day.runs.get(case.test, ())]) for case in self._day.planned]
         errors = [*self._list_errors(), *([self._day.error.format_one_line()] if self._day.error else [])]
         try:
-            return _("overview: {}").format(write_overview(attempts, errors)[0])
+            overview = write_overview(attempts, errors)
         except LabError as error:
             return error.format_one_line()
+        return NEWLINE.join([*overview.over_limit, _("overview: {}").format(overview.path)])
 
     @contextmanager
     def _bypass_output_capture(self) -> Iterator[None]:

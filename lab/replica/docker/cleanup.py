@@ -24,7 +24,7 @@ from lab.replica.docker.servers import START_FIRST
 
 FORBIDDEN = 403
 TEMPORARY = ("build", "helper")
-OTHER_LAB = _("the lab {0} is running too, and its load can spoil the times. `lab down --lab {0}` removes it")
+OTHER_LAB = _("the lab {0} is running too, and its load can spoil the times. `lab stop --lab {0}` switches it off")
 
 
 def list_running_labs(client: docker.DockerClient) -> set[str]:

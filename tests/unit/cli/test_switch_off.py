@@ -1,11 +1,12 @@
-"""What `make start` switches off."""
+"""What `make start` and `lab stop` switch off."""
 
 from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
 
-from lab.cli.commands import rehearse
+from lab.cli import main
+from lab.cli.commands import rehearse, stop
 from lab.core.settings import LabSettings
 
 
@@ -24,3 +25,20 @@ def test_only_a_replica_that_it_started_is_switched_off_even_after_ctrl_c(
     assert switch_off.called is switched_off
     output = capsys.readouterr().err
     assert all(f"lab {name} " in output for name in {"hospital", *running})
+
+
+@pytest.mark.parametrize(
+    ("containers", "in_drill", "text"),
+    [(3, False, "`lab up --lab second`"), (0, False, "Nothing was"), (3, True, "`lab drill stop --lab second`")],
+)
+def test_stop_switches_off_unless_a_drill_runs(
+    containers: int, in_drill: bool, text: str, tmp_path: Path, monkeypatch, capsys
+) -> None:
+    switch_off = Mock(return_value=containers)
+    monkeypatch.setenv("LAB_STATE", str(tmp_path))
+    monkeypatch.setattr("lab.replica.provision.Lab.client", Mock())
+    monkeypatch.setattr("lab.training.drills.state.DrillState.is_process_active", lambda _: in_drill)
+    monkeypatch.setattr(stop, "switch_off_servers", switch_off)
+    assert main(["stop", "--lab", "second"]) == (2 if in_drill else 0)
+    assert switch_off.called is not in_drill
+    assert text in "".join(capsys.readouterr())

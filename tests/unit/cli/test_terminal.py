@@ -77,6 +77,14 @@ def test_a_redirected_table_reaches_its_file(start_rehearsals: Start, tmp_path: 
     assert "6.52" in (tmp_path / "table").read_text()
 
 
+def test_a_dumb_terminal_gets_progress_and_ctrl_c_says_how_to_go_on(start_rehearsals: Start) -> None:
+    terminal = start_rehearsals("--lab second", term="dumb")
+    terminal.sendintr()
+    last = read_screen(terminal)[-2]
+    assert last.startswith("lab: interrupted") and "The same command" in last and "`lab stop --lab second`" in last
+    assert terminal.wait() == 130
+
+
 def start_replica(_lab: Lab, say, **_options) -> None:
     say(STEP)
     sys.stdin.readline()

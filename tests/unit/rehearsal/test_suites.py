@@ -166,12 +166,22 @@ def test_only_a_starved_run_is_repeated(attempts, performed: int, status: int, f
 
 
 @pytest.mark.parametrize("as_json", [False, True])
-def test_the_summary_ends_with_seal_problems_and_the_overview(as_json: bool, findings, tmp_path, capsys) -> None:
+def test_the_summary_ends_with_seal_problems_the_overview_and_lab_stop(
+    as_json: bool, findings, tmp_path, capsys, monkeypatch
+) -> None:
+    monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
     assert main([*TWO, *["--json"] * as_json]) == 0
     output = capsys.readouterr()
-    seal, last = (output.err if as_json else output.out).splitlines()[-2:]
-    assert seal.startswith("NOT SEALED") and last == f"overview: {tmp_path}/runs/index.html"
+    seal, overview, last = (output.err if as_json else output.out).splitlines()[-3:]
+    assert seal.startswith("NOT SEALED") and overview == f"overview: {tmp_path}/runs/index.html"
+    assert "still runs. `lab stop`" in last
     assert not as_json or len(json.loads(output.out)) == 2
+
+
+def test_the_summary_names_limits_that_the_plan_as_written_would_miss(findings, monkeypatch, capsys) -> None:
+    monkeypatch.setattr("lab.rehearsal.suites.overview.OverviewRow.over_limit", ["330 s of 300"])
+    assert main(TWO) == 0
+    assert "3.1-one-node: freeze, active: 330 s of 300" in capsys.readouterr().out
 
 
 def test_an_interrupted_suite_gets_an_overview(findings, tmp_path, monkeypatch) -> None:
