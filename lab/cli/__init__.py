@@ -91,6 +91,15 @@ class LazyImportCommandGroup(click.Group):
         if IS_INSTALLED:
             formatter.write("\n" + local(_("docs/, ansible/ and changes/ are in {}").format(RESOURCES)) + "\n")
 
+    def resolve_command(
+        self, ctx: click.Context, args: list[str]
+    ) -> tuple[str | None, click.Command | None, list[str]]:
+        """Find the command, or suggest the nearest names. click would suggest only commands that are imported."""
+        try:
+            return super().resolve_command(ctx, args)
+        except click.NoSuchCommand as error:
+            raise click.NoSuchCommand(error.command_name, possibilities=LISTED, ctx=ctx) from None
+
     def get_command(self, ctx: click.Context, cmd_name: str) -> click.Command | None:
         """Import and translate a command. Return None for an unknown name."""
         if cmd_name not in COMMANDS:

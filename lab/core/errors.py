@@ -9,9 +9,12 @@ from __future__ import annotations
 import tempfile
 import traceback
 from collections.abc import Iterable
+from difflib import get_close_matches
 from typing import ClassVar
 
 from lab.core.text import Language, Text, _, escaped, local
+
+MOST_CHOICES_SHOWN = 25
 
 
 class LabError(Exception):
@@ -107,6 +110,22 @@ class Interrupted(LabError):
 def format_valid_choices_hint(choices: Iterable[object]) -> Text:
     """Return the hint "Use one of ..." for an error about an invalid choice."""
     return _("Use one of {}").format(", ".join(map(str, choices)))
+
+
+def suggest_names(name: object, choices: Iterable[object], otherwise: str = "") -> str:
+    """Return a hint with the valid names that are nearest to an unknown one.
+
+    If none is near, return `otherwise`, or else the first of the valid names.
+    """
+    names = {str(choice).lower(): str(choice) for choice in choices}
+    typed = str(name).lower()
+    nearest = get_close_matches(typed, names) or [key for key in names if typed and typed in key][:3]
+    if nearest:
+        return _("Did you mean {possibility}?").format(possibility=", ".join(repr(names[key]) for key in nearest))
+    shown = list(names.values())
+    if len(shown) > MOST_CHOICES_SHOWN:
+        shown[MOST_CHOICES_SHOWN:] = ["..."]
+    return otherwise or format_valid_choices_hint(shown)
 
 
 def wrap_unexpected_error(error: Exception) -> LabError:

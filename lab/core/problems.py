@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import Enum, StrEnum, unique
 from fnmatch import fnmatchcase
 
-from lab.core.errors import BadInput, format_valid_choices_hint
+from lab.core.errors import BadInput, suggest_names
 from lab.core.text import Text, _, labelled
 
 
@@ -250,7 +250,7 @@ def parse_problem_pattern(symptom: str) -> list[tuple[Code, str]]:
     alternatives = [part.partition(":")[::2] for part in symptom.split("|") if part]
     for name, _subject in alternatives:
         if name not in CODES:
-            raise BadInput(_("Unknown problem code {!r}").format(name), todo=format_valid_choices_hint(CODES))
+            raise BadInput(_("Unknown problem code {!r}").format(name), todo=suggest_names(name, CODES))
     return [(CODES[name], subject or "*") for name, subject in alternatives]
 
 

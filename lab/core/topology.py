@@ -12,7 +12,7 @@ from typing import Any
 import yaml
 
 from lab.core.capabilities import CAPABILITIES
-from lab.core.errors import BadInput, format_valid_choices_hint
+from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import ANSIBLE, LabSettings, merge_ansible_group_variables
 from lab.core.text import _
 from lab.core.yamlfile import LOADER
@@ -154,7 +154,7 @@ class Topology:
             self.require_second_site(name)
         if name not in self.hosts:
             raise BadInput(
-                _("No host {!r}").format(name), where=str(INVENTORY_FILE), todo=format_valid_choices_hint(self.hosts)
+                _("No host {!r}").format(name), where=str(INVENTORY_FILE), todo=suggest_names(name, self.hosts)
             )
         return self.hosts[name]
 
@@ -287,7 +287,7 @@ def _override_last_octets(inventory: dict[str, Any], last_octets: Mapping[str, i
             host_octets[name][LAN if LAN in host_octets[name] else "management"] = number
         else:
             raise BadInput(
-                _("No server {!r} on the LAN").format(name), todo=format_valid_choices_hint([*services, *host_octets])
+                _("No server {!r} on the LAN").format(name), todo=suggest_names(name, [*services, *host_octets])
             )
 
 

@@ -13,7 +13,7 @@ from functools import cache
 from pathlib import Path
 
 from lab.core.digest import short_hash
-from lab.core.errors import BadInput, format_valid_choices_hint
+from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import selected_site_folder
 from lab.core.text import Text, _
 from lab.core.yamlfile import load_yaml_unvalidated, read_and_validate_yaml, validate_as_type
@@ -89,9 +89,7 @@ class EmergencyPlan:
     def procedure(self, name: str) -> Procedure:
         """Return the procedure with this id. Raises BadInput."""
         if name not in self.procedures:
-            raise BadInput(
-                _("No procedure {!r} in the plan").format(name), todo=format_valid_choices_hint(self.procedures)
-            )
+            raise BadInput(_("No procedure {!r} in the plan").format(name), todo=suggest_names(name, self.procedures))
         return self.procedures[name]
 
 

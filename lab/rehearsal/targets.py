@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import NamedTuple, Self
 
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, suggest_names
 from lab.core.text import NEWLINE, _
 from lab.core.topology import Topology
 from lab.replica.docker.array import read_controller_status
@@ -74,8 +74,7 @@ def resolve_target_to_host_names(topology: Topology, target: str, active: str = 
     if target in topology.all_hosts:
         return [topology.host(target).name]
     if target not in set(Target):
-        choices = ", ".join(dict.fromkeys([*Target, *topology.hosts]))
-        raise BadInput(_("Unknown target {!r}").format(target), todo=_("Use one of {}").format(choices))
+        raise BadInput(_("Unknown target {!r}").format(target), todo=suggest_names(target, [*Target, *topology.hosts]))
     target = Target(target)
     main_room = [host for host in topology.main_room_hosts if not host.is_cold_spare]
     if target in CLASSES:

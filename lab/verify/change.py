@@ -5,14 +5,13 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from difflib import get_close_matches
 from itertools import chain
 from pathlib import Path
 from typing import Annotated, Any, cast
 
 from pydantic import AfterValidator, Field, StrictInt, ValidationInfo
 
-from lab.core.errors import BadInput, format_valid_choices_hint
+from lab.core.errors import BadInput, format_valid_choices_hint, suggest_names
 from lab.core.privacy import mask_secrets
 from lab.core.settings import ANSIBLE, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import _
@@ -173,7 +172,7 @@ def _validate_variables(variables: Variables) -> Variables:
         allowed = [name for spec in specs for name in spec["argument_specs"]["main"].get("options", {})]
         for name in sorted(values.keys() - set(allowed)):
             message = _("no role of {} has {!r}").format(group, name)
-            raise BadInput(message, todo=format_valid_choices_hint(get_close_matches(name, allowed) or allowed))
+            raise BadInput(message, todo=suggest_names(name, allowed))
         validate_as_type(ClusterTimings, values.get("db_cluster_timing_overrides", {}))
     return variables
 
@@ -255,7 +254,7 @@ def _require_valid_names(file: ChangeFile, where: str) -> None:
     for names, known in ((file.hosts.values(), servers), (chain(*file.groups.values()), groups + servers)):
         for name in sorted(set(names) - set(known)):
             what = _("The replica has no running server or group {!r}").format(name)
-            raise BadInput(what, where=where, todo=format_valid_choices_hint(known))
+            raise BadInput(what, where=where, todo=suggest_names(name, known))
     taken = ["all", "localhost", *topology.raw["children"], *topology.hosts]
     for used in ([*taken, *file.groups, *file.hosts], list(file.hosts.values())):
         for name in (name for name in used if used.count(name) > 1):

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import LabSettings
 from lab.core.text import _
 from lab.core.timing import TimingProfile
@@ -124,10 +124,10 @@ def select_rehearsals_for_change(
         scenario.copy_skipping_optional_runbook() for scenario in scenarios if trigger in (None, scenario.trigger)
     ]
     if not chosen:
-        triggers = ", ".join(dict.fromkeys(scenario.trigger for scenario in scenarios))
+        triggers = [scenario.trigger for scenario in scenarios]
         what = _("No rehearsal affected by this change matches")
-        todo = _("Use one of {}") if triggers else _("Name one with --rehearse")
-        raise BadInput(what, where=trigger or "", todo=todo.format(triggers))
+        todo = suggest_names(trigger, triggers) if triggers else _("Name one with --rehearse")
+        raise BadInput(what, where=trigger or "", todo=todo)
     return _drop_timing_profile_if_it_hides_change(change, chosen)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import fields
+from difflib import get_close_matches
 from typing import Any
 
 import click
@@ -35,7 +36,8 @@ class CommandGroupDefaultingToList(click.Group):
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the arguments, with `list` as the default subcommand."""
         named = {*self.commands, *ctx.help_option_names} & set(args)
-        return super().parse_args(ctx, args if named else ["list", *args])
+        misspelt = args and get_close_matches(args[0], self.commands, cutoff=0.75)  # click then suggests the command
+        return super().parse_args(ctx, args if named or misspelt else ["list", *args])
 
 
 command = CommandGroupDefaultingToList(

@@ -17,7 +17,7 @@ from lab.cli.bilingual import echo, option
 from lab.cli.commands.stop import SWITCHED_OFF
 from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import IS_INSTALLED
 from lab.core.text import NEWLINE, SEMICOLON, Text, _, local
 from lab.core.timing import TimingProfile
@@ -128,6 +128,10 @@ def command(
     run_pytest(session, "--collect-only", *pytest_args)
     for name in sorted(set(procedures) - {rehearsal.procedure for rehearsal in session.rehearsals.values()}):
         read_emergency_plan().procedure(name)
+    triggers = [rehearsal.trigger for rehearsal in session.rehearsals.values()]
+    if trigger and trigger not in triggers:
+        todo = suggest_names(trigger, triggers, _("`lab rehearse --list --all` names them"))
+        raise BadInput(_("No rehearsal has the trigger {!r}").format(trigger), todo=todo)
     if listing or not session.planned:
         offered = {case.procedure for case in session.rehearsals.values() if not case.why_not_offered}
         _print_rehearsals_not_offered(filter(choose, session.rehearsals.values()), offered)

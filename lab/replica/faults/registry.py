@@ -10,7 +10,7 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from lab.core.errors import BadInput, LabError, StepFailed, TimedOut, format_valid_choices_hint
+from lab.core.errors import BadInput, LabError, StepFailed, TimedOut, format_valid_choices_hint, suggest_names
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.containers import find_container
@@ -38,7 +38,9 @@ def get_fault_by_name(name: str, site: Path | str | None = None) -> Fault:
     """
     faults = load_fault_definitions(site)
     if name not in faults:
-        raise BadInput(_("Unknown fault {!r}").format(name), todo=format_valid_choices_hint(faults))
+        raise BadInput(
+            _("Unknown fault {!r}").format(name), todo=suggest_names(name, faults, _("`lab faults` lists them"))
+        )
     return faults[name]
 
 

@@ -10,7 +10,7 @@ from typing import Any
 
 import lab.results.checkers
 from lab.core.capabilities import CAPABILITIES
-from lab.core.errors import BadInput, RunDataIncomplete, format_valid_choices_hint
+from lab.core.errors import BadInput, RunDataIncomplete, suggest_names
 from lab.core.plugins import load_plugin
 from lab.core.text import COMMA, _
 from lab.plan.limits import limits_from_dict
@@ -232,7 +232,7 @@ def _select_checkers(run_data: RunData, checkers: Sequence[str] | None) -> list[
     names = list_applicable_checkers(run_data) if checkers is None else list(checkers)
     for name in names:
         if name not in CHECKERS:
-            raise BadInput(_("Unknown checker {!r}").format(name), todo=format_valid_choices_hint(CHECKERS))
+            raise BadInput(_("Unknown checker {!r}").format(name), todo=suggest_names(name, CHECKERS))
     return names
 
 

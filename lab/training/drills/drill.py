@@ -10,7 +10,7 @@ from typing import Literal, Self
 from pydantic import Field, model_validator
 from pydantic.json_schema import SkipJsonSchema
 
-from lab.core.errors import BadInput, format_valid_choices_hint
+from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import selected_site_folder
 from lab.core.text import Text, _
 from lab.core.yamlfile import BilingualText, StrictYamlModel, read_and_validate_yaml
@@ -183,9 +183,7 @@ def get_drill_by_name(name: str, among: Sequence[Drill] | None = None) -> Drill:
 def require_known_name(name: str, valid_names: Sequence[str], kind: Text, where: str = "") -> None:
     """Raise BadInput, listing the valid names, if `name` is not in `valid_names`."""
     if name not in valid_names:
-        raise BadInput(
-            _("Unknown {} {!r}").format(kind, name), where=where, todo=format_valid_choices_hint(valid_names)
-        )
+        raise BadInput(_("Unknown {} {!r}").format(kind, name), where=where, todo=suggest_names(name, valid_names))
 
 
 @cache

@@ -117,3 +117,21 @@ def test_site_can_follow_the_command_like_lab(tmp_path, monkeypatch, capsys) -> 
     with pytest.raises(pytest.fail.Exception, match=tmp_path.name):
         main(["shell", "--site", str(tmp_path), "dbserver-a"])
     assert main(["status", "--site", str(tmp_path / "missing")]) == 2 and "does not exist" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("line", "hint"),
+    [
+        ("rehears", "'rehearse'"),
+        ("faults injcet freeze active", "'inject'"),
+        ("faults inject frezee active", "'freeze'"),
+        ("faults inject zzz active", "`lab faults` lists them"),
+        ("rehearse --trigger PowerLoss", "'power-loss'"),
+        ("drill start closed-dor", "'closed-door'"),
+    ],
+)
+def test_a_misspelt_name_gets_a_short_hint(line: str, hint: str, tmp_path: Path, monkeypatch, capsys) -> None:
+    monkeypatch.setenv("LAB_STATE", str(tmp_path))
+    assert main(line.split()) == 2
+    last = capsys.readouterr().err.splitlines()[-1]
+    assert hint in last and len(last) < 160
