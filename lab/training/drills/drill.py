@@ -174,14 +174,16 @@ def load_drills_from_folder(folder: Path, plan: EmergencyPlan) -> Iterator[Drill
 
 
 def get_drill_by_name(name: str, among: Sequence[Drill] | None = None) -> Drill:
-    """Find a drill by name in `among` (default: all drills), or raise BadInput."""
+    """Find a drill by its name or its number in the course, in `among` (default: all drills), or raise BadInput."""
     drills = {drill.id: drill for drill in (read_drills() if among is None else among)}
+    if name.isdecimal() and name not in drills:
+        drills = {str(drill.course): drill for drill in drills.values() if drill.course}
     require_known_name(name, list(drills), _("drill"))
     return drills[name]
 
 
 def require_known_name(name: str, valid_names: Sequence[str], kind: Text, where: str = "") -> None:
-    """Raise BadInput, listing the valid names, if `name` is not in `valid_names`."""
+    """Raise BadInput, suggesting valid names, if `name` is not in `valid_names`."""
     if name not in valid_names:
         raise BadInput(_("Unknown {} {!r}").format(kind, name), where=where, todo=suggest_names(name, valid_names))
 

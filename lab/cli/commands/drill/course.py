@@ -101,7 +101,7 @@ def list_drills_with_scores(options: Options, who: str) -> None:
 
 @click.command(
     "start",
-    help=_("Begin your next drill, or the one named."),
+    help=_("Begin your next drill, or the one with this name or number."),
     epilog="Example: lab drill start --lang zh --who wang --staff-number 0412",
 )
 @click.argument("name", metavar="[DRILL]", required=False)

@@ -47,6 +47,11 @@ def test_the_course_resumes_after_the_passed_drills(typed: Typed) -> None:
     assert "已合格 0 题" in typed("drill --who zhao --lang zh")
 
 
+def test_a_drill_can_be_chosen_by_its_number(typed: Typed) -> None:
+    assert get_drill_by_name("1").course == 1
+    assert "Use one of 1, 2, 3" in typed("drill start 777", 2)
+
+
 def test_a_running_drill_is_shown_again_in_its_language(typed: Typed, begin: Begin) -> None:
     drill = begin("seat-taken", lang="zh").drill
     assert drill.hints[0].zh in typed("drill hint") and drill.hints[1].zh in typed("drill hint")
