@@ -66,7 +66,7 @@ class Options:
     def language(self) -> Language:
         """The language of the command's output.
 
-        `--lang` or $LAB_LANG selects it. If neither is set and the lab's last drill was in Chinese, it is
+        `--lang` or $LAB_LANG selects it. If neither is set and a drill in Chinese is running, it is
         Chinese. Otherwise the system locale decides.
         """
         if self.lang:

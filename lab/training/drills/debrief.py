@@ -141,7 +141,7 @@ def _format_quiz(questions: Sequence[QuizQuestion]) -> Iterator[str]:
 
 
 def _format_quiz_answer_usage(questions: Sequence[QuizQuestion]) -> Text:
-    return Text("`lab drill answer{}`", "`lab drill answer{}`").format(
+    return Text("`lab drill answer{}`", "`lab drill answer{} --lang zh`").format(
         Text("", "").join([_(" LETTER")] * len(questions))
     )
 

@@ -86,9 +86,9 @@ class DrillState:
         return self.folder / "log"
 
     @property
-    def language(self) -> Language:
-        """The language of the lab's last drill."""
-        return Language(self.read_drill_json().get("lang", Language.EN))
+    def language(self) -> Language | None:
+        """The language of the running drill, or None if no drill is running."""
+        return Language(self.read_drill_json().get("lang", Language.EN)) if self.is_process_active() else None
 
     def read_drill_json(self) -> dict[str, Any]:
         """Return the content of drill.json: the trainee's details, the drill's id and the drill's progress.

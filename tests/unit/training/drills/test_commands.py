@@ -60,6 +60,12 @@ def test_a_running_drill_is_shown_again_in_its_language(typed: Typed, begin: Beg
     assert drill.ticket.zh in output and drill.hints[0].zh in output and "发生故障" not in output
 
 
+def test_a_finished_drill_does_not_choose_the_language(typed: Typed, fake: FakeLab) -> None:
+    DrillState.for_lab(fake.settings).update_drill_json(lang="zh", result={})
+    assert "drills passed" in typed("drill")
+    assert "Unknown fault" in typed("faults zzz", 2)
+
+
 def test_status_lights_show_the_location_but_not_the_cause(typed: Typed, begin: Begin) -> None:
     drill_state = begin("seat-taken").drill_state
     for line in ("status", "status --json", "drill check", "drill done --json"):
