@@ -68,6 +68,8 @@ from lab.replica.site.loader import read_site
 from lab.replica.site.trial_load import load_on_temporary_server, read_measured_gib
 from lab.services.standby.state import DR
 
+IMAGE_TAGS_FILE = "images.json"  # in a lab's state folder, from `lab up` until `lab down`
+
 
 def ignore_progress_message(_: str) -> None:
     """Discard a progress message."""
@@ -219,7 +221,7 @@ class Lab:
     @property
     def _image_tags_file_path(self) -> Path:
         """The path of images.json, which lists the lab's Docker images so that `lab reset` can reuse them."""
-        return self.settings.state / "images.json"
+        return self.settings.state / IMAGE_TAGS_FILE
 
     def _read_saved_docker_image_tags(self) -> tuple[dict[str, str], str]:
         try:

@@ -14,7 +14,7 @@ from lab.core.errors import BadInput, LabBusy
 from lab.core.settings import selected_site_folder, state_root_folder
 from lab.core.text import Language, Text, _
 from lab.replica.faults.catalogue import fault_title, load_fault_definitions
-from lab.replica.provision import Lab
+from lab.replica.provision import IMAGE_TAGS_FILE, Lab
 from lab.replica.site.loader import load_saved_lab_settings, read_site
 from lab.training.console.view import CachedLabStatusView
 from lab.training.console.words import WORDS
@@ -197,21 +197,24 @@ class TraineeLabCollection:
     def __init__(self, view: CachedLabStatusView) -> None:
         self.own = view.lab.settings
         self._seats = {self.own.name: TraineeLabController(view)}
+        self._added = {self.own.name}
 
     def seats(self) -> dict[str, TraineeLabController]:
-        """Return each trainee's lab by name, including labs created after the console started."""
-        for name in sorted({path.parent.name for path in state_root_folder().glob("*/lab.json")} - self._seats.keys()):
-            if load_saved_lab_settings(name).site == self.own.site:
-                self.add_trainee_lab(name)
-        return dict(self._seats)
+        """Return the labs of this site that have servers now, and those that the instructor has added, by name."""
+        built = {path.parent.name for path in state_root_folder().glob(f"*/{IMAGE_TAGS_FILE}")}
+        wanted = built | self._added
+        for name in sorted(wanted - self._seats.keys()):
+            settings = load_saved_lab_settings(name)
+            if name in self._added or settings.site == self.own.site:
+                self._seats.setdefault(name, TraineeLabController(CachedLabStatusView(Lab(settings))))
+        return {name: seat for name, seat in self._seats.copy().items() if name in wanted}
 
     def add_trainee_lab(self, name: str) -> None:
         """Add a trainee's lab to the classroom. Raise BadInput for an invalid name.
 
         The lab's servers are created later, when its first drill starts.
         """
-        settings = load_saved_lab_settings(name)
-        self._seats.setdefault(settings.name, TraineeLabController(CachedLabStatusView(Lab(settings))))
+        self._added.add(load_saved_lab_settings(name).name)
 
     def get_trainee_lab(self, name: str) -> TraineeLabController:
         """Return the trainee's lab with this name. Raise BadInput for an unknown name.

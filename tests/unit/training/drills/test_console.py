@@ -10,6 +10,8 @@ import pytest
 from starlette.testclient import TestClient
 
 from lab.core.errors import LabError
+from lab.core.settings import LabSettings, save_lab_settings
+from lab.replica.provision import IMAGE_TAGS_FILE
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.report import follower as ledger
 from lab.results.report.follower import LiveClientRequestStats, find_folder_of_run_in_progress
@@ -185,3 +187,12 @@ def test_outages_are_shown_from_run_to_run(
     rehearsed("2026-12-02T04:00:00+00:00", 5.5)
     page = browser.get("/trends?lang=zh").text
     assert "长 1.5 秒" in page and page.count("<circle") == 2 and "单个数据库节点故障" in page
+
+
+def test_a_removed_lab_leaves_no_seat(browser: TestClient) -> None:
+    settings = LabSettings("tests-1234")
+    save_lab_settings(settings)
+    (settings.state / IMAGE_TAGS_FILE).touch()
+    assert settings.name in browser.get("/?token=break").text
+    (settings.state / IMAGE_TAGS_FILE).unlink()
+    assert settings.name not in browser.get("/desk").text
