@@ -21,7 +21,7 @@ from lab.results.database_clients import describe_database_clients
 from lab.results.departures import PlanComparison, compare_run_with_plan, merge_findings
 from lab.results.details import FaultDetail
 from lab.results.metadata import RunMetadata, parse_valid_metadata
-from lab.results.report.page import make_jinja_environment
+from lab.results.report.page import make_jinja_environment, translate_report
 from lab.results.report.span import ChartTimeAxis
 from lab.results.report.table import (
     LEGEND,
@@ -140,6 +140,8 @@ def write_overview(
     others = [_build_row(name_of_rehearsal(run), run.path) for run in other_runs]
     outcome = worst_outcome([*(row.outcome for row in rows), Outcome.UNKNOWN if errors or not rows else Outcome.PASS])
     comparisons = [row.plan_comparison for row in rows if row.plan_comparison]
+    for row in (*rows, *others):
+        _translate_linked_reports(row)
     template = make_jinja_environment().get_template("overview.html.j2")
     page = template.render(
         title=title,
@@ -177,6 +179,14 @@ def write_overview_of_newest_runs() -> Overview:
     wanted = _read_and_verify_run(newest[-1].path).run.wanted
     rehearsals += [(name, []) for name in wanted if name not in dict(rehearsals)]
     return write_overview(rehearsals, title=_("The newest run of each rehearsal"))
+
+
+def _translate_linked_reports(row: OverviewRow) -> None:
+    """Bring a row's reports into the overview's language. One that cannot be written again stays as it is."""
+    for attempt in (*row.earlier_attempts, row):
+        if attempt.run and attempt.report_link:
+            with suppress(*DAMAGED_RUN_ERRORS):
+                translate_report(attempt.run.path)
 
 
 def _group_stored_runs() -> RunsByRehearsal:

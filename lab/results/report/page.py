@@ -71,6 +71,12 @@ def write_report(directory: Path, run_data: RunData | None = None) -> Path:
     return path
 
 
+def translate_report(directory: Path) -> None:
+    """Write a stored run's report again, unless it is in the reader's language. Raises OSError, RunDataIncomplete."""
+    if f'<html lang="{reader_language()}">' not in (directory / "report.html").read_text(encoding="utf-8"):
+        write_report(directory)
+
+
 @dataclass(frozen=True)
 class OutageTrendAcrossRuns:
     """The part of a report that compares this run's outage time with earlier runs.
