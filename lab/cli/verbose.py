@@ -23,7 +23,7 @@ class MaskingFormatter(logging.Formatter):
         """Return the record as one masked line."""
         secrets = [value for name, value in os.environ.items() if _is_secret_variable(name, value)]
         for path in state_root_folder().glob("*/secrets.yml"):  # `lab up` makes it while we log
-            with suppress(OSError, yaml.YAMLError):
+            with suppress(OSError, ValueError, yaml.YAMLError):
                 secrets += _read_secret_values(path, path.stat().st_mtime_ns)
         return " ".join(mask_data_in_error(mask_secrets(super().format(record), secrets)).split())
 

@@ -226,5 +226,7 @@ def load_lab_settings(name: str | None = None) -> LabSettings:
         return fallback
     except (ValueError, TypeError) as error:
         raise BadInput(
-            _("The lab's stored settings are damaged"), where=f"{path}: {error}", todo=_("Run `lab down`")
+            _("The lab's stored settings are damaged"),
+            where=f"{path}: {error}",
+            todo=_("Delete this file, then run `lab down` and `lab up`. The replica starts with its initial data"),
         ) from None

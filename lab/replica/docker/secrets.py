@@ -56,11 +56,17 @@ def read_secrets(path: Path) -> Secrets:
     """Read the secrets, a file of Ansible variables. Raises BadInput if it is missing or damaged."""
     try:
         loaded = yaml.load(path.read_text(), LOADER)
-        return {str(key): value for key, value in loaded.items()}
-    except (OSError, yaml.YAMLError, AttributeError):
+    except FileNotFoundError:
         raise BadInput(
             _("The lab's secrets cannot be read"), where=str(path), todo=_("Run `lab down` and `lab up`")
         ) from None
+    except (OSError, ValueError, yaml.YAMLError):
+        loaded = None
+    # New passwords would not open the existing database.
+    if not (isinstance(loaded, dict) and loaded.get("oracle_password") and loaded.get("his_password")):
+        todo = _("Delete this file, then run `lab down` and `lab up`. The replica starts with its initial data")
+        raise BadInput(_("The lab's secrets cannot be read"), where=str(path), todo=todo)
+    return {str(key): value for key, value in loaded.items()}
 
 
 def _write_secrets_file(path: Path, values: Secrets) -> None:
@@ -69,7 +75,7 @@ def _write_secrets_file(path: Path, values: Secrets) -> None:
     temporary.unlink(missing_ok=True)
     descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
     with os.fdopen(descriptor, "w") as file:
-        file.write("# Generated for this lab alone; `lab down` removes it.\n")
+        file.write("# Generated for this lab alone; `lab down --purge` removes it.\n")
         yaml.safe_dump(values, file)
     temporary.rename(path)
 

@@ -50,9 +50,11 @@ def test_the_clusters_key_is_long_enough(settings) -> None:
     assert len(base64.b64decode(load_or_generate_secrets(settings, BMCS)["corosync_authkey"])) >= 128
 
 
-@pytest.mark.parametrize("text", ["", "[1, 2]", "a: [", "text"])
-def test_a_damaged_file_is_refused_in_one_line(settings, text) -> None:
+@pytest.mark.parametrize("text", ["", "[1, 2]", "a: [", "text", "\xff", "bmc_addresses: {}"])
+def test_a_damaged_file_is_refused_with_advice_that_works(settings, text) -> None:
     load_or_generate_secrets(settings, BMCS)
-    settings.secrets.write_text(text)
-    with pytest.raises(BadInput, match="cannot be read"):
+    settings.secrets.write_text(text, encoding="latin-1")
+    with pytest.raises(BadInput, match="cannot be read.*Delete this file"):
         load_or_generate_secrets(settings, BMCS)
+    settings.secrets.unlink()
+    assert load_or_generate_secrets(settings, BMCS)["oracle_password"]
