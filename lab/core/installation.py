@@ -11,6 +11,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from lab.core.errors import BadInput, MachineNotReady
+from lab.core.privileges import ON_OTHER_SYSTEMS
 from lab.core.settings import DISTRIBUTION, IS_INSTALLED, RESOURCES
 from lab.core.text import _
 
@@ -49,7 +50,7 @@ def is_unix() -> bool:
 def require_linux(command: str) -> None:
     """Raise MachineNotReady on Windows, where this command would fail at its first import."""
     if not is_unix():
-        todo = _("Here, only `lab measure` and its `lab report` work")
+        todo = _("{}. {}").format(_("Here, only `lab measure` and its `lab report` work"), ON_OTHER_SYSTEMS)
         raise MachineNotReady(_("`lab {}` needs Linux").format(command), todo=todo)
 
 

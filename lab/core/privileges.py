@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import platform
 import re
 import sys
 from pathlib import Path
@@ -12,12 +13,23 @@ from lab.core.text import _, local
 
 STATUS = Path("/proc/self/status")
 USE_SUDO = _("Run it with sudo, or in the virtual machine: `vagrant up`")
+ON_OTHER_SYSTEMS = _("On Windows or macOS, use a virtual machine with Debian: see docs/how-to/vagrant.md")
 # What the lab's own process and a Docker engine that it starts must have; the bit numbers are from capability.h.
 CAPABILITY_BITS = {"CAP_NET_ADMIN": 12, "CAP_SYS_PTRACE": 19, "CAP_SYS_ADMIN": 21}
 
 
+def require_linux_with_proc() -> None:
+    """Raise MachineNotReady on another system, or in a chroot without /proc. There, sudo would not help."""
+    if platform.system() != "Linux":
+        raise MachineNotReady(_("A replica needs Linux"), todo=ON_OTHER_SYSTEMS)
+    if not os.access(STATUS, os.R_OK):
+        todo = _("Mount /proc, or use a virtual machine: see docs/how-to/vagrant.md")
+        raise MachineNotReady(_("A replica needs Linux with /proc"), where=str(STATUS), todo=todo)
+
+
 def require_privileges() -> None:
-    """Raise MachineNotReady unless this process is root, with the capabilities that an ordinary container lacks."""
+    """Raise MachineNotReady unless this process is root on Linux, with more than a container's capabilities."""
+    require_linux_with_proc()
     if os.geteuid() != 0:
         raise MachineNotReady(_("The lab needs root rights"), todo=USE_SUDO)
     effective = int(re.findall(r"CapEff:\s*(\w+)", STATUS.read_text())[0], 16)

@@ -16,7 +16,7 @@ import docker
 from docker.errors import DockerException
 
 from lab.core.errors import MachineNotReady, TimedOut
-from lab.core.privileges import USE_SUDO, require_privileges
+from lab.core.privileges import USE_SUDO, require_linux_with_proc, require_privileges
 from lab.core.text import Say, _, labelled
 from lab.core.wait import wait_until
 from lab.replica.docker import programs
@@ -42,6 +42,7 @@ def connect(say: Say = print) -> docker.DockerClient:
     Raises:
         MachineNotReady: Docker does not respond, or this kind of Docker engine is not supported.
     """
+    require_linux_with_proc()
     endpoint = f"unix://{find_local_docker_socket_path()}"
     client, reason = _connect_or_describe_error()
     if client is None:
