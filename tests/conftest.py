@@ -9,6 +9,8 @@ from __future__ import annotations
 import os
 import zlib
 from collections.abc import Generator, Iterator
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from threading import Event
 
 import pytest
@@ -65,3 +67,10 @@ def pytest_collection_modifyitems(items: list[pytest.Function]) -> Generator[Non
     """Run the users of the shared replica last: it stays up to the end, and must not run beside another one."""
     yield
     items.sort(key=lambda item: "replica" in item.fixturenames)
+
+
+@pytest.fixture
+def socket_folder() -> Iterator[Path]:
+    """Provide a folder for Unix sockets. Their paths have at most 107 bytes, which a long $TMPDIR would exceed."""
+    with TemporaryDirectory(dir="/tmp") as folder:
+        yield Path(folder)

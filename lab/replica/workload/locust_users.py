@@ -250,5 +250,9 @@ def _share_files_and_socket(site_folder: Path) -> Iterator[tuple[Path, socket.so
             copy = folder / path.relative_to(site_folder)
             copy.parent.mkdir(parents=True, exist_ok=True)
             shutil.copyfile(path, copy)
-        listener.bind(str(folder / "lab.socket"))
+        descriptor = os.open(folder, os.O_PATH)  # with a long $TMPDIR, the folder's own path is too long for a socket
+        try:
+            listener.bind(f"/proc/self/fd/{descriptor}/lab.socket")
+        finally:
+            os.close(descriptor)
         yield folder, listener

@@ -75,8 +75,8 @@ class Server:
 
 
 @pytest.fixture
-def server(tmp_path: Path) -> Iterator[Server]:
-    made = Server(tmp_path)
+def server(socket_folder: Path) -> Iterator[Server]:
+    made = Server(socket_folder)
     yield made
     made.close()
 

@@ -99,20 +99,20 @@ def identity(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture
-def engine(tmp_path: Path) -> Iterator[FakeEngine]:
+def engine(socket_folder: Path) -> Iterator[FakeEngine]:
     """Provide the engine behind the BMC; its container runs."""
-    with fake_engine(tmp_path / "docker.sock", "h-dbserver-a") as socket:
+    with fake_engine(socket_folder / "docker.sock", "h-dbserver-a") as socket:
         yield socket
 
 
 @pytest.fixture
-def serve(tmp_path: Path, identity: Path) -> Iterator[Callable[[float], Client]]:
+def serve(socket_folder: Path, identity: Path) -> Iterator[Callable[[float], Client]]:
     """Starts the BMC with a given timeout for silent clients."""
     running: list[tuple[RedfishServer, threading.Thread]] = []
 
     def start(request_timeout: float) -> Client:
         button = ServerPowerControl(
-            DockerEngine(str(tmp_path / "docker.sock"), "h-dbserver-a", timeout=60, api="/v1.52"), 7
+            DockerEngine(str(socket_folder / "docker.sock"), "h-dbserver-a", timeout=60, api="/v1.52"), 7
         )
         tls = create_tls_context(str(identity / "certificate.pem"), str(identity / "key.pem"))
         service = RedfishService(SYSTEM, button, "admin", PASSWORD)

@@ -11,8 +11,8 @@ import pytest
 from lab.services.bmc.engine import UnixConnection
 
 
-def test_the_bmc_waits_when_the_engine_queue_is_full(tmp_path: Path) -> None:
-    path = str(tmp_path / "engine")
+def test_the_bmc_waits_when_the_engine_queue_is_full(socket_folder: Path) -> None:
+    path = str(socket_folder / "engine")
     with socket.socket(socket.AF_UNIX) as engine:
         engine.bind(path)
         engine.listen(0)

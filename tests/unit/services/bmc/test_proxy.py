@@ -25,12 +25,12 @@ OWN = f"/containers/{NAME}"
 
 
 @pytest.fixture
-def button(tmp_path: Path, engine: FakeEngine) -> Iterator[str]:
+def button(socket_folder: Path, engine: FakeEngine) -> Iterator[str]:
     """Provide the proxy socket that the BMC uses."""
-    folder = tmp_path / NAME
+    folder = socket_folder / NAME
     folder.mkdir()
     (folder / SOCKET).touch()  # as a killed proxy leaves it
-    docker = str(tmp_path / "docker.sock")
+    docker = str(socket_folder / "docker.sock")
     with PowerOnlyDockerProxy(docker, negotiate_api_prefix(docker), folder) as proxy:
         thread = threading.Thread(target=proxy.serve_forever, kwargs={"poll_interval": 0.01}, daemon=True)
         thread.start()
@@ -99,16 +99,16 @@ def test_a_stopped_server_counts_as_on_only_while_it_reboots(exit_status: int, i
     assert _filter_docker_reply(state) == {"State": {"Running": is_on, "Paused": False}}
 
 
-def test_an_unresponsive_engine_is_reported(tmp_path: Path) -> None:
-    (tmp_path / NAME).mkdir()
-    with PowerOnlyDockerProxy(str(tmp_path / "nowhere"), "/v1.52", tmp_path / NAME) as proxy:
+def test_an_unresponsive_engine_is_reported(socket_folder: Path) -> None:
+    (socket_folder / NAME).mkdir()
+    with PowerOnlyDockerProxy(str(socket_folder / "nowhere"), "/v1.52", socket_folder / NAME) as proxy:
         threading.Thread(target=proxy.handle_request, daemon=True).start()
-        assert ask(str(tmp_path / NAME / SOCKET), "GET", f"{OWN}/json")[0] == 502
+        assert ask(str(socket_folder / NAME / SOCKET), "GET", f"{OWN}/json")[0] == 502
 
 
-def test_the_api_version_is_the_engines_own(tmp_path: Path, engine: FakeEngine) -> None:
+def test_the_api_version_is_the_engines_own(socket_folder: Path, engine: FakeEngine) -> None:
     engine.api_version = "1.41"
-    assert negotiate_api_prefix(str(tmp_path / "docker.sock")) == "/v1.41"
+    assert negotiate_api_prefix(str(socket_folder / "docker.sock")) == "/v1.41"
     engine.api_version = ""
     with pytest.raises(DockerEngineError, match="API version"):
-        negotiate_api_prefix(str(tmp_path / "docker.sock"))
+        negotiate_api_prefix(str(socket_folder / "docker.sock"))

@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from unittest.mock import patch
 
 import oracledb
@@ -107,3 +108,10 @@ def his(standin: ServerThread) -> Iterator[oracledb.Connection]:
     """A session of HIS on the whole stand-in."""
     with oracledb.connect(user="his", password="secret", dsn=standin.dsn) as session:
         yield session
+
+
+@pytest.fixture
+def socket_folder() -> Iterator[Path]:
+    """Provide a folder for Unix sockets. Their paths have at most 107 bytes, which a long $TMPDIR would exceed."""
+    with TemporaryDirectory(dir="/tmp") as folder:
+        yield Path(folder)

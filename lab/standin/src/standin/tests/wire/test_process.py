@@ -27,8 +27,8 @@ def start(*arguments: str) -> subprocess.Popen[str]:
     )
 
 
-def test_server_serves_until_sigterm_and_exits_cleanly(postgres_dsn: str, tmp_path: Path) -> None:
-    health = tmp_path / "health.sock"
+def test_server_serves_until_sigterm_and_exits_cleanly(postgres_dsn: str, tmp_path: Path, socket_folder: Path) -> None:
+    health = socket_folder / "health.sock"
     config = tmp_path / "standin.toml"
     config.write_text(
         f'listen = "127.0.0.1"\nport = 0\nhealth_socket = "{health}"\n[database]\ndsn = "{postgres_dsn}"\n'

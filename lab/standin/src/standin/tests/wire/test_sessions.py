@@ -164,9 +164,9 @@ def ask(path: Path) -> str:
 
 
 def test_health_socket_says_ok_after_a_write_and_else_why_not(
-    start_server: StartServer, fake: FakeDatabase, tmp_path: Path
+    start_server: StartServer, fake: FakeDatabase, socket_folder: Path
 ) -> None:
-    path = tmp_path / "health.sock"
+    path = socket_folder / "health.sock"
     start_server(health_socket=str(path))
     assert ask(path) == "ok\n"
     assert fake.probes == 1
