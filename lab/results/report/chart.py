@@ -1,4 +1,4 @@
-"""The timeline chart: answers and failures of each server, the active database node, and events."""
+"""The timeline chart: each group's service, the requests of each server, the active database node, and events."""
 
 from __future__ import annotations
 
@@ -9,8 +9,10 @@ from dataclasses import dataclass
 from lab.core.terms import translate_status_word
 from lab.core.text import _
 from lab.results.checkers.attempts import ClientRequestAttempt
+from lab.results.checkers.availability import ClientGroupAvailability
 from lab.results.details import StepDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES, list_operations_lost_in_failovers
+from lab.results.report.bands import BAND_HEIGHT, ServiceBand, build_service_band
 from lab.results.report.labels import LabelledVerticalLine, position_chart_event_labels
 from lab.results.report.span import LEFT, RIGHT, WIDTH, ChartTimeAxis
 from lab.results.run_data import NodeStateSample, RunData
@@ -18,6 +20,7 @@ from lab.results.timeline import Kind, TimelineEntry
 
 PANEL, STRIP, LANE, GAP, ROW = 84, 20, 22, 14, 17
 LAG_HEIGHT = 48
+BAND_ROW = BAND_HEIGHT + 10
 Attempts = Sequence[ClientRequestAttempt]
 STALE_S, LAG_STALE_S = 1.0, 4.0
 
@@ -81,6 +84,7 @@ class Chart:
     top: float
     bottom: float
     bar_words: str
+    bands: tuple[ServiceBand, ...]
     panels: tuple[ServerBarChart, ...]
     lag: StandbyLagChart | None
     names: tuple[tuple[float, str], ...]
@@ -90,19 +94,27 @@ class Chart:
 
 
 def build_chart(
-    run_data: RunData, attempts: Attempts, axis: ChartTimeAxis, chart_id: str, title: str, lost: Iterable[str] = ()
+    run_data: RunData,
+    attempts: Attempts,
+    axis: ChartTimeAxis,
+    chart_id: str,
+    title: str,
+    lost: Iterable[str] = (),
+    groups: Sequence[ClientGroupAvailability] = (),
 ) -> Chart:
     """Build a timeline chart of the client requests, the active database node and the runbook steps.
 
     `attempts` holds the requests, and `axis` is the time range to show. `chart_id` is the chart's id, which must
     be unique in the HTML page. `lost` has the keys of lost requests that no failover in the timeline lists.
+    Each of `groups` gets a band above the requests.
     """
     faults = run_data.timeline_entries(Kind.FAULT)
     zero = min([mark.time for mark in faults], default=0.0)
     marks, rows = position_chart_event_labels(run_data, axis, zero)
     top = rows * ROW + 8.0
     lost_keys = {answer.key for answer in list_operations_lost_in_failovers(run_data)}.union(lost)
-    panels, y = _build_server_charts(attempts, lost_keys, axis, top)
+    bands = tuple(build_service_band(group, axis, top + number * BAND_ROW) for number, group in enumerate(groups))
+    panels, y = _build_server_charts(attempts, lost_keys, axis, top + len(bands) * BAND_ROW)
     lag, y = _build_standby_lag_chart(run_data, axis, y)
     strips, strip_names, y = _build_database_open_bars(run_data.samples, axis, y)
     sites, site_names, y = _build_database_open_bars(_list_writable_site_samples(run_data), axis, y)
@@ -122,6 +134,7 @@ def build_chart(
         top=top,
         bottom=y,
         bar_words=origin + _("one bar is {:g} s").format(axis.seconds_per_bar),
+        bands=bands,
         panels=panels,
         lag=lag,
         names=(*strip_names, *site_names, *step_names),

@@ -15,7 +15,7 @@ from lab.core.text import _, labelled, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, TIMING_NOTES, describe_engine_limitations
 from lab.results.checkers.attempts import attempts_from_ledger
-from lab.results.checkers.availability import compute_availability
+from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
 from lab.results.checkers.checker import has_second_site
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category
 from lab.results.checkers.outage import SECONDS_TEXT
@@ -110,6 +110,7 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
     plan = read_emergency_plan()
     procedure = plan.procedures.get(verdict.procedure)
     milestones = list_recovery_milestones(run_data) if run_data.timeline_entries(Kind.FAULT) else []
+    groups = compute_availability(run_data) if verdict.finding_of_checker("outage") else []
     summary = verdict.summary or summarise_run(run_data, verdict.findings)
     return (
         make_jinja_environment()
@@ -122,9 +123,9 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
             headings=group_findings_by_category(verdict),
             title=procedure.title if procedure else None,
             figures=_build_headline_metrics(run_data, verdict),
-            groups=compute_availability(run_data) if verdict.finding_of_checker("outage") else [],
+            groups=groups,
             footnotes=footnotes_for_simulated_times([verdict.figures]),
-            charts=_build_charts(run_data, milestones),
+            charts=_build_charts(run_data, milestones, groups),
             phases=milestones,
             comparison=compare_run_with_plan(run_data, verdict),
             summary={HEADINGS[key]: text for key, text in summary.items()},
@@ -248,13 +249,17 @@ def _format_checker_metric(verdict: Verdict, checker: str, metric_name: str) -> 
     return "-" if value is None else str(value)
 
 
-def _build_charts(run_data: RunData, milestones: Sequence[RecoveryMilestone]) -> list[Chart]:
+def _build_charts(
+    run_data: RunData, milestones: Sequence[RecoveryMilestone], groups: Sequence[ClientGroupAvailability]
+) -> list[Chart]:
     """Build the chart of the whole run, then one from each fault to the recovery from it."""
     tries = attempts_from_ledger(run_data.history)
-    charts = [build_chart(run_data, tries, ChartTimeAxis(0.0, max(run_data.end, 1.0)), "whole", _("The whole run"))]
+    axis = ChartTimeAxis(0.0, max(run_data.end, 1.0))
+    charts = [build_chart(run_data, tries, axis, "whole", _("The whole run"), groups=groups)]
     for number, fault in enumerate(run_data.timeline_entries(Kind.FAULT), 1):
         seconds = max([MIN_CLOSE_UP_S, *(event.since for event in milestones if event.fault == number)])
         axis = ChartTimeAxis(max(fault.time - MARGIN_S, 0), fault.time + seconds + MARGIN_S)
         if fault.detail.host != "":
-            charts.append(build_chart(run_data, tries, axis, f"fault-{number}", _("Around fault {}").format(number)))
+            title = _("Around fault {}").format(number)
+            charts.append(build_chart(run_data, tries, axis, f"fault-{number}", title, groups=groups))
     return charts
