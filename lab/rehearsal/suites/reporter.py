@@ -25,11 +25,13 @@ from lab.results.verdict import Outcome, worst_outcome
 class ResultTableReporter:
     """A pytest plugin that prints a table with one result row for each finished rehearsal.
 
-    With `quiet`, no table is printed.
+    It also adds their number to progress messages. With `quiet`, no table is printed.
     """
 
     def __init__(self, suite: RehearsalSuitePlugin, *, quiet: bool) -> None:
         self._day, self._quiet, self._streams = suite, quiet, (sys.stdout, sys.stderr)
+        self._say = suite.say
+        suite.say = self._show_progress
         self._table: LiveVerdictTable | None = None
         self._begin, self._errors = time.monotonic(), list[str]()
 
@@ -128,6 +130,10 @@ class ResultTableReporter:
         except LabError as error:
             return error.format_one_line()
         return NEWLINE.join([*overview.over_limit, _("overview: {}").format(overview.path)])
+
+    def _show_progress(self, text: str) -> None:
+        done = len(self._day.runs)
+        self._say(_("{} ({} of {} rehearsed)").format(text, done, len(self._day.planned)) if done else text)
 
     @contextmanager
     def _bypass_output_capture(self) -> Iterator[None]:
