@@ -16,6 +16,7 @@ import click
 
 from lab.cli import site_option
 from lab.cli.bilingual import echo, lang_option, option, use_language_from_arguments
+from lab.cli.output import wrap_prose
 from lab.core.errors import Interrupted, LabError
 from lab.core.settings import (
     DEFAULT_NAME,
@@ -92,6 +93,10 @@ class Options:
     def print_json_or_text(self, json_values: dict[str, Any], text: str) -> None:
         """Print `json_values` as JSON if the user gave `--json`; otherwise print the text `text`."""
         echo(json.dumps(json_values, indent=1) if self.json else self.add_options_to_command_hints(text))
+
+    def print_json_or_prose(self, json_values: dict[str, Any], text: str) -> None:
+        """Print like `print_json_or_text`, but fit the text's lines to the terminal."""
+        echo(json.dumps(json_values, indent=1) if self.json else wrap_prose(self.add_options_to_command_hints(text)))
 
     def add_options_to_command_hints(self, text: str) -> str:
         """Add the current `--lab` and `--site` options to each `lab` command that a message suggests.

@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import re
+import shutil
+import sys
+import textwrap
 from pathlib import Path
 
 import rich.console
@@ -9,7 +13,7 @@ import rich.text
 
 from lab.cli.bilingual import option
 from lab.core.errors import BadInput
-from lab.core.text import Text, _, local
+from lab.core.text import Language, Text, _, local, reader_language
 
 FORCE = option("--force", is_flag=True, help=_("Replace the file if it exists."))
 
@@ -38,3 +42,16 @@ def wrap_to_terminal(text: str) -> str:
     console = rich.console.Console()
     lines = (rich.text.Text(line).wrap(console, console.width - 2) for line in local(text).split("\n"))
     return "\n".join("\n  ".join(part.plain.rstrip() for part in parts) for parts in lines)
+
+
+def wrap_prose(text: str) -> str:
+    """Translate a text. On a terminal, break its lines between words, but never inside a `command`."""
+    if not sys.stdout.isatty() or reader_language() is Language.ZH:  # Chinese may break anywhere
+        return local(text)
+    wrapper = textwrap.TextWrapper(shutil.get_terminal_size().columns, break_long_words=False, break_on_hyphens=False)
+    lines = []
+    for line in local(text).split("\n"):
+        wrapper.subsequent_indent = line.removesuffix(line.lstrip())
+        protected = re.sub("`[^`]*`", lambda command: command[0].replace(" ", "\N{NO-BREAK SPACE}"), line)
+        lines.append(wrapper.fill(protected).replace("\N{NO-BREAK SPACE}", " "))
+    return "\n".join(lines)

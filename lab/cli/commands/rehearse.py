@@ -16,6 +16,7 @@ import click
 from lab.cli.bilingual import echo, option
 from lab.cli.commands.stop import SWITCHED_OFF
 from lab.cli.options import Options, add_common_options
+from lab.cli.output import wrap_prose
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import IS_INSTALLED
@@ -191,10 +192,11 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
             progress_line.close()  # on a terminal, the summary would continue that line
             if suite.runs or suite.failed_steps or not suite.error:
                 reporter.print_whole_table()
-                echo(summary := NEWLINE.join(reporter.summary()), err=as_json)
+                summary = NEWLINE.join(reporter.summary())
+                echo(wrap_prose(summary), err=as_json)
                 with progress(_("writing the overview"), quiet=as_json):
                     overview = reporter.write_overview_and_name_it()
-                echo(overview, err=as_json)
+                echo(wrap_prose(overview), err=as_json)
                 with suppress(OSError):  # the overview's line has reported a folder that cannot be written
                     write_suite_file("summary.txt", f"{summary}\n")
             with suppress(OSError):  # the same, or pytest has ended before it wrote the file

@@ -12,6 +12,7 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
+from lab.cli.output import wrap_prose
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
 from lab.core.installation import require_checkout
@@ -209,7 +210,7 @@ class Verifier:
         page = write_decision_html(report, site.title)
         write_atomically(page.with_suffix(".json"), figures + "\n")
         last = local(_("{}  for the change board: {}").format(report.decision, page))
-        click.echo(figures if self.options.json else "\n".join([*format_report_for_terminal(report), last]))
+        click.echo(figures if self.options.json else wrap_prose("\n".join([*format_report_for_terminal(report), last])))
         return (
             0 if report.decision == GO else 1 if report.decision == NO_GO else 2 if report.refused else self.undecided
         )

@@ -16,6 +16,7 @@ import pytest
 from rich.cells import cell_len
 
 from lab.cli import main
+from lab.cli.output import wrap_prose
 from lab.core.settings import PROJECT
 from lab.rehearsal.runner import RunResult
 from lab.replica.provision import Lab
@@ -83,6 +84,13 @@ def test_a_dumb_terminal_gets_progress_and_ctrl_c_says_how_to_go_on(start_rehear
     last = read_screen(terminal)[-2]
     assert last.startswith("lab: interrupted") and "The same command" in last and "`lab stop --lab second`" in last
     assert terminal.wait() == 130
+
+
+def test_prose_breaks_between_words_but_not_in_a_command(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("COLUMNS", "20")
+    with patch("sys.stdout"):
+        lines = wrap_prose("  Run `lab shell -n appserver-1 reboot` and wait.").splitlines()
+    assert lines == ["  Run", "  `lab shell -n appserver-1 reboot`", "  and wait."]
 
 
 def start_replica(_lab: Lab, say, **_options) -> None:

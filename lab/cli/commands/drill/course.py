@@ -70,7 +70,7 @@ def print_trainee_course_progress(options: Options, who: str) -> None:
         "next": following and following.id,
         "under_way": drill_state.is_process_active(),
     }
-    options.print_json_or_text(answer, words.LINES.join(lines))
+    options.print_json_or_prose(answer, words.LINES.join(lines))
 
 
 def _format_drill_progress(drill_state: DrillState, remaining_drills: Sequence[Drill]) -> list[str]:
@@ -94,7 +94,7 @@ def list_drills_with_scores(options: Options, who: str) -> None:
     """List all drills with the trainee's scores."""
     drills = available_drills()
     answer = {drill.id: drill.model_dump(include={"procedure", "difficulty", "course", "par"}) for drill in drills}
-    options.print_json_or_text(
+    options.print_json_or_prose(
         answer, _format_drill_table(drills, _read_scores_of_passed_drills(_identify_trainee(options, who)))
     )
 
@@ -123,7 +123,7 @@ def start_drill_command(options: Options, name: str | None, who: str, unannounce
     with progress(quiet=options.json) as say:
         began = start_drill_in_background(lab, drill, trainee, options.language, say, announced=not unannounced)
     answer = {"drill": None if unannounced else drill.id, "began": began}
-    options.print_json_or_text(
+    options.print_json_or_prose(
         answer, words.format_drill_start_message(drill, DrillState.for_lab(lab.settings).read_drill_json())
     )
 
@@ -177,7 +177,7 @@ def abort_running_drill(options: Options, everybody: bool) -> int:
             say(f"{name}: " + SCORING_MESSAGE)
             wait_for_drill_result(drill_state)
     ended = {name: drill_state.read_drill_json()["who"] for name, drill_state in rooms.items()}
-    options.print_json_or_text(ended, "\n".join(f"{name}: {who}" for name, who in ended.items()))
+    options.print_json_or_prose(ended, "\n".join(f"{name}: {who}" for name, who in ended.items()))
     return 0
 
 
@@ -196,7 +196,7 @@ def show_last_drill_score(options: Options) -> None:
 def check_quiz_answers(options: Options, letters: tuple[str, ...]) -> None:
     """Check the trainee's quiz answers."""
     quiz = quiz_questions(get_drill_by_name(_require_finished_drill(options).read_drill_json()["drill"]))
-    options.print_json_or_text({}, words.LINES.join(feedback_for_quiz_answers(quiz, "".join(letters))))
+    options.print_json_or_prose({}, words.LINES.join(feedback_for_quiz_answers(quiz, "".join(letters))))
 
 
 def _require_finished_drill(options: Options) -> DrillState:
@@ -220,7 +220,7 @@ def _print_score_and_explanation(options: Options, drill_state: DrillState) -> N
     following = recommend_next_drill(
         available_drills(), _read_scores_of_passed_drills(facts), None if result["passed"] else drill
     )
-    options.print_json_or_text(
+    options.print_json_or_prose(
         result, words.LINES.join([build_debriefing_text(drill, {**facts, **result}), "", following])
     )
 

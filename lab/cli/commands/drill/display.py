@@ -55,7 +55,7 @@ def format_table(headings: Iterable[str], rows: Iterable[Sequence[object]]) -> s
         cells = [str(cell) for cell in column.cells]
         if all(cell.isascii() and " " not in cell for cell in cells):  # names and figures stay in one piece
             column.width = max(map(cell_len, [*cells, *str(column.header).split()]))
-    console = Console(width=wide_console().width, markup=False, highlight=False)
+    console = Console(color_system=None, width=wide_console().width, markup=False, highlight=False)
     with console.capture() as captured:
         console.print(grid)
     return "\n".join(line.rstrip() for line in captured.get().splitlines())

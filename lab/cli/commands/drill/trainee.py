@@ -27,7 +27,7 @@ def print_next_hint(options: Options) -> None:
     drill_state = print_unread_and_get_drill_state(options)
     text = drill_state.send_request("hint")
     heard = words.LINES.join(map(words.describe_event, drill_state.pop_unread_notifications()))
-    options.print_json_or_text({"hint": text}, heard if text else _("There are no more hints."))
+    options.print_json_or_prose({"hint": text}, heard if text else _("There are no more hints."))
 
 
 @click.command(
@@ -112,12 +112,12 @@ def print_remaining_drill_problems(options: Options, recovery_status: Mapping[st
     concerns = words.describe_remaining_problems(recovery_status)
     working = [] if recovery_status["desks"] or recovery_status.get("elsewhere") else [words.WORKING]
     lines = [STILL_WRONG, *("  " + line for line in concerns), *working] if concerns else [SOLVED_MESSAGE]
-    options.print_json_or_text({"concerns": concerns}, words.LINES.join(lines))
+    options.print_json_or_prose({"concerns": concerns}, words.LINES.join(lines))
     return 1 if concerns else 0
 
 
 def _show_reply(options: Options, reply: str) -> None:
-    options.print_json_or_text({"said": reply}, reply)
+    options.print_json_or_prose({"said": reply}, reply)
 
 
 COMMANDS = (
