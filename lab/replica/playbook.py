@@ -23,6 +23,7 @@ from lab.core.text import _
 logger = logging.getLogger(__name__)
 Event = dict[str, Any]
 OnEvent = Callable[[Event], None]
+LONGEST_TMPDIR = 70  # bytes; Mitogen has a socket there, and hangs if its path has more than 107
 GUARDED = ("-P", "-m", "lab.replica.guard")  # Python's arguments for ansible-playbook
 LAST_LINES = 15  # of a log, shown with a failure
 
@@ -268,7 +269,10 @@ def ansible_mitogen_env_variables() -> dict[str, str]:
     import ansible_mitogen
 
     plugins = Path(ansible_mitogen.__file__).parent / "plugins" / "strategy"
-    return {"ANSIBLE_STRATEGY_PLUGINS": str(plugins), "ANSIBLE_STRATEGY": "mitogen_linear"}
+    variables = {"ANSIBLE_STRATEGY_PLUGINS": str(plugins), "ANSIBLE_STRATEGY": "mitogen_linear"}
+    if len(tempfile.gettempdirb()) > LONGEST_TMPDIR:
+        variables["TMPDIR"] = "/tmp"
+    return variables
 
 
 def _save_ansible_log(runner_folder: Path, log: Path) -> None:
