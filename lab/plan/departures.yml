@@ -67,7 +67,7 @@
 3.1.1-F:
   - kind: changed
     en: Only the controllers and disks are switched off. The replica's fibre switches stay on.
-    zh: 只关闭控制器和硬盘，副本的光纤交换机保持开启。
+    zh: 只关闭控制器和硬盘，演练环境的光纤交换机保持开启。
 3.1.1-I:
   - kind: added
     en: The cluster's failures are cleared, and the lab tries to commit a test record.
@@ -90,7 +90,7 @@
 3.2.1-A:
   - kind: changed
     en: The test starts the copy at once, not at night. Its times are those of the replica's data, not of 40 GB.
-    zh: 测试程序立即开始拷贝，而不是在夜间；所用时间对应副本的数据量，而不是 40 GB。
+    zh: 测试程序立即开始拷贝，而不是在夜间；所用时间对应演练环境的数据量，而不是 40 GB。
 3.2.1-C:
   - kind: added
     en: The new copy is verified. If it fails, the previous one stays in use, and an alarm is raised.

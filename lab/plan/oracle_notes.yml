@@ -17,7 +17,7 @@ node-down:
     - srvctl relocate service -db <db> -service <service> -oldinst <other> -newinst <repaired>
   differs:
     en: RAC has no passive node. Both instances are open, so either node can have users, and no instance must start for a failover.
-    zh: RAC 没有备机。两个实例同时打开，任一节点上都可能有用户，切换时也无需启动实例。
+    zh: RAC 没有备节点。两个实例同时打开，任一节点上都可能有用户，切换时也无需启动实例。
   sources:
     &rac RAC Administration and Deployment Guide 12.1: [Single Node Failure in Oracle RAC, srvctl status database, srvctl relocate service]
     &crs Clusterware Administration and Deployment Guide 12.1: [crsctl check cluster, crsctl start crs]

@@ -27,13 +27,13 @@ redundancy:
   en: >-
     The two database servers form a cluster: the active node has the database open, and the standby node takes over within seconds if it fails.
     That covers one failure only. No department notices a lost standby, so the person on duty has to.
-  zh: 两台数据库服务器组成集群：主机运行数据库，主机一坏，备机几秒内自动接管。但这只能扛住一次故障。备机坏了科室不会察觉，只能靠值班人员发现。
+  zh: 两台数据库服务器组成集群：主节点运行数据库，主节点一坏，备节点几秒内自动接管。但这只能扛住一次故障。备节点坏了科室不会察觉，只能靠值班人员发现。
   questions:
-    - ask: {en: "The standby node is dead and every desk works. How urgent is it?", zh: 备机坏了，窗口都正常。急不急？}
+    - ask: {en: "The standby node is dead and every desk works. How urgent is it?", zh: 备节点坏了，窗口都正常。急不急？}
       right: {en: Have it repaired now, zh: 立即报修}
       wrong: [{en: It can wait until a department calls, zh: 等科室来电再说}, {en: Open the emergency server, zh: 启用应急服务器}]
       why: {en: "Patients are served, but the next failure would stop the whole hospital.", zh: 业务虽然正常，但再坏一台就是全院停办。}
-    - ask: {en: "Who starts the database on the standby when the active node dies?", zh: 主机宕机后，由谁在备机上启动数据库？}
+    - ask: {en: "Who starts the database on the standby when the active node dies?", zh: 主节点宕机后，由谁在备节点上启动数据库？}
       right: {en: The cluster software, zh: 集群软件}
       wrong: [{en: The person on duty, zh: 值班人员}, {en: "The vendor's engineer", zh: 厂商工程师}]
       why: {en: The takeover is automatic. People restore the redundancy afterwards., zh: 接管是自动的，人的任务是事后恢复冗余。}
@@ -89,7 +89,7 @@ leftovers:
       right: {en: Find what holds the sound node back, zh: 查明是什么挡住了好的那台}
       wrong: [{en: Wait for the repair, zh: 等坏的那台修好}, {en: Restart the applications, zh: 重启应用程序}]
       why: {en: A setting is undone in seconds., zh: 撤销一项设置只要几秒。}
-    - ask: {en: "What proves that the standby can take over?", zh: 怎样证明备机能接管？}
+    - ask: {en: "What proves that the standby can take over?", zh: 怎样证明备节点能接管？}
       right: {en: A trial switchover, zh: 试切换一次}
       wrong: [{en: It answers ping, zh: 能 ping 通}, {en: Its power lamp is on, zh: 电源灯亮着}]
       why: {en: Only a switchover uses everything that a takeover needs., zh: 只有真正切换，才会用到接管所需的全部条件。}
@@ -115,7 +115,7 @@ mirror:
       why: {en: A new disk is empty., zh: 新硬盘是空的。}
     - ask: {en: "Does the mirror bring back a table that was deleted by mistake?", zh: 误删的表能靠镜像找回吗？}
       right: {en: "No, that takes a backup", zh: 不能，要靠备份}
-      wrong: [{en: "Yes, from the second disk", zh: 能，从第二块硬盘}, {en: "Yes, from the standby node", zh: 能，从备机}]
+      wrong: [{en: "Yes, from the second disk", zh: 能，从第二块硬盘}, {en: "Yes, from the standby node", zh: 能，从备节点}]
       why: {en: The deletion is mirrored too., zh: 删除操作同样会被镜像。}
 fresh-copy:
   en: >-
@@ -177,7 +177,7 @@ scan:
   questions:
     - ask: {en: "Which addresses must a firewall open for an application server?", zh: 防火墙要为应用服务器放行哪些地址？}
       right: {en: All SCAN addresses and both VIPs, zh: 全部 SCAN 地址和两个 VIP}
-      wrong: [{en: Only the SCAN addresses, zh: 只放行 SCAN 地址}, {en: "Only the active node's VIP", zh: 只放行主机的 VIP}]
+      wrong: [{en: Only the SCAN addresses, zh: 只放行 SCAN 地址}, {en: "Only the active node's VIP", zh: 只放行主节点的 VIP}]
       why: {en: "SCAN redirects to whichever node has the service.", zh: 服务在哪个节点，SCAN 就转到哪个节点。}
     - ask: {en: "A dead node's VIP has moved to the other node. What does it do there?", zh: 宕机节点的 VIP 漂到了另一台上，它在那里做什么？}
       right: {en: It refuses clients at once, zh: 立即拒绝连接}

@@ -21,7 +21,7 @@ on_oracle: [scan-and-services]
 lesson:
   cause:
     en: "The active node's power supply failed, and the application's connect string named only that node's VIP."
-    zh: "主机电源损坏，而应用的连接串只写了这台的 VIP。"
+    zh: "主节点电源损坏，而应用的连接串只写了这台的 VIP。"
   signs:
     en: "`crm_mon -1` shows the database and both VIPs on the other node, but the application's connections are refused."
     zh: "`crm_mon -1` 显示数据库和两个 VIP 都在另一台上，应用的连接却被拒绝。"

@@ -38,7 +38,7 @@ on_oracle: [node-down]
 lesson:
   cause:
     en: "The active database server's power supply failed, and its partner took over."
-    zh: "数据库主机电源损坏，备机已接管。"
+    zh: "数据库主节点电源损坏，备节点已接管。"
   signs:
     en: "A pause of seconds, and one server without any light."
     zh: "窗口卡了几秒，一台服务器的指示灯全灭。"

@@ -19,7 +19,7 @@ on_oracle: [node-down]
 lesson:
   cause:
     en: "The cluster software was not started again after the standby's update."
-    zh: "备机打完补丁后，没有再启动集群软件。"
+    zh: "备节点打完补丁后，没有再启动集群软件。"
   signs:
     en: "The server is on, but `crm_mon -1` on its partner calls it OFFLINE."
     zh: "服务器开着，但另一台上的 `crm_mon -1` 显示它 OFFLINE。"

@@ -11,7 +11,7 @@ standstill: 8
 repair: leaves-off
 hints:
   - en: "Back up first, on the active node. Then stop from the top down: applications, database servers, `lab drill power array off`."
-    zh: "先在主机上备份，再自上而下停：应用程序、数据库服务器、`lab drill power array off`。"
+    zh: "先在主节点上备份，再自上而下停：应用程序、数据库服务器、`lab drill power array off`。"
   - en: "Call the engineer only when the array is off. When `lab drill` says that the part is replaced, start from the bottom up."
     zh: "阵列关闭后再请工程师。`lab drill` 显示部件已更换后，自下而上开机。"
 solution:

@@ -20,7 +20,7 @@ on_oracle: [node-down]
 lesson:
   cause:
     en: "The standby database server's power supply failed."
-    zh: "数据库备机的电源坏了。"
+    zh: "数据库备节点的电源坏了。"
   signs:
     en: "No calls, and one server without any light."
     zh: "没有人来电，一台服务器的指示灯全灭。"

@@ -22,7 +22,7 @@ on_oracle: [left-disabled]
 lesson:
   cause:
     en: "The active node's power supply failed, and a ban from earlier maintenance kept the database off the other one."
-    zh: "主机电源损坏，而上次检修留下的禁令不许数据库在另一台上运行。"
+    zh: "主节点电源损坏，而上次检修留下的禁令不许数据库在另一台上运行。"
   signs:
     en: "The sound node is online and starts nothing. The constraints contain a cli-ban."
     zh: "好的那台在线却不启动资源；约束里有一条 cli-ban。"

@@ -19,7 +19,7 @@ on_oracle: [listener-unreachable]
 lesson:
   cause:
     en: "The active node lost its cable to the hospital's network, and the database moved."
-    zh: "主机连接医院网络的网线断了，数据库切到了另一台。"
+    zh: "主节点连接医院网络的网线断了，数据库切到了另一台。"
   signs:
     en: "A pause of seconds, and a dark lamp on one network port."
     zh: "窗口卡了几秒，有一个网口灯不亮。"

@@ -20,7 +20,7 @@ on_oracle: [listener-unreachable]
 lesson:
   cause:
     en: "The active node's power supply failed, and a report server held the database's port on the other one."
-    zh: "主机电源损坏，而备机的数据库端口被报表程序占用。"
+    zh: "主节点电源损坏，而备节点的数据库端口被报表程序占用。"
   signs:
     en: "`crm_mon -1` shows a failed start, and `ss -ltnp` another program on port 1521."
     zh: "`crm_mon -1` 显示启动失败，`ss -ltnp` 显示 1521 端口被别的程序占用。"

@@ -21,7 +21,7 @@ on_oracle: [left-disabled]
 lesson:
   cause:
     en: "The active node's power supply failed, and the other one had been left in standby mode, in which it may run nothing."
-    zh: "主机电源损坏，而另一台被留在 standby 模式，不允许运行任何资源。"
+    zh: "主节点电源损坏，而另一台被留在 standby 模式，不允许运行任何资源。"
   signs:
     en: "`crm_mon -1` calls the sound node standby, and every resource stopped."
     zh: "`crm_mon -1` 显示好的那台为 standby，资源全部停止。"
