@@ -16,7 +16,8 @@ import click
 
 from lab.cli import site_option
 from lab.cli.bilingual import echo, lang_option, option, use_language_from_arguments
-from lab.core.errors import LabError
+from lab.cli.output import wrap_prose
+from lab.core.errors import Interrupted, LabError
 from lab.core.settings import (
     DEFAULT_NAME,
     ENGINES,
@@ -32,8 +33,19 @@ from lab.training.drills.state import DrillState
 
 # A command that a text tells the reader to type, if it is one of those that take --lab.
 QUOTED_COMMAND = re.compile(
-    r"`lab ((?:up|down|reset|status|rehearse|faults|inject|heal|bench|drill|exercise|shell|serve|plan runbook)\b[^`]*)`"
+    r"`lab ((?:up|stop|down|reset|status|rehearse|faults|inject|heal|bench|"
+    r"drill|exercise|shell|serve|plan runbook)\b[^`]*)`"
 )
+RUN_AGAIN = _("To go on, run the same command again")
+ADVICE_AFTER_CTRL_C = {
+    "rehearse": _(
+        "Finished runs are kept. The same command repairs the replica and starts from its first rehearsal; "
+        "`lab stop` switches the replica off"
+    ),
+    "drill": _("A drill that has begun keeps running. `lab drill` shows how to go on"),
+    "exercise": _("An open exercise keeps running. `lab exercise` shows its state"),
+    "faults": _("`lab faults heal --all` makes the replica healthy again"),
+}
 
 
 @dataclass(frozen=True)
@@ -55,7 +67,7 @@ class Options:
     def language(self) -> Language:
         """The language of the command's output.
 
-        `--lang` or $LAB_LANG selects it. If neither is set and the lab's last drill was in Chinese, it is
+        `--lang` or $LAB_LANG selects it. If neither is set and a drill in Chinese is running, it is
         Chinese. Otherwise the system locale decides.
         """
         if self.lang:
@@ -81,6 +93,10 @@ class Options:
     def print_json_or_text(self, json_values: dict[str, Any], text: str) -> None:
         """Print `json_values` as JSON if the user gave `--json`; otherwise print the text `text`."""
         echo(json.dumps(json_values, indent=1) if self.json else self.add_options_to_command_hints(text))
+
+    def print_json_or_prose(self, json_values: dict[str, Any], text: str) -> None:
+        """Print like `print_json_or_text`, but fit the text's lines to the terminal."""
+        echo(json.dumps(json_values, indent=1) if self.json else wrap_prose(self.add_options_to_command_hints(text)))
 
     def add_options_to_command_hints(self, text: str) -> str:
         """Add the current `--lab` and `--site` options to each `lab` command that a message suggests.
@@ -137,6 +153,12 @@ def add_common_options(*option_groups: str) -> Callable[[Callable[..., Any]], Ca
             except LabError as error:
                 error.todo = options.add_options_to_command_hints(error.todo)
                 raise
+            except KeyboardInterrupt:
+                command = click.get_current_context().find_root().invoked_subcommand
+                advice = ADVICE_AFTER_CTRL_C.get(str(command), RUN_AGAIN)
+                raise Interrupted(
+                    _("interrupted", context="Ctrl-C"), todo=options.add_options_to_command_hints(advice)
+                ) from None
 
         for add in reversed([LAB, site_option(), *(add for name in option_groups for add in OPTION_GROUPS[name])]):
             wrapped = add(wrapped)

@@ -51,6 +51,9 @@ lab inject cut-lan appserver-2
 lab status # 1
 lab heal cut-lan appserver-2
 lab faults heal --all
+lab stop
+lab stop
+lab up
 lab reset
 lab status
 """
@@ -65,7 +68,7 @@ lab drill power appserver-2 on
 lab drill call appserver-2 power-supply
 lab drill done # 1
 lab drill tell appserver-2 appserver-1
-lab shell appserver-2 systemctl start ce@00 ce@01 haproxy
+lab shell -n appserver-2 systemctl start ce@00 ce@01 haproxy
 lab drill stop # 1
 lab drill review
 lab drill answer a a

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import fields
+from difflib import get_close_matches
 from typing import Any
 
 import click
@@ -10,6 +11,7 @@ import click
 from lab.cli.bilingual import option
 from lab.cli.commands import heal, inject
 from lab.cli.options import Options, add_common_options
+from lab.cli.progress import progress
 from lab.core.text import NEWLINE, SEMICOLON, Language, _, local
 from lab.core.topology import Topology, read_topology
 from lab.replica.faults.catalogue import load_fault_definitions
@@ -34,7 +36,8 @@ class CommandGroupDefaultingToList(click.Group):
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Parse the arguments, with `list` as the default subcommand."""
         named = {*self.commands, *ctx.help_option_names} & set(args)
-        return super().parse_args(ctx, args if named else ["list", *args])
+        misspelt = args and get_close_matches(args[0], self.commands, cutoff=0.75)  # click then suggests the command
+        return super().parse_args(ctx, args if named or misspelt else ["list", *args])
 
 
 command = CommandGroupDefaultingToList(
@@ -62,7 +65,8 @@ def list_faults_command(options: Options, names: tuple[str, ...], present: bool)
     faults = {name: get_fault_by_name(name, settings.site) for name in names} or load_fault_definitions(settings.site)
     if present:
         require_no_running_drill(settings)
-        present_now = [entry for entry in describe_detected_faults(Lab(settings)) if entry.split()[0] in faults]
+        with progress(_("checking the servers"), quiet=options.json):
+            present_now = [entry for entry in describe_detected_faults(Lab(settings)) if entry.split()[0] in faults]
         options.print_json_or_text({"present": present_now}, NEWLINE.join(present_now) or NONE.in_(language))
         return
     topology = read_topology(settings)

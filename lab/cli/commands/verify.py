@@ -12,7 +12,8 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
-from lab.cli.progress import progress_without_silence
+from lab.cli.output import wrap_prose
+from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
 from lab.core.installation import require_checkout
 from lab.core.settings import (
@@ -150,7 +151,7 @@ class Verifier:
         """Apply the change in this file to a new replica, measure its effect, and roll it back."""
         change = read_planned_change_file(path, read_site(selected_site_folder()))
         plan, settings = self._plan_rehearsals(change, self._make_settings(selected_site_folder()))
-        with progress_without_silence(quiet=self.options.json) as say:
+        with progress(quiet=self.options.json) as say:
             report = verify_change_and_rollback(change, plan, settings, say, keep_replicas=self.keep)
         return self._print_answer(report)
 
@@ -158,7 +159,7 @@ class Verifier:
         """Compare this checkout of the lab with one of its commits."""
         require_checkout("--against")
         plan, settings = self._plan_rehearsals(PlannedProductionChange(), self._make_settings(None))
-        with progress_without_silence(quiet=self.options.json) as say:
+        with progress(quiet=self.options.json) as say:
             report = compare_working_tree_with_commit(commit, plan, settings, say, keep_replicas=self.keep)
         return self._print_answer(report)
 
@@ -178,7 +179,7 @@ class Verifier:
             report = ChangeVerificationReport(difference, new, plan, create_comparison_folder())
             report.unexercised += describe_untested_site_files(Path(new.site), commit)
             report.unexercised += describe_untested_settings(difference)
-            with progress_without_silence(quiet=self.options.json) as say:
+            with progress(quiet=self.options.json) as say:
                 compare_site_versions(report, old, say, keep_replicas=self.keep)
             return self._print_answer(report)
 
@@ -209,7 +210,7 @@ class Verifier:
         page = write_decision_html(report, site.title)
         write_atomically(page.with_suffix(".json"), figures + "\n")
         last = local(_("{}  for the change board: {}").format(report.decision, page))
-        click.echo(figures if self.options.json else "\n".join([*format_report_for_terminal(report), last]))
+        click.echo(figures if self.options.json else wrap_prose("\n".join([*format_report_for_terminal(report), last])))
         return (
             0 if report.decision == GO else 1 if report.decision == NO_GO else 2 if report.refused else self.undecided
         )

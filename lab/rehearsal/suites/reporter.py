@@ -2,45 +2,38 @@
 
 from __future__ import annotations
 
-import json
 import sys
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from contextlib import contextmanager, redirect_stderr, redirect_stdout
 
 import pytest
 
 from lab.core.errors import LabError
 from lab.core.terms import translate_status_word
-from lab.core.text import _
+from lab.core.text import NEWLINE, _
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.causes import STANDBY_REMOVE, summarise_by_cause
 from lab.rehearsal.suites.day import RehearsalSuitePlugin
 from lab.rehearsal.suites.overview import write_overview
-from lab.rehearsal.suites.session import DURATIONS
 from lab.results.checkers.judge import list_failed_queries
 from lab.results.report.table import LEGEND, LiveVerdictTable, footnotes_for_simulated_times
 from lab.results.seal.runs import verify_run_signature
 from lab.results.verdict import Outcome, worst_outcome
 
-USUAL_SECONDS = 30.0  # of a rehearsal that was never measured
-TRUST_IN_RECORD_S = 90.0  # counted as if run at the recorded speed, so that one short rehearsal does not decide
-
 
 class ResultTableReporter:
     """A pytest plugin that prints a table with one result row for each finished rehearsal.
 
-    It also adds the estimated remaining time to progress messages. With `quiet`, no table is printed.
+    It also adds their number to progress messages. With `quiet`, no table is printed.
     """
 
     def __init__(self, suite: RehearsalSuitePlugin, *, quiet: bool) -> None:
         self._day, self._quiet, self._streams = suite, quiet, (sys.stdout, sys.stderr)
-        self._say, suite.say = suite.say, self._print_progress_with_time_left
+        self._say = suite.say
+        suite.say = self._show_progress
         self._table: LiveVerdictTable | None = None
-        self._durations: dict[str, float] = json.loads(DURATIONS.read_text(encoding="utf-8"))
         self._begin, self._errors = time.monotonic(), list[str]()
-        self._taken: dict[str, float] = {}
-        self._test_began: float | None = None
 
     @property
     def latest_result_of_each_test(self) -> list[RunResult]:
@@ -78,7 +71,6 @@ class ResultTableReporter:
 
         If the test's setup or teardown failed, save the error message for the final summary.
         """
-        self._record_time(report)
         attempts = self._day.runs.get(report.nodeid)
         if report.when != "call" or not attempts:
             if not report.passed and report.nodeid not in self._day.not_tried:
@@ -94,14 +86,6 @@ class ResultTableReporter:
                 self._table = self._table or self._start_table()
                 note = _("will be repeated") if str(report.outcome) == "rerun" else _describe_first_attempt(attempts)
                 self._table.add(attempts[-1].verdict, note)
-
-    def _record_time(self, report: pytest.TestReport) -> None:
-        now = time.monotonic()
-        if self._test_began is None:
-            self._test_began = now
-        elif report.when == "teardown":
-            self._taken[report.nodeid] = now - self._test_began
-            self._test_began = now
 
     def _start_table(self) -> LiveVerdictTable:
         return LiveVerdictTable([(rehearsal.procedure, rehearsal.label) for rehearsal in self._day.planned])
@@ -138,41 +122,24 @@ class ResultTableReporter:
         yield from dict.fromkeys(seal.status_line() for seal in seals if not seal.is_trusted())
 
     def write_overview_and_name_it(self) -> str:
-        """Write `runs/index.html`, and return a line with its path, or with the reason why it was not written."""
+        """Write `runs/index.html`, and return its warnings about the plan and its path, or why it was not written."""
         attempts = [(case.name, [run.path for run in self._day.runs.get(case.test, ())]) for case in self._day.planned]
         errors = [*self._list_errors(), *([self._day.error.format_one_line()] if self._day.error else [])]
         try:
-            return _("overview: {}").format(write_overview(attempts, errors)[0])
+            overview = write_overview(attempts, errors)
         except LabError as error:
             return error.format_one_line()
+        return NEWLINE.join([*overview.over_limit, _("overview: {}").format(overview.path)])
 
-    def _print_progress_with_time_left(self, text: str) -> None:
-        minutes = 0.0
-        if self._test_began is not None:  # no time is recorded for building the replica
-            usual = {item.test: self._durations.get(item.test, USUAL_SECONDS) for item in self._day.planned}
-            minutes = estimate_seconds_left(usual, self._taken, time.monotonic() - self._test_began) / 60
-        with self._bypass_output_capture():
-            self._say(_("{} (about {:.0f} min left)").format(text, minutes) if minutes > 1 else text)
+    def _show_progress(self, text: str) -> None:
+        done = len(self._day.runs)
+        self._say(_("{} ({} of {} rehearsed)").format(text, done, len(self._day.planned)) if done else text)
 
     @contextmanager
     def _bypass_output_capture(self) -> Iterator[None]:
         """Print to the real terminal within the block, instead of pytest's captured output."""
         with redirect_stdout(self._streams[0]), redirect_stderr(self._streams[1]):
             yield
-
-
-def estimate_seconds_left(usual: Mapping[str, float], taken: Mapping[str, float], current_s: float) -> float:
-    """Scale the recorded durations of the remaining tests by the speed of this run.
-
-    Args:
-        usual: The recorded seconds of each planned test, in order.
-        taken: The seconds of each finished test.
-        current_s: How long the next test has run.
-    """
-    expected = sum(usual[test] for test in taken)
-    slowness = (sum(taken.values()) + TRUST_IN_RECORD_S) / (expected + TRUST_IN_RECORD_S)
-    remaining = [seconds * slowness for test, seconds in usual.items() if test not in taken]
-    return sum(remaining) - min(current_s, remaining[0]) if remaining else 0.0
 
 
 def _describe_first_attempt(attempts: list[RunResult]) -> str:

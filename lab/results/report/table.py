@@ -104,7 +104,7 @@ def format_verdict_as_table_row(verdict: Verdict) -> tuple[str, ...]:
     )
 
 
-def _print_table(console: Console, names: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
+def print_table(console: Console, names: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
     """Print a table. If the console would cut its cells, print each row as `name: value` pairs instead."""
     texts = [[Styled(_localise_and_escape(cell), STYLES.get(cell, "")) for cell in row] for row in rows]
     table = Table(box=box.SIMPLE_HEAD, pad_edge=False)
@@ -127,6 +127,7 @@ class LiveVerdictTable:
     """A console table of rehearsal results that prints each row as soon as the result is known.
 
     `names` holds the (procedure, label) pairs of all expected rows. It determines the column widths.
+    On a terminal that is too narrow for them, each row's name has its own line.
     """
 
     names: Sequence[tuple[str, str]]
@@ -138,22 +139,36 @@ class LiveVerdictTable:
             for title, cells in zip(COLUMNS, zip(*self.names, strict=True), strict=False)
         ]
         self._widths = [*widths, *WIDTHS.values()]
+        table_width = sum(self._widths) + 2 * len(COLUMNS) - 2
+        self._is_narrow = table_width > self.console.width
         self._print_row(COLUMNS)
-        self.console.print("─" * (sum(self._widths) + 2 * len(COLUMNS) - 2), soft_wrap=True)
+        self._print_line(Styled("─" * min(table_width, self.console.width)))
 
     def add(self, verdict: Verdict, note: str = "") -> None:
         """Print one run's result as a table row, followed by any failure reasons and warnings."""
         self._print_row(format_verdict_as_table_row(verdict), STYLES[verdict.verdict], note)
         for text in (*_explain_trigger(verdict), *list_notes(verdict)):
-            self.console.print(Styled(f"  {local(text)}", STYLES[verdict.verdict]), soft_wrap=True)
+            self._print_line(Styled(f"  {local(text)}", STYLES[verdict.verdict]))
 
     def _print_row(self, cells: Sequence[str], style: str = "", note: str = "") -> None:
+        columns = list(zip(COLUMNS, self._widths, cells, strict=True))
+        if self._is_narrow:
+            self._print_line(Styled(f"{local(cells[0])}: {local(cells[1])}  {local(note)}", "bold"))
+            columns = columns[2:]
+            note = ""
         text = Styled()
-        for name, width, cell in zip(COLUMNS, self._widths, cells, strict=True):
+        for name, width, cell in columns:
             gap = " " * (width - cell_len(local(cell)))
             padded = gap + local(cell) if name in NUMERIC_COLUMNS else local(cell) + gap
             text.append(padded, style if name == "verdict" else "").append("  ")
-        self.console.print(text.append(local(note)), soft_wrap=True)
+        self._print_line(text.append(local(note)))
+
+    def _print_line(self, text: Styled) -> None:
+        """Print through `sys.stdout`. The console itself would bypass a progress line, and write into it."""
+        text.rstrip()
+        with self.console.capture() as captured:
+            self.console.print(text, soft_wrap=True)
+        print(captured.get(), end="", flush=True)
 
 
 def failure_reasons(verdict: Verdict) -> list[str]:
@@ -170,7 +185,7 @@ def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) 
     """Print the verdict table, followed by the reasons for each verdict other than pass."""
     console = console or wide_console()
     rows = [*map(format_verdict_as_table_row, verdicts)]
-    _print_table(console, COLUMNS, rows)
+    print_table(console, COLUMNS, rows)
     _print_footnotes(console, (verdict.figures for verdict in verdicts))
     for verdict, row in zip(verdicts, rows, strict=True):
         _print_notes(console, ": ".join(row[:2]), [*_explain_trigger(verdict), *list_notes(verdict)])
@@ -187,7 +202,7 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
         )
         state = translate_status_word(run.finished_or_unfinished)
         rows.append((f"{run.path.parent.name}/{run.path.name}", state, *cells))
-    _print_table(console, (_("run"), _("state"), *COLUMNS[1:]), rows)
+    print_table(console, (_("run"), _("state"), *COLUMNS[1:]), rows)
     _print_footnotes(console, (run.verdict.figures for run in runs if run.verdict))
     for run, row in zip(runs, rows, strict=True):
         if run.verdict:
@@ -212,7 +227,7 @@ def print_trends(trends: Mapping[RehearsalKey, Sequence[RunResultForTrend]], con
             )
             for point in points
         )
-        _print_table(console, (_("started"), _("commit"), _("machine"), *COLUMNS[2:6], *names), rows)
+        print_table(console, (_("started"), _("commit"), _("machine"), *COLUMNS[2:6], *names), rows)
     if trends:
         _print_footnotes(console, (vars(point) for points in trends.values() for point in points))
         console.print(local(_("The other times are seconds after the trigger.")), soft_wrap=True)

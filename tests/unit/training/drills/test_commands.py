@@ -47,12 +47,23 @@ def test_the_course_resumes_after_the_passed_drills(typed: Typed) -> None:
     assert "已合格 0 题" in typed("drill --who zhao --lang zh")
 
 
+def test_a_drill_can_be_chosen_by_its_number(typed: Typed) -> None:
+    assert get_drill_by_name("1").course == 1
+    assert "Use one of 1, 2, 3" in typed("drill start 777", 2)
+
+
 def test_a_running_drill_is_shown_again_in_its_language(typed: Typed, begin: Begin) -> None:
     drill = begin("seat-taken", lang="zh").drill
     assert drill.hints[0].zh in typed("drill hint") and drill.hints[1].zh in typed("drill hint")
     assert "没有更多" in typed("drill hint")
     output = typed("drill")
     assert drill.ticket.zh in output and drill.hints[0].zh in output and "发生故障" not in output
+
+
+def test_a_finished_drill_does_not_choose_the_language(typed: Typed, fake: FakeLab) -> None:
+    DrillState.for_lab(fake.settings).update_drill_json(lang="zh", result={})
+    assert "drills passed" in typed("drill")
+    assert "Unknown fault" in typed("faults zzz", 2)
 
 
 def test_status_lights_show_the_location_but_not_the_cause(typed: Typed, begin: Begin) -> None:
