@@ -147,6 +147,8 @@ def command(
         status = _run_rehearsals(suite, pytest_args, options.json)
     if suite.runs and not switch_off:
         _print_how_to_switch_off(suite.lab, options)
+    if repeats := suite.describe_repeats():  # last, because the exit status does not show them
+        echo(repeats, err=options.json)
     return status
 
 
@@ -198,7 +200,7 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
                     overview = reporter.write_overview_and_name_it()
                 echo(wrap_prose(overview), err=as_json)
                 with suppress(OSError):  # the overview's line has reported a folder that cannot be written
-                    write_suite_file("summary.txt", f"{summary}\n")
+                    write_suite_file("summary.txt", f"{summary}\n{suite.describe_repeats()}".rstrip() + "\n")
             with suppress(OSError):  # the same, or pytest has ended before it wrote the file
                 write_suite_file(junit.name, junit.read_text(encoding="utf-8"))
     if as_json:
