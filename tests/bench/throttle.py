@@ -15,6 +15,7 @@ import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager
+from itertools import cycle, product
 
 from lab.core.errors import MachineNotReady
 from lab.core.text import Say
@@ -29,7 +30,9 @@ PERF_FLAG_FD_CLOEXEC = 8
 PERF_EVENT_IOC_PERIOD = 0x40082404
 MIN_RATE_HZ = 100
 MAX_RATE_HZ = 100_000  # the kernel allows no more
-MAX_STEP_HZ = 3_000
+# A fast machine needs two timers on each processor. With equal rates, they could share their interrupts.
+RATE_FACTORS = (1.0, 0.83)
+MAX_STEP_HZ = 1_500
 FIRST_STEPS = 400
 STEP_EVERY_S = 0.5
 MAX_SECONDS = 3 * 3600
@@ -45,7 +48,7 @@ def slow_processors(slowness: float | None, say: Say) -> Iterator[None]:
     with ExitStack() as stack:
         if slowness:
             timers = []
-            for processor in os.sched_getaffinity(0):
+            for processor, _factor in product(os.sched_getaffinity(0), RATE_FACTORS):
                 timers.append(_open_timer(processor))
                 stack.callback(os.close, timers[-1])
             rate_hz = MIN_RATE_HZ
@@ -53,7 +56,7 @@ def slow_processors(slowness: float | None, say: Say) -> Iterator[None]:
                 rate_hz = _adjust_rate(timers, rate_hz, slowness)
             if rate_hz == MAX_RATE_HZ:
                 raise MachineNotReady("This machine cannot be made so slow", todo="Use a smaller --slowness")
-            say(f"slowness {slowness:g}, with {rate_hz} interrupts a second")
+            say(f"slowness {slowness:g}, with {rate_hz * sum(RATE_FACTORS):.0f} interrupts a second")
             stop = threading.Event()
             stack.enter_context(ThreadPoolExecutor(1)).submit(_follow_drift, timers, rate_hz, slowness, stop)
             stack.callback(stop.set)
@@ -87,5 +90,5 @@ def _adjust_rate(timers: list[int], rate_hz: int, slowness: float) -> int:
 
 
 def _set_rate(timers: list[int], rate_hz: int) -> None:
-    for timer in timers:
-        fcntl.ioctl(timer, PERF_EVENT_IOC_PERIOD, struct.pack("Q", 10**9 // rate_hz))
+    for timer, factor in zip(timers, cycle(RATE_FACTORS)):
+        fcntl.ioctl(timer, PERF_EVENT_IOC_PERIOD, struct.pack("Q", round(10**9 / (rate_hz * factor))))
