@@ -23,6 +23,7 @@ OVERLOAD = "overload"  # the id of the finding that gives the reason
 OVERLOAD_CPU_PRESSURE = 0.8
 MIN_ADDED_CORES = 0.5  # that a change or other work must use to be the cause of an overload
 MIN_WORK_CORES = 0.25  # above the usual level; less is the noise of the cluster's monitors
+RUNAWAY_SHARE = 0.6  # of a saturated machine; a database node that only recovers adds less than half
 USUAL_SAMPLES = 5  # before the first fault; the clients work by then
 BURST_S = 2.5  # a saturation that began so shortly before the fault may be that of the commit burst
 LAST_WAIT_S = 30.0  # the part of a wait that counts, if the lab has given it up
@@ -121,7 +122,7 @@ class _Load:
         hosts = set[str]().union(*(sample.servers for sample in cpu))
         self._usual_busy = _lower_quartile([sample.busy for sample in cpu])
         self._usual = {host: _lower_quartile([sample.servers.get(host, 0.0) for sample in before]) for host in hosts}
-        self._active = next((sample.open for sample in reversed(run_data.samples) if sample.time < fault), ())
+        self._nodes = set[str]().union(*(sample.open for sample in run_data.samples))
         self._inherited: list[tuple[float, float]] = []  # saturation that no fault has begun
         for is_saturated, group in groupby(cpu, _is_saturated):
             period = list(group)
@@ -145,12 +146,14 @@ class _Load:
         """Estimate the share (0 to 1) of a sample in which the machine or one server worked above its usual level.
 
         Each server counts by itself, because an outage frees processors elsewhere. Work also waits for a processor.
+        A runaway load on a database node is no work: faster processors may not end it sooner.
         """
-        if self._most_added(sample, self._active) >= max(1, sample.busy / 2):
-            return 0.0  # a runaway job beside the database, and no recovery
+        if _is_saturated(sample):
+            return float(self._most_added(sample, self._nodes) < max(1, RUNAWAY_SHARE * sample.busy))
+        pressure = sample.pressure or 0
         added = max(sample.busy - self._usual_busy, self._most_added(sample, sample.servers))
-        work = min(1.0, added * (1 + (sample.pressure or 0))) if added >= MIN_WORK_CORES else 0.0
-        return 1.0 if _is_saturated(sample) else work
+        work = min(1.0, added * (1 + pressure)) if added >= MIN_WORK_CORES else 0.0
+        return max(work, pressure)
 
     def _most_added(self, sample: CpuSample, hosts: Iterable[str]) -> float:
         return max((sample.servers.get(host, 0.0) - self._usual.get(host, 0.0) for host in hosts), default=0.0)

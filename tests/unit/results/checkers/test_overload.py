@@ -36,6 +36,8 @@ def on_machine(run: RunData, start: float, end: float, state: dict, slowness: fl
         pytest.param(12, (9, 12), SATURATED, 1, Outcome.FAIL, id="only the failover's own burst"),
         pytest.param(12, (5, 12), WORKING, 2.3, Outcome.UNKNOWN, id="work on slow processors"),
         pytest.param(15, (1, 15), MOVED_WORK, 2, Outcome.UNKNOWN, id="work in place of the clients' work"),
+        pytest.param(23, (0, 23), {"pressure": 0.79}, 3.9, Outcome.UNKNOWN, id="the usual work on very slow ones"),
+        pytest.param(15, (2, 12), {**SATURATED, "servers": {"dbserver-b": 1.6}}, 1.9, Outcome.FAIL, id="a runaway"),
         pytest.param(12, (5, 12), WORKING, 1, Outcome.FAIL, id="the same work on fast ones"),
         pytest.param(16, (10, 16), WORKING, 2.3, Outcome.FAIL, id="a time-out on slow processors"),
         pytest.param(22, (10, 22), WORKING, 4.6, Outcome.FAIL, id="a time-out on very slow processors"),
