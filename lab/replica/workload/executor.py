@@ -18,6 +18,7 @@ from lab.plan.areas import PROBE_PATH, READ_ATTEMPTS, BusinessOperationsPlugin
 from lab.replica.workload.config import RateAndTimeouts
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.replica.workload.outcome import RequestOutcome, classify_error, classify_response
+from lab.results.checkers.user_outages import HANGING_S
 from lab.results.history import PROBE, READ, ClientRequestState, LedgerRecord
 
 Content = Callable[[httpx.Response], dict[str, Any]]
@@ -65,7 +66,7 @@ class RequestExecutor:
         If the clients are paused, wait until they resume. Return None if the server rejects the request,
         or if the client stops retrying. `client_name` is the client's name, and `key` is the idempotency key.
         No further attempt is made once `still_wanted` returns False.
-        If `loses_answer` returns True for a good answer, the request is sent again, as after a commit in doubt.
+        If `loses_answer` returns True for a prompt answer, the request is sent again, as after a commit in doubt.
         """
         deadline = inf
         for attempt in count(1):
@@ -82,7 +83,8 @@ class RequestExecutor:
                 )
                 self.ledger.append(record)
                 outcome = await self._post(operation, key, body)
-                if outcome.phase is ClientRequestState.OK and loses_answer():
+                is_prompt = self.ledger.elapsed_seconds() - now < HANGING_S / 3  # or twice would look like a hang
+                if outcome.phase is ClientRequestState.OK and is_prompt and loses_answer():
                     outcome = await self._post(operation, key, body)
                     if outcome.should_retry:  # "not done" would be true of the second request only
                         outcome = replace(outcome, phase=ClientRequestState.INFO)
