@@ -32,7 +32,7 @@ from lab.replica.provision import Lab
 from lab.replica.workload.config import RushPhase
 from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
-from lab.results.checkers.data.commits import BURSTS, CommitBurst
+from lab.results.checkers.data.commits import BURSTS, MAX_BURST_S, CommitBurst
 from lab.services.dbclient.loss import describe_error
 from lab.services.standby.state import DR
 
@@ -64,12 +64,14 @@ class BurstSession:
         cleanups.callback(process.kill)
 
     def start(self, dsn: str, password: str) -> None:
-        """Begin to commit, and wait for the first commit or error."""
+        """Begin to commit, and return LEAD_S after the first commit, or at once after an error."""
         assert self._process.stdin is not None
         with self._process.stdin as stdin:
-            stdin.write(json.dumps([dsn, password, self._id]).encode())
+            stdin.write(json.dumps([dsn, password, self._id, MAX_BURST_S]).encode())
         with suppress(TimedOut):  # the fault then comes without a burst, which the checker reports
-            wait_until(self._read_lines, FIRST_COMMIT_TIMEOUT_S, _("{} to commit").format(dsn), interval=0.02)
+            lines = wait_until(self._read_lines, FIRST_COMMIT_TIMEOUT_S, _("{} to commit").format(dsn), interval=0.02)
+            if " " not in lines[0]:
+                deliberate_sleep(LEAD_S)
 
     def look_for_rows(self, dsn: str, password: str) -> CommitBurst:
         """Return the burst with its missing rows, or with the error that kept the table from being read."""
@@ -127,16 +129,18 @@ class BurstRecorder:
 
     @contextmanager
     def around_fault(
-        self, fault: str, hosts: Sequence[str], clients: WorkloadProcess, *, rush: bool = False
+        self, fault: str, hosts: Sequence[str], clients: WorkloadProcess, *, rush: bool = False, is_loss: bool = False
     ) -> Iterator[None]:
         """Begin a burst just before the block, if the fault in it can take the database or its storage away.
 
         Args:
             hosts: The fault's servers. Empty for an action of the test, which may break anything.
             rush: Whether a few of the clients' operations shall be under way too.
+            is_loss: Whether the fault adds to an outage. It is not delayed unless clients were served since the last.
         """
         dsn = self._find_database_at_risk(hosts, clients) if self.is_enabled and clients.is_running else ""
-        if not dsn:
+        last_fault = max((session.fault_ended for session in self._sessions), default=0.0)
+        if not dsn or (is_loss and clients.last_acknowledged_time() < last_fault):
             yield
             return
         if rush:
@@ -144,7 +148,6 @@ class BurstRecorder:
         session = BurstSession(fault, list(clients.used.values()), self.record, self.cleanups)
         self._sessions.append(session)
         session.start(dsn, self.lab.secrets["burst_password"])
-        deliberate_sleep(LEAD_S)
         if rush:
             clients.rush(RushPhase.SERVE)
         session.fault_began = self.record.now()

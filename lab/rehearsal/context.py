@@ -164,11 +164,12 @@ class RunContext:
 
     # ---- steady
 
-    def power_on_and_wait_steady(self, phase: str) -> None:
+    def power_on_and_wait_steady(self, phase: str, just_started: Sequence[str] = ()) -> None:
         """Power on all servers, and wait until the replica is healthy and stable.
 
         Args:
             phase: The phase of the rehearsal: "before", "between" or "after" the faults.
+            just_started: The servers that the caller has powered on.
 
         Raises:
             StepFailed: `phase` is "before", and the replica does not become healthy.
@@ -180,7 +181,7 @@ class RunContext:
             return
         self.record.say(_("steady state {}").format(translate_status_word(phase)))
         healed = registry.heal_all(self.lab) if phase == "before" else []
-        started = registry.start_stopped_servers(self.lab)
+        started = [*just_started, *registry.start_stopped_servers(self.lab)]
         if phase == "before":
             restore_default_timing(self.lab)
         clear_cluster_failures(self.lab)
@@ -217,6 +218,8 @@ class RunContext:
 
     def _record_status(self, status: LabStatus) -> None:
         self._health_errors = {error.code for error in status.errors if not self.scenario.is_expected(error)}
+        if Code.RESOURCE_FAILED in self._health_errors:
+            self._health_errors.discard(Code.FAILOVER_BLOCKED)  # it follows from a start that timed out
         errors = (problem.subject for problem in status.checked if problem.code is Code.QUERY_REJECTED)
         self.record.store_failed_queries("steady-state", errors)
 
@@ -385,7 +388,8 @@ class RunContext:
             detail = replace(detail, used_by=part.put_to_work())
         self.record.say(_("{} on {}").format(Text(fault, definition.description), detail.host))
         proof = {}
-        with self.bursts.around_fault(fault, targets, self.clients, rush=bool(detail.used_by)):
+        is_loss = kind == Kind.LOSS
+        with self.bursts.around_fault(fault, targets, self.clients, rush=bool(detail.used_by), is_loss=is_loss):
             self.injected_at = self.record.now()
             registry.prepare_fault_on_hosts(self.lab, fault, targets)
             for host in targets:

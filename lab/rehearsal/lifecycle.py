@@ -68,10 +68,11 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
         if problem is not None:
             stack.callback(_raise_unless_interrupted, problem)  # also where the final reads fail because of it
         context.heal_faults()
+        started = registry.start_stopped_servers(context.lab) if context.test_cleanups else []
         _call_test_cleanups(context, stack)
         recovery.restart_application_if_stuck()
         _power_off_spare_servers(context)
-        context.power_on_and_wait_steady("after")
+        context.power_on_and_wait_steady("after", started)
         if not isinstance(problem, LabError):
             context.wait_for_every_operation()
         _record_remaining_faults(context)
@@ -100,7 +101,7 @@ def _record_processors(context: RunContext) -> Iterator[None]:
     """Sample the machine's processors while the block runs, and store the samples however it ends."""
     servers = find_server_containers(context.lab.settings.name)
     record = context.record
-    sampler = ProcessorSampler(servers, record.now, lambda: context.workload.pid, lambda: record.is_checking)
+    sampler = ProcessorSampler(servers, record.now, lambda: record.is_checking)
     with sampler.sampling() as samples:
         try:
             yield
@@ -214,10 +215,9 @@ def _run_test_and_return_error(context: RunContext, test_body: Callable[[], obje
 
 
 def _call_test_cleanups(context: RunContext, ending: ExitStack) -> None:
-    """Call the test's own clean-ups, with all servers on. An error is raised when `ending` closes, after the reads."""
+    """Call the test's own clean-ups, when all servers have booted. An error is raised when `ending` closes."""
     if context.test_cleanups:
         with suppress(LabError):  # the health checks report a server that does not boot
-            registry.start_stopped_servers(context.lab)
             for host in context.lab.topology.hosts_without_cold_spares:
                 wait_booted(host.container)
     while context.test_cleanups:

@@ -39,12 +39,6 @@ class SimulatedClientsManager:
         if error is not None:
             self.close()
 
-    @property
-    def pid(self) -> int | None:
-        """The id of the clients' process; None if there is none."""
-        clients = self._open
-        return clients.pid if clients else None
-
     def start_or_reuse_clients(self, new_process: WorkloadProcess) -> WorkloadProcess:
         """Return a running process of simulated clients that has the configuration of `new_process`.
 

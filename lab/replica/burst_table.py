@@ -23,7 +23,6 @@ CREATE = "CREATE TABLE commits (burst_id VARCHAR2(8) NOT NULL, row_no NUMBER(9) 
 INSERT = "INSERT INTO commits (burst_id, row_no) VALUES (:1, :2)"
 SELECT = "SELECT row_no FROM commits WHERE burst_id = :1"
 CALL_TIMEOUT_MS = 30_000
-MAX_BURST_S = 3.0
 MAX_LIFE_S = 30  # a server without power never answers the last call
 
 
@@ -66,8 +65,8 @@ def _connect(dsn: str, user: str, password: str) -> oracledb.Connection:
     return connection
 
 
-def commit_rows(dsn: str, password: str, burst_id: str) -> None:
-    """Commit numbered rows for MAX_BURST_S, or until the first error. Never reconnect.
+def commit_rows(dsn: str, password: str, burst_id: str, seconds: float) -> None:
+    """Commit numbered rows for so many seconds, or until the first error. Never reconnect.
 
     Print a line with `time.monotonic()` for each acknowledgement. An error's line has its message after the time.
     """
@@ -78,7 +77,7 @@ def commit_rows(dsn: str, password: str, burst_id: str) -> None:
                 cursor.execute(INSERT, [burst_id, number])
                 now = time.monotonic()
                 print(now, flush=True)
-                end = min(end, now + MAX_BURST_S)
+                end = min(end, now + seconds)
                 if now >= end:
                     break
     except (oracledb.Error, OSError) as error:

@@ -57,7 +57,7 @@ class CpuSample(Record):
         busy: How many processors worked, on average.
         slowness: The processor time of a fixed loop, as a multiple of its time on the reference machine.
         servers: How many processors each server used. A server that was nearly idle is omitted.
-        outside: How many were used by others than the servers, the clients and the lab's own process.
+        outside: How many were used by others than the servers and the lab's own programs.
             None if the servers were not measured, and in runs of version 2.3.
         checking: Whether the lab's own checks were running.
     """

@@ -7,6 +7,7 @@ import re
 import threading
 import time
 import zlib
+from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
@@ -22,6 +23,7 @@ from lab.results.run_data import CpuSample
 CPU = Path("/proc/pressure/cpu")
 # A container's group with cgroup v2 and with the hybrid layout, for each of Docker's two cgroup drivers.
 CGROUPS = ("system.slice/docker-{}.scope", "docker/{}", "unified/system.slice/docker-{}.scope", "unified/docker/{}")
+OWN_PROGRAM = b"\0-m\0lab."  # in the command line of a child process
 SAMPLE_PERIOD_S = 1.0
 BUSY_CPU_PRESSURE = 0.7  # of a machine on which no rehearsal runs
 NEARLY_IDLE_CORES = 0.05
@@ -98,13 +100,11 @@ class ProcessorSampler:
     Attributes:
         container_ids: The container of each server, by host name.
         now: The run's clock, in seconds.
-        clients_pid: Returns the id of the clients' process, if there is one.
         is_checking: Tells whether the lab's own checks are running.
     """
 
     container_ids: Mapping[str, str]
     now: Callable[[], float] = time.monotonic
-    clients_pid: Callable[[], int | None] = lambda: None
     is_checking: Callable[[], bool] = lambda: False
 
     @contextmanager
@@ -130,13 +130,13 @@ class ProcessorSampler:
         start = self.now()
         pressure = CpuWaitTimeMeter()
         idle_before = _read_idle_seconds()
-        own_before = self._read_own_seconds()
+        own_before = _read_own_seconds()
         used_before = self._read_seconds_of_servers()
         slowness = measure_slowness()
         wait()
         seconds = self.now() - start
         busy = max(0.0, (os.cpu_count() or 1) - (_read_idle_seconds() - idle_before) / seconds)
-        own = max(0.0, self._read_own_seconds() - own_before) / seconds
+        own = sum(max(0.0, total - own_before.get(pid, 0.0)) for pid, total in _read_own_seconds().items()) / seconds
         used = self._read_seconds_of_servers()
         servers = {host: max(0.0, used[host] - used_before[host]) / seconds for host in used}
         outside = max(0.0, busy - own - sum(servers.values()))
@@ -154,9 +154,22 @@ class ProcessorSampler:
     def _read_seconds_of_servers(self) -> dict[str, float]:
         return {host: _read_container_cpu_seconds(container) for host, container in self.container_ids.items()}
 
-    def _read_own_seconds(self) -> float:
-        pid = self.clients_pid()
-        return time.process_time() + (_read_process_cpu_seconds(Path(f"/proc/{pid}")) if pid else 0.0)
+
+def _read_own_seconds() -> dict[str, float]:
+    """Return the CPU time of this process and of its programs, such as the clients and Ansible, by process id."""
+    children = defaultdict[int, list[str]](list)
+    for pid in filter(str.isdigit, os.listdir("/proc")):
+        with suppress(OSError, IndexError), open(f"/proc/{pid}/stat", "rb", buffering=0) as file:  # it may have ended
+            parent = int(file.read().rpartition(b")")[2].split()[1])
+            children[parent].append(pid)
+    seconds = {"self": time.process_time()}
+    for pid in children[os.getpid()]:
+        with suppress(OSError):
+            if OWN_PROGRAM in Path("/proc", pid, "cmdline").read_bytes():
+                seconds[pid] = sum(
+                    _read_process_cpu_seconds(Path("/proc", each)) for each in (pid, *children[int(pid)])
+                )
+    return seconds
 
 
 def find_server_containers(lab_name: str) -> dict[str, str]:

@@ -118,12 +118,6 @@ class WorkloadProcess:
         """Whether the process of the simulated clients is alive, even if the clients are paused."""
         return self._process is not None and self._process.poll() is None
 
-    @property
-    def pid(self) -> int | None:
-        """The id of the process; None after `close`."""
-        process = self._process
-        return process.pid if process else None
-
     def pause(self) -> None:
         """Pause the simulated clients, and wait until they have closed their request log.
 

@@ -25,7 +25,7 @@ MIN_ADDED_CORES = 0.5  # that a change or other work must use to be the cause of
 MIN_WORK_CORES = 0.25  # above the usual level; less is the noise of the cluster's monitors
 RUNAWAY_SHARE = 0.6  # of a saturated machine; a database node that only recovers adds less than half
 USUAL_SAMPLES = 5  # before the first fault; the clients work by then
-BURST_S = 2.5  # a saturation that began so shortly before the fault may be that of the commit burst
+BURST_S = 2.5  # a saturation that began so near to the fault may be the fault's, or the commit burst's
 LAST_WAIT_S = 30.0  # the part of a wait that counts, if the lab has given it up
 SATURATED = _(
     "this machine's processors were saturated from second {:.0f} to {:.0f} (CPU pressure {:.0%}), so the plan "
@@ -126,7 +126,8 @@ class _Load:
         self._inherited: list[tuple[float, float]] = []  # saturation that no fault has begun
         for is_saturated, group in groupby(cpu, _is_saturated):
             period = list(group)
-            if is_saturated and (period[0].start < fault - BURST_S or period[0].checking):
+            since_fault_s = period[0].start - fault
+            if is_saturated and (since_fault_s < -BURST_S or (period[0].checking and since_fault_s > BURST_S)):
                 self._inherited.append((period[0].start, period[-1].end))
 
     def share_of_waiting(self, sample: CpuSample) -> float:

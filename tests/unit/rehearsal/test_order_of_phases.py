@@ -73,7 +73,7 @@ def stage(done: list[str]) -> Any:
         bursts=SimpleNamespace(prepare_table=nothing),
         scenario=Scenario("3.1-one-node", "", warm_up=0.0, opening=0.0),
         emergency_server=SimpleNamespace(pause_nightly_copies=nothing, resume_nightly_copies=nothing),
-        power_on_and_wait_steady=lambda when: done.append(f"steady {when}"),
+        power_on_and_wait_steady=lambda when, started=(): done.append(f"steady {when}"),
         heal_faults=lambda: done.append("repaired"),
         start_clients=lambda: done.append("desks"),
         wait_for_every_operation=lambda: done.append("every kind"),

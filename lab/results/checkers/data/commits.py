@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
 
 from lab.core.text import SEMICOLON, _
 from lab.results.checkers.attempts import attempts_from_ledger
-from lab.results.checkers.checker import CHANGE, CheckerCategory, checker
+from lab.results.checkers.checker import CHANGE, CheckerCategory, checker, has_locustfile_without_keys
 from lab.results.failovers import list_site_failovers
 from lab.results.history import ClientRequestState
 from lab.results.records import Record
@@ -18,6 +18,7 @@ from lab.results.verdict import Finding, Outcome
 LOST_COMMITS = "lost-commits"
 BURSTS = "commit_bursts"  # in final.json
 SCHEMA_WITH_BURSTS = 7  # run.json's `schema` since which a run has them
+MAX_BURST_S = 3.0
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -49,6 +50,14 @@ class CommitBurst(Record):
         """Whether the session was committing when the fault began."""
         has_failed_before = self.failed_at is not None and self.failed_at < self.fault_began
         return not has_failed_before and any(time <= self.fault_began for time in self.acknowledged)
+
+    @property
+    def has_ended_early(self) -> bool:
+        """Whether its time was over before the injection ended, so that a crash may have come later."""
+        return (
+            bool(self.acknowledged)
+            and self.acknowledged[0] + MAX_BURST_S - 0.001 <= self.acknowledged[-1] < self.fault_ended
+        )
 
 
 @checker(
@@ -83,7 +92,18 @@ def check_lost_commits(run_data: RunData) -> Finding:
         if burst.missing is None:
             summary = _("the commits at {} could not be read afterwards").format(burst.fault)
             return Finding(LOST_COMMITS, Outcome.UNKNOWN, summary, details=details)
+    if gaps := tuple(_describe_gaps(run_data, bursts)):
+        summary = _("checked only in part: {}").format(finding.summary)
+        return replace(finding, verdict=Outcome.NOT_CHECKED, summary=summary, details=gaps)
     return finding
+
+
+def _describe_gaps(run_data: RunData, bursts: Sequence[CommitBurst]) -> Iterator[str]:
+    for burst in bursts:
+        if burst.has_ended_early:
+            yield _("{} lasted longer than the checked commits").format(burst.fault)
+        if 0 in (burst.missing or ()) and has_locustfile_without_keys(run_data):
+            yield _("the loss began before the first checked commit, so its length is not known")
 
 
 def _count_losses(run_data: RunData, bursts: Sequence[CommitBurst]) -> Finding:
@@ -125,14 +145,17 @@ def _is_allowed_tail(run_data: RunData, bursts: Sequence[CommitBurst], since: fl
 
 
 def _was_database_committing(run_data: RunData, burst: CommitBurst) -> bool:
-    """Tell whether nothing had disturbed the database yet, or its clients were served in the last second."""
-    if all(entry.time > burst.began for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.STEP)):
+    """Tell whether nothing had disturbed the database yet, or its clients were served just before."""
+    if all(
+        entry.time > burst.began for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE, Kind.STEP)
+    ):
         return True
     faults = [entry.end for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS) if entry.time < burst.began]
+    until = min(burst.fault_began, burst.failed_at or burst.fault_began)
     since = max([burst.began - 1, *faults])
     for attempt in attempts_from_ledger([*run_data.history, *run_data.probes]):
         is_served = attempt.phase is ClientRequestState.OK and attempt.server in burst.servers
-        if is_served and since < attempt.invoked and attempt.ended < burst.fault_began:
+        if is_served and since < attempt.invoked and attempt.ended < until:
             return True
     return False
 

@@ -76,8 +76,9 @@ def test_a_load_that_servers_add_after_the_fault_is_no_excuse(servers: dict, slo
         pytest.param((0, 13), loaded_by({"dbserver-b": 0.8}, 1.0), Outcome.FAIL, id="for too short a time"),
         pytest.param((0, 25), loaded_by({"dbserver-b": 1.4}, 0.5), Outcome.FAIL, id="light load outside"),
         pytest.param((-5, 25), loaded_by({"dbserver-b": 0.8}), Outcome.UNKNOWN, id="since before the fault"),
-        pytest.param((2, 25), loaded_by({"dbserver-b": 0.8}, checking=True), Outcome.UNKNOWN, id="the lab's checks"),
-        pytest.param((2, 25), loaded_by({"dbserver-b": 1.7}, checking=True), Outcome.FAIL, id="a job beside them"),
+        pytest.param((4, 25), loaded_by({"dbserver-b": 0.8}, checking=True), Outcome.UNKNOWN, id="the lab's checks"),
+        pytest.param((4, 25), loaded_by({"dbserver-b": 1.7}, checking=True), Outcome.FAIL, id="a job beside them"),
+        pytest.param((0, 25), loaded_by({"dbserver-b": 0.8}, checking=True), Outcome.FAIL, id="from the fault on"),
     ],
 )
 def test_other_load_excuses_only_as_far_as_it_explains(period: tuple, state: dict, expected: Outcome) -> None:
