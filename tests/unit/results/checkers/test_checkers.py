@@ -25,6 +25,7 @@ from tests.unit.results.checkers.night_cases import NIGHT_CASES
 from tests.unit.results.checkers.own_run import OWN_CASES
 from tests.unit.results.checkers.sound_run import END, FAULT_AT, RUN, WHOLE_BACKUP, failed, limits, sound_run, visit
 from tests.unit.results.checkers.takings_cases import TAKINGS_CASES
+from tests.unit.results.checkers.test_commits import burst_at, with_bursts
 from tests.unit.results.checkers.test_reads import READ_CASES
 from tests.unit.results.checkers.test_standby_checkers import CASES as STANDBY_CASES
 from tests.unit.results.checkers.test_whole_state import STATE_CASES
@@ -264,6 +265,8 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("faults-proved", UNKNOWN, "its target had no server", fault(host="", proof={})),
     ("faults-proved", UNKNOWN, "an unproved loss", marks(lambda m: replace(m, kind=m.kind.replace("heal", "loss")))),
     ("faults-proved", Outcome.NOT_CHECKED, "work in a fault's place", fault(host="", role="", proof=None)),
+    ("lost-commits", FAIL, "the last is missing", lambda run: with_bursts(run, burst_at(missing=[9]))),
+    ("lost-commits", UNKNOWN, "not read", lambda run: with_bursts(run, burst_at(missing=None))),
     ("forgotten-faults", UNKNOWN, "nobody looked", without("sweep")),
     (
         "forgotten-faults",
