@@ -18,7 +18,6 @@ FRONTEND = "0"  # values of the column `type`
 SERVER = "2"
 IN_USE = ("OPEN", "FULL", "UP", "no check")  # how a status begins; "UP 1/2" has failed one check, and is still used
 STOPPED = ("DOWN", "DRAIN")  # the statuses of a program whose unit is stopped
-REPLICA_FRONTEND = "his"  # as in haproxy.cfg of the role app_server, for every site
 REPLICA_SOCKET = "/run/haproxy/admin.sock"
 READ_FIXED_PORT = "sed -n 2p /opt/his/own/health"  # of a site's application; empty if the lab chooses the ports
 # Prints only names, because the file may hold passwords.
@@ -57,7 +56,7 @@ def _check_replica(server: HealthCheckTarget, lab: Lab) -> Problems:
     ports = {f"ce/ce{number}": fixed_port or f"80{number}" for number in numbers}
     rows = _read_statistics(server, [REPLICA_SOCKET])
     is_stopped = application is not None and not server.in_primary_site  # a site's application needs its database
-    yield from _find_unused(rows, [f"{REPLICA_FRONTEND}/FRONTEND", *ports], is_stopped)
+    yield from _find_unused(rows, list(ports), is_stopped)
     for name, port in ports.items():
         address = rows.get(name, {}).get("addr")
         if address and not address.endswith(f":{port}"):
