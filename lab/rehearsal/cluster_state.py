@@ -84,8 +84,9 @@ def _list_reasons(status: Element, constraints: Element, why: str) -> Iterator[s
 
 
 def _list_constraints_on(resources: set[str], status: Element, constraints: Element) -> Iterator[str]:
+    online = {node.get("name") for node in status.findall("nodes/node[@online='true']")}
     for ban in status.iter("ban"):
-        if ban.get("resource") in resources:
+        if ban.get("resource") in resources and ban.get("node") in online:
             yield ban.attrib["id"]
     for constraint in constraints:
         if constraint.tag != "rsc_location" and resources & {constraint.get("rsc"), constraint.get("then")}:
