@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from itertools import chain
 from pathlib import Path
-from typing import Annotated, Any, cast
+from typing import Annotated, Any, Literal, cast
 
 from pydantic import AfterValidator, Field, StrictInt, ValidationInfo
 
@@ -32,6 +32,7 @@ from lab.verify.migrations import Migration
 from lab.verify.task_check import KERNEL, KERNEL_PACKAGE
 
 SITE = ANSIBLE / "site.yml"
+NO_WAY_BACK = _("the change has no way back")
 PACKAGE = re.compile(r"[a-z0-9][a-z0-9+.-]*[a-z0-9+](=[0-9][A-Za-z0-9.+~:-]*)?")
 
 
@@ -44,6 +45,7 @@ class PlannedProductionChange:
         release: The folder of a new application release. None if `variables` installs the release.
         back_playbook: The playbook that undoes `playbook`.
         back_sql: The SQL script that undoes `sql` and `migration`.
+        is_irreversible: Whether the file says `back: none`. No part of the change is then rolled back.
         migration: The Flyway or Liquibase migrations to run.
         programs: The folder of the new release, regardless of how the release is installed.
         packages: The Debian packages that the playbooks need: `name`, `name=version`, or the path of a .deb file.
@@ -67,6 +69,7 @@ class PlannedProductionChange:
     groups: Mapping[str, list[str]] = field(default_factory=dict)
     hosts: Mapping[str, str] = field(default_factory=dict)
     site_parts: tuple[str, ...] = ()
+    is_irreversible: bool = False
 
     @property
     def can_break_fallbacks(self) -> bool:
@@ -109,12 +112,14 @@ class PlannedProductionChange:
 
     @property
     def rollback_steps(self) -> list[str]:
-        """Descriptions of the steps that undo the change, followed by a warning for each missing rollback."""
+        """Descriptions of the steps that undo the change, or one line that says that there are none."""
+        if self.is_irreversible:
+            return [NO_WAY_BACK]
         steps = [_("Install the former release")] if self.programs or not self.description_lines else []
         steps += [_("Run {}").format("liquibase rollback-count")] if self.is_rolled_back_by_liquibase else []
         steps += [_("Run {}").format(path.name) for path in (self.back_sql, self.back_playbook) if path]
         steps += [_("On {}, restore {}").format(group, name) for group, name, _unused in self._variables_for_display]
-        return [*steps, *map(_("Its {} has no rollback").format, self.script_kinds_without_rollback)]
+        return steps
 
     @property
     def _variables_for_display(self) -> list[tuple[str, str, Any]]:
@@ -123,16 +128,6 @@ class PlannedProductionChange:
         return [
             (group, name, "…" if "password" in name else value) for group, name, value in settings if name not in hidden
         ]
-
-    @property
-    def script_kinds_without_rollback(self) -> list[str]:
-        """The kinds of script ("playbook", "sql", "migration") that the change runs but provides no rollback for."""
-        ways = {
-            "playbook": self.back_playbook,
-            "sql": self.back_sql,
-            "migration": self.back_sql or self.is_rolled_back_by_liquibase,
-        }
-        return [name for name, back in ways.items() if getattr(self, name) and not back]
 
 
 def _resolve_existing_path(name: Path, info: ValidationInfo) -> Path:
@@ -241,9 +236,23 @@ class ChangeFile(PlaybookAndSqlPaths):
     hosts: dict[str, str] = Field(
         {}, description="For each of production's hosts in the playbooks, the replica's server."
     )
-    back: PlaybookAndSqlPaths = Field(
-        default_factory=lambda: PlaybookAndSqlPaths.model_validate({}), description="What takes the change back."
+    back: PlaybookAndSqlPaths | Literal["none"] = Field(
+        default_factory=lambda: PlaybookAndSqlPaths.model_validate({}),
+        description="What takes the change back, or `none` if it has no way back.",
     )
+
+
+def _require_rollback_or_none(file: ChangeFile, where: str) -> None:
+    """Raise BadInput if a script has no rollback, unless the file says that the change has no way back."""
+    if file.back == "none":
+        return
+    is_flyway = file.migration and not file.migration.changelog  # Liquibase has its own rollback
+    needed = {"playbook": file.playbook, "sql": file.sql or is_flyway}
+    keys = [key for key, script in needed.items() if script]
+    if not all(getattr(file.back, key) for key in keys):
+        example = ", ".join(f"{key}: FILE" for key in keys)
+        todo = _("Write `back: {{{}}}`, or `back: none` if the change has no way back").format(example)
+        raise BadInput(_("A rollback is missing"), where=where, todo=todo)
 
 
 def _require_valid_names(file: ChangeFile, where: str) -> None:
@@ -279,6 +288,7 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
             todo=format_valid_choices_hint(["variables", "playbook", "sql", "migration", "release"]),
         )
     _require_valid_names(file, str(path))
+    _require_rollback_or_none(file, str(path))
     running = (site or read_site(None)).ansible_variables_for_release(file.release) if file.release else {}
     return PlannedProductionChange(
         title=mask_secrets(file.title or path.stem),
@@ -287,8 +297,9 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
         sql=file.sql,
         migration=_read_migration(file.migration) if file.migration else None,
         release=None if running else file.release,
-        back_playbook=file.back.playbook,
-        back_sql=file.back.sql,
+        back_playbook=None if file.back == "none" else file.back.playbook,
+        back_sql=None if file.back == "none" else file.back.sql,
+        is_irreversible=file.back == "none",
         programs=file.release,
         groups=file.groups,
         hosts=file.hosts,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -14,9 +14,10 @@ from lab.core.text import COLON, COMMA, SEMICOLON, _
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.judge import LEFT_OUT
 from lab.results.checkers.overload import MIN_ADDED_CORES
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change import NO_WAY_BACK, PlannedProductionChange
 from lab.verify.comparison import MIN_RUNS
 from lab.verify.fallbacks import FallbackComparison
+from lab.verify.foreign_keys import ForeignKey, find_keys_without_index
 from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
 from lab.verify.series import (
@@ -81,7 +82,8 @@ class ChangeVerificationReport:
         applied: The run during which the change was applied. `taken_back` is that of the rollback.
         compared: The runs of each rehearsal of `programme`. `latency` has those without a fault.
         fallbacks: The runs of each rehearsal of a fallback system.
-        objections: Problems found outside the runs, such as a foreign key without an index.
+        objections: Problems found outside the runs, such as a foreign key that loses its index.
+        new_keys_without_index: The names of such foreign keys. They are advice, and decide nothing.
         doubts: Problems found outside the runs that may not be the change's fault.
         engine_differences: Messages about differences between the stand-in and Oracle that the change touches.
         not_offered: Messages about the fallback systems that the site lacks.
@@ -106,6 +108,7 @@ class ChangeVerificationReport:
     fallbacks: list[FallbackComparison] = field(init=False)
     latency: LatencyComparison = field(default_factory=lambda: LatencyComparison(WITHOUT_FAULT))
     objections: list[str] = field(default_factory=list)
+    new_keys_without_index: list[str] = field(default_factory=list)
     doubts: list[str] = field(default_factory=list)
     unexercised: list[str] = field(default_factory=list)
     engine_differences: list[str] = field(default_factory=list)
@@ -136,6 +139,17 @@ class ChangeVerificationReport:
         for each in (self.latency, *self.compared):
             each.times_decide = not (self.outage_without_fault or is_spoiled(self.latency.before))
 
+    def compare_foreign_keys(self, before: Set[ForeignKey], after: Set[ForeignKey]) -> None:
+        """Object to each key that loses its index, and note the new keys that have none."""
+        lost, self.new_keys_without_index = find_keys_without_index(before, after)
+        self.objections += map(_("the foreign key {} loses its index: Oracle locks the whole table").format, lost)
+
+    @property
+    def advice(self) -> list[str]:
+        """Messages about what the change board should know, whatever the decision is."""
+        message = _("a new foreign key has no index, so Oracle locks its table when a parent row is deleted: {}")
+        return [message.format(COMMA.join(self.new_keys_without_index))] if self.new_keys_without_index else []
+
     @property
     def added_load(self) -> str:
         """A message if the machine had time to spare without the change, and the change uses much more, or else ""."""
@@ -153,17 +167,18 @@ class ChangeVerificationReport:
     @property
     def reasons(self) -> list[str]:
         """The messages that explain why the change is accepted, rejected or undecided, the most serious first."""
-        but = _("no problems found, but {}")
-        fine: str = but.format(self.unexercised[0]) if self.unexercised else _("no problems found")
+        no_way_back = [NO_WAY_BACK] if self.change.is_irreversible else []
+        caveats = [*self.advice, *self.unexercised]
+        fine: str = _("no problems found, but {}").format(caveats[0]) if caveats else _("no problems found")
         repairs, load = self._repairs, [self.added_load] if self.added_load else []
         if problems := self.reasons_to_reject_change or self.inconclusive_reasons:
-            return [*map(mask_secrets, problems + load)]
+            return [*map(mask_secrets, (SEMICOLON.join([problems[0], *no_way_back]), *problems[1:], *load))]
         slowdowns = load + [operation.slowdown for operation in self.latency.operations if operation.slowdown]
         slowdowns += [item.possible_slowdown for item in self.latency.operations if item.possible_slowdown][:1]
         first = SEMICOLON.join([*repairs[:1], *slowdowns[:1]]) or next(self._describe_failed_runs(), fine)
         one_sided = _("`{}` was not compared, because the workload has it on only one side")
         remarks = [*repairs[1:], *slowdowns[1:], *map(one_sided.format, self.latency.added_or_removed_operations)]
-        return [*map(mask_secrets, (first, *remarks))]
+        return [*map(mask_secrets, (SEMICOLON.join([*no_way_back, first]), *remarks))]
 
     @property
     def untested_parts(self) -> list[str]:
@@ -201,11 +216,12 @@ class ChangeVerificationReport:
     def skipped_steps(self) -> list[str]:
         """The names of the planned steps and rehearsals that were not run. A GO has none."""
         has_steps = bool(self.applied or (self.change.description_lines and not self.change.is_site_version))
+        has_rollback = has_steps and not self.change.is_irreversible
         was_run = {
             **{step.name: step.after for step in self.fallbacks},
             APPLYING: not has_steps or (self.applied and self.applied.has_begun),
             **{step.name: step.before and step.after for step in (self.latency, *self.compared)},
-            ROLLING_BACK: not has_steps or (self.taken_back and self.taken_back.has_begun),
+            ROLLING_BACK: not has_rollback or (self.taken_back and self.taken_back.has_begun),
         }
         return [name for name, done in was_run.items() if not done]
 
@@ -264,7 +280,7 @@ class ChangeVerificationReport:
             "engine": self.settings.engine,
             "decision": self.decision,
             "reasons": self.reasons,
-            "remarks": self.unrelated_failure_notes,
+            "remarks": [*self.advice, *self.unrelated_failure_notes],
             "unexercised": self.untested_parts,
             "variables": {group: dict(values) for group, values in self.settings.variables.items()},
             "compared": [
@@ -307,8 +323,6 @@ class ChangeVerificationReport:
 
     def _list_objections(self) -> Iterator[str]:
         yield from self.objections
-        no_rollback = _("the change's {0} has no rollback: add `back: {{{0}: …}}`")
-        yield from map(no_rollback.format, self.change.script_kinds_without_rollback)
         for name, how in list(self.left.items())[:MAX_LEFTOVERS_SHOWN]:
             yield _("rolling it back leaves {} ({})").format(name, how)
         if len(self.left) > MAX_LEFTOVERS_SHOWN:

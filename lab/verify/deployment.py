@@ -126,8 +126,8 @@ def roll_back(
 ) -> list[str]:
     """Undo a change in reverse order: release, migrations, SQL, playbook, then Ansible variables.
 
-    `original_variables` holds the original variables. An SQL script or playbook without a rollback script is not
-    undone. Return a message for the plays and tasks that ran on no server. Raise StepFailed if a step fails.
+    `original_variables` holds the original variables.
+    Return a message for the plays and tasks that ran on no server. Raise StepFailed if a step fails.
     """
     if change.release:
         _install_release(lab, PROJECT)

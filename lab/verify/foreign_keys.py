@@ -7,41 +7,69 @@ Oracle then locks the whole child table whenever a parent row is deleted or its 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Set
+from dataclasses import dataclass
 
-from lab.core.text import _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.provision import Lab
 
-KEYS = """SELECT c.table_name || '.' || c.constraint_name, k.position, c.table_name, k.column_name
+KEYS = """SELECT c.constraint_name, k.position, c.table_name, k.column_name
           FROM user_constraints c JOIN user_cons_columns k ON k.constraint_name = c.constraint_name
           WHERE c.constraint_type = 'R'"""
 INDEXES = "SELECT index_name, column_position, table_name, column_name FROM user_ind_columns"
 Row = tuple[str, int, str, str]  # key or index name, position, table, column
-UNINDEXED_KEY = _("the foreign key {} has no index: Oracle locks the whole table")
+GENERATED_NAME = "SYS_C"  # two builds may give such a name to different keys
 
 
-def query_unindexed_foreign_keys(lab: Lab) -> set[str]:
-    """Return the foreign keys without an index, as `TABLE.CONSTRAINT`. Raises LabError, oracledb.Error."""
+@dataclass(frozen=True, order=True)
+class ForeignKey:
+    """A foreign key of `table`, and whether an index supports it."""
+
+    table: str
+    name: str
+    columns: tuple[str, ...]
+    has_index: bool
+
+    def __str__(self) -> str:
+        return f"{self.table}.{self.name} ({', '.join(self.columns)})"
+
+    def is_same_as(self, other: ForeignKey) -> bool:
+        """Tell whether both are one key, although a change has renamed it, its table or its columns."""
+        has_same_name = self.name == other.name and not self.name.startswith(GENERATED_NAME)
+        return has_same_name or (self.table == other.table and set(self.columns) == set(other.columns))
+
+
+def query_foreign_keys(lab: Lab) -> set[ForeignKey]:
+    """Return the foreign keys of the hospital's schema. Raises LabError, oracledb.Error."""
     with connect_as_schema_owner(lab) as connection, connection.cursor() as cursor:
         keys: list[Row] = cursor.execute(KEYS).fetchall()
         indexes: list[Row] = cursor.execute(INDEXES).fetchall()
-    return find_keys_without_index(keys, indexes)
+    return match_keys_with_indexes(keys, indexes)
 
 
-def find_keys_without_index(key_columns: Iterable[Row], index_columns: Iterable[Row]) -> set[str]:
-    """Return the names of the foreign keys that have no supporting index.
+def match_keys_with_indexes(key_columns: Iterable[Row], index_columns: Iterable[Row]) -> set[ForeignKey]:
+    """Return the foreign keys. An index supports a key if its leading columns are the key's columns, in any order."""
+    indexes = _group_columns_by_key_or_index(index_columns).values()
+    keys = set()
+    for name, (table, columns) in _group_columns_by_key_or_index(key_columns).items():
+        leading = [set(indexed[: len(columns)]) for other, indexed in indexes if other == table]
+        keys.add(ForeignKey(table, name, tuple(columns), set(columns) in leading))
+    return keys
 
-    An index supports a key if its leading columns are the key's columns, in any order.
-    """
-    indexed = [(table, columns) for table, columns in _group_columns_by_key_or_index(index_columns).values()]
-    return {
-        name
-        for name, (table, columns) in _group_columns_by_key_or_index(key_columns).items()
-        if not any(
-            table == other and set(columns) == set(index_columns[: len(columns)]) for other, index_columns in indexed
-        )
-    }
+
+def find_keys_without_index(before: Set[ForeignKey], after: Set[ForeignKey]) -> tuple[list[str], list[str]]:
+    """Name the keys that a change leaves without an index, as (those that had one, those that are new)."""
+    lost = []
+    new = []
+    for key in sorted(after):
+        if key.has_index:
+            continue
+        earlier = [old for old in before if old.is_same_as(key)]
+        if not earlier:
+            new.append(str(key))
+        elif any(old.has_index for old in earlier):
+            lost.append(str(key))
+    return lost, new
 
 
 def _group_columns_by_key_or_index(rows: Iterable[Row]) -> dict[str, tuple[str, list[str]]]:

@@ -11,7 +11,7 @@ from lab.replica.site.export_reader import PASSED_OVER, ExportedStatement, forma
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut, SchemaLoad, list_titles
 from lab.verify.decision import COLUMN_TOO_NARROW_ERRORS, ChangeVerificationReport
-from lab.verify.foreign_keys import UNINDEXED_KEY
+from lab.verify.foreign_keys import ForeignKey
 from lab.verify.hidden_effects import Names, find_hidden_effects, read_names
 
 MAX_ERRORS_SHOWN = 10
@@ -25,13 +25,13 @@ class LoadedSchema:
     statements: Sequence[ExportedStatement]
     load: SchemaLoad
     names: Names
-    unindexed_keys: Set[str]
+    foreign_keys: Set[ForeignKey]
 
 
-def read_loaded_schema(database: HospitalDatabase, unindexed_keys: Set[str] = frozenset()) -> LoadedSchema:
+def read_loaded_schema(database: HospitalDatabase, foreign_keys: Set[ForeignKey] = frozenset()) -> LoadedSchema:
     """Read how the schema was loaded. Raises StepFailed."""
     return LoadedSchema(
-        database.site.schema_statements, database.read_schema_load(), read_names(database), unindexed_keys
+        database.site.schema_statements, database.read_schema_load(), read_names(database), foreign_keys
     )
 
 
@@ -47,7 +47,7 @@ def refuse_if_change_needs_left_out(report: ChangeVerificationReport, database: 
 def refuse_what_does_not_load(report: ChangeVerificationReport, old: LoadedSchema, new: LoadedSchema) -> None:
     """Refuse a site's new version if the engine rejected a statement, or left an object invalid, only there."""
     _note_gaps(report, new.load)
-    report.objections += map(UNINDEXED_KEY.format, sorted(new.unindexed_keys - old.unindexed_keys))
+    report.compare_foreign_keys(old.foreign_keys, new.foreign_keys)
     old_sql = {statement.sql for statement in old.statements}
     added = [statement for statement in new.statements if statement.sql not in old_sql]
     never_run = [(item, PASSED_OVER.format(item.reason_not_to_run)) for item in added if item.reason_not_to_run]

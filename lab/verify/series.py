@@ -25,6 +25,7 @@ WITHOUT_CHANGE, WITH_CHANGE = _("the replica without the change"), _("the replic
 ALSO_WITHOUT_CHANGE = _("{}; this happens without the change")
 FAILED_RUNS = _("{} did not pass {} of {} runs: {}")
 OVERLOADED = _("the machine was overloaded or too slow")
+LONGER_OUTAGE = _("the outage is longer: {:.1f} s before, {:.1f} s after")
 CAUSE_AND_PLACE = _("{} [{}]")
 CERTAIN = (FailureKind.DATA, FailureKind.STATE, FailureKind.TIME)
 
@@ -96,8 +97,7 @@ class StepComparison:
     def reason_to_reject(self) -> str:
         """The harm that the change does in this step, or ""."""
         is_slower = self.times_decide and self.may_be_timed and self.outages.conclusion is SpeedComparisonOutcome.SLOWER
-        longer = _("the outage is longer: {:.1f} s before, {:.1f} s after")
-        return self.breakage or self.missed_limit or (longer.format(*self.medians_s) if is_slower else "")
+        return self.breakage or self.missed_limit or (LONGER_OUTAGE.format(*self.medians_s) if is_slower else "")
 
     @property
     def looks_harmful(self) -> bool:

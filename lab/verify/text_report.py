@@ -55,9 +55,8 @@ def format_report_for_terminal(report: ChangeVerificationReport) -> Iterator[str
         yield from _format_table(head, list(rows))
     yield ""
     yield from (local(COLON.join((NOT_TRIED, text))) for text in _list_untested_items(report))
-    yield from (
-        local(COLON.join((NOTE, text))) for text in (*report.unrelated_failure_notes, _describe_test_conditions(report))
-    )
+    notes = (*report.advice, *report.unrelated_failure_notes, _describe_test_conditions(report))
+    yield from (local(COLON.join((NOTE, text))) for text in notes)
 
 
 def write_decision_html(report: ChangeVerificationReport, hospital_name: str) -> Path:

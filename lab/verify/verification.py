@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import suppress
+from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from functools import partial
@@ -16,7 +16,7 @@ from pathlib import Path
 import oracledb
 
 from lab.core.errors import StepFailed, TimedOut
-from lab.core.privacy import mask_data_in_error
+from lab.core.privacy import mask_data_in_error, mask_secrets
 from lab.core.settings import LabSettings
 from lab.core.text import COLON, Say, Text, _
 from lab.rehearsal.control import read_control_result
@@ -48,7 +48,7 @@ from lab.verify.deployment import (
     roll_back,
 )
 from lab.verify.engine_differences import describe_engine_differences
-from lab.verify.foreign_keys import UNINDEXED_KEY, query_unindexed_foreign_keys
+from lab.verify.foreign_keys import query_foreign_keys
 from lab.verify.leftovers import (
     DATABASE_SETTINGS,
     GONE,
@@ -68,7 +68,15 @@ from lab.verify.reboots import ServerStateTracker
 from lab.verify.schema_versions import (
     refuse_if_change_needs_left_out,
 )
-from lab.verify.series import ALSO_WITHOUT_CHANGE, CAUSE_AND_PLACE, OVERLOADED, SERIES_NAMES, Series, StepComparison
+from lab.verify.series import (
+    ALSO_WITHOUT_CHANGE,
+    CAUSE_AND_PLACE,
+    LONGER_OUTAGE,
+    OVERLOADED,
+    SERIES_NAMES,
+    Series,
+    StepComparison,
+)
 from lab.verify.sides import (
     ComparedReplica,
     LocallyBuiltReplica,
@@ -121,24 +129,37 @@ def try_fallbacks(report: ChangeVerificationReport, replica: LocallyBuiltReplica
     """
     say(_("== the fallback systems come first, with the change"))
     replica.runs = report.folder / "after"
-    keys = query_unindexed_foreign_keys(replica.lab)
+    keys = query_foreign_keys(replica.lab)
     error = _run_and_return_error_message(partial(_apply_without_measuring, report.change, replica, say))
     if any(code in error for code in COLUMN_TOO_NARROW_ERRORS):
         report.refused = error
     elif error:
         say(error)  # `ChangeTrial` finds out what harm that does
-    elif unindexed := query_unindexed_foreign_keys(replica.lab) - keys:
-        report.objections += map(UNINDEXED_KEY.format, sorted(unindexed))
     else:
-        measure_fallbacks(report, replica, "after", say)
+        report.compare_foreign_keys(keys, query_foreign_keys(replica.lab))
+        if not report.must_stop:
+            measure_fallbacks(report, replica, "after", say)
     if any(step.is_broken_with_change for step in report.fallbacks):
-        replica.workload.close()
-        settings = report.settings.settings_for_second_lab("before" if keep else "after")
-        with temporary_replica(settings, report.folder / "again", say) as unchanged:
+        with _replica_without_change(report, replica, keep=keep) as unchanged:
             measure_fallbacks(report, unchanged, "again", say)
     if not report.must_stop:
         replica.runs = report.folder / "before"
         replica.build()
+
+
+def _replica_without_change(
+    report: ChangeVerificationReport, changed: LocallyBuiltReplica, *, keep: bool
+) -> AbstractContextManager[LocallyBuiltReplica]:
+    """Provide a new replica as a control. It replaces the changed one, unless that is to be kept."""
+    changed.workload.close()
+    settings = report.settings.settings_for_second_lab("before" if keep else "after")
+    return temporary_replica(settings, report.folder / "again", changed.say)
+
+
+def _announce_harm(harm: str, step: str, say: Say) -> None:
+    """Show a harm at once, because its control takes minutes. A warning stays on the screen."""
+    message = _("{}; trying that without the change").format(CAUSE_AND_PLACE.format(harm, step))
+    say(_("warning: {}").format(mask_secrets(message)))
 
 
 def _apply_without_measuring(change: PlannedProductionChange, replica: LocallyBuiltReplica, say: Say) -> None:
@@ -170,6 +191,8 @@ def measure_response_times(
         report.add_run(report.latency, series, measure(run))
     if series == "before" and report.outage_without_fault and not report.must_stop:
         say(_("warning: {}").format(ONLY_A_REPAIR.format(report.outage_without_fault)))
+    if series == "after" and report.latency.reason_to_reject and not report.must_stop:
+        _announce_harm(report.latency.reason_to_reject, report.latency.name, say)
 
 
 def measure_rehearsals(report: ChangeVerificationReport, replica: ComparedReplica, series: Series, say: Say) -> None:
@@ -180,6 +203,8 @@ def measure_rehearsals(report: ChangeVerificationReport, replica: ComparedReplic
         for seed in _count_needed_runs(report, step, series, say):
             run = partial(replica.rehearse, reduce_scenario_load_for_comparison(rehearsal, seed))
             report.add_run(step, series, measure(run))
+        if series == "after" and step.looks_harmful and not report.must_stop:
+            _announce_harm(step.reason_to_reject or LONGER_OUTAGE.format(*step.medians_s), step.name, say)
         if step.reason_to_reject or (series == "after" and step.looks_harmful):
             return
 
@@ -190,6 +215,8 @@ def measure_fallbacks(report: ChangeVerificationReport, replica: ComparedReplica
         for _number in _count_needed_runs(report, step, series, say):
             report.add_run(step, series, measure(partial(replica.rehearse, rehearsal)))
         if step.is_broken_with_change:  # it may have left the replica unfit for the next one
+            if series == "after":
+                _announce_harm(step.doubt, step.name, say)
             return
 
 
@@ -246,18 +273,30 @@ class ChangeTrial:
         if not self._measure_baseline():
             return
         self._apply()
-        after, again = partial(self._measure, "after"), partial(self._measure, "again")
-        for step in (self._reboot, after, self._roll_back, self._find_leftovers, again):
+        steps: list[Callable[[], None]] = [self._reboot, partial(self._measure, self.replica, "after")]
+        if self.report.change.is_irreversible:
+            steps.append(self._measure_new_replica)
+        else:
+            steps += [self._roll_back, self._find_leftovers, partial(self._measure, self.replica, "again")]
+        for step in steps:
             try:
                 if not self.report.must_stop:
                     step()
             except (StepFailed, TimedOut) as error:  # what was found so far still gets its answer
                 self.report.doubts.append(mask_data_in_error(error.format_one_line()))
 
-    def _measure(self, series: Series) -> None:
-        self.replica.runs = self.report.folder / series
-        measure_response_times(self.report, self.replica, series, self.say)
-        measure_rehearsals(self.report, self.replica, series, self.say)
+    def _measure(self, replica: LocallyBuiltReplica, series: Series) -> None:
+        replica.runs = self.report.folder / series
+        measure_response_times(self.report, replica, series, self.say)
+        measure_rehearsals(self.report, replica, series, self.say)
+
+    def _measure_new_replica(self) -> None:
+        """Measure the third series of a change that has no way back, unless it cannot alter the answer."""
+        report = self.report
+        steps = (report.latency, *report.compared)
+        if any(step.needs_run("again", report.programme.max_repetitions) for step in steps):
+            with _replica_without_change(report, self.replica, keep=self.keep) as unchanged:
+                self._measure(unchanged, "again")
 
     def _measure_baseline(self) -> bool:
         """Measure the unchanged replica, and learn what its workload alters. Return whether the trial can go on."""
@@ -285,7 +324,7 @@ class ChangeTrial:
         offer_packages_of_change(lab, report.change, self.say)
         self._tracker, self._original = ServerStateTracker(lab), snapshot_replica(lab, {})
         self.replica.is_unchanged, self.replica.runs = False, report.folder / "after"
-        keys, down = query_unindexed_foreign_keys(lab), list[str]()
+        keys, down = query_foreign_keys(lab), list[str]()
 
         def apply(variables: Mapping[str, str]) -> None:
             """Look for servers that did not come back now, because the end of the run repairs them."""
@@ -299,7 +338,7 @@ class ChangeTrial:
         report.applied, report.refused = self._modify_under_load(APPLYING, apply)
         report.servers_left_down += self._excuse_if_machine_is_busy(down, APPLYING)
         if not report.must_stop:
-            report.objections += map(UNINDEXED_KEY.format, sorted(query_unindexed_foreign_keys(lab) - keys))
+            report.compare_foreign_keys(keys, query_foreign_keys(lab))
             now = snapshot_replica(lab, {})
             changed = self._compare_with_original(now)
             self._changed_at_once = set(changed)
@@ -318,13 +357,12 @@ class ChangeTrial:
         step, problems = self._reboot_after(APPLYING, touched | tracker.awaiting_boot)
         if not problems:
             return
-        self.say(_("{}; trying that without the change").format(problems[0]))
-        settings = report.settings.settings_for_second_lab("before" if self.keep else "after")
-        with temporary_replica(settings, report.folder, self.say) as unchanged:
+        _announce_harm(problems[0], step, self.say)
+        with _replica_without_change(report, self.replica, keep=self.keep) as unchanged:
             usual = ServerStateTracker(unchanged.lab).reboot_in_rounds(set(tracker.rebooted), self.say)[1]
         is_busy = is_machine_busy(self.replica.settings.name)
         for problem in problems:
-            if problem.replace(self.replica.settings.name, settings.name) in usual:
+            if problem.replace(self.replica.settings.name, unchanged.settings.name) in usual:
                 report.doubts.append(CAUSE_AND_PLACE.format(ALSO_WITHOUT_CHANGE.format(problem), step))
             elif is_busy:
                 report.doubts.append(CAUSE_AND_PLACE.format(COLON.join((OVERLOADED, problem)), step))

@@ -18,7 +18,7 @@ from lab.verify.change import PlannedProductionChange
 from lab.verify.checkouts import ComparedGitCheckout
 from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.engine_differences import describe_engine_differences
-from lab.verify.foreign_keys import query_unindexed_foreign_keys
+from lab.verify.foreign_keys import query_foreign_keys
 from lab.verify.git import temporary_checkout
 from lab.verify.measurement import ORACLE_ERROR
 from lab.verify.schema_versions import (
@@ -105,9 +105,7 @@ def _compare_versions(
                 load_share = 1.0
             version.load_share = load_share
             if settings.site:
-                schemas[series] = read_loaded_schema(
-                    Lab(settings).hospital, query_unindexed_foreign_keys(Lab(settings))
-                )
+                schemas[series] = read_loaded_schema(Lab(settings).hospital, query_foreign_keys(Lab(settings)))
             if settings.site and is_new:
                 refuse_what_does_not_load(report, schemas["before"], schemas["after"])
             _measure_version(report, version, series, say)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import sys
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -209,8 +210,11 @@ class Verifier:
         figures = json.dumps(report.as_dict(), indent=1)
         page = write_decision_html(report, site.title)
         write_atomically(page.with_suffix(".json"), figures + "\n")
-        last = local(_("{}  for the change board: {}").format(report.decision, page))
-        click.echo(figures if self.options.json else wrap_prose("\n".join([*format_report_for_terminal(report), last])))
+        lines = list(format_report_for_terminal(report))
+        if sys.stdout.isatty():  # the tables and notes may push the first line off the screen
+            lines += ["", lines[0]]
+        lines.append(local(_("{}  for the change board: {}").format(report.decision, page)))
+        click.echo(figures if self.options.json else wrap_prose("\n".join(lines)))
         return (
             0 if report.decision == GO else 1 if report.decision == NO_GO else 2 if report.refused else self.undecided
         )

@@ -52,7 +52,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     monkeypatch.setattr(verification, "snapshot_replica", lambda *others: ReplicaSnapshot({}, {}))
     monkeypatch.setattr(verification, "read_schema", lambda lab: {})
     monkeypatch.setattr("lab.results.run_data.RunData.cpu_pressure", 0.3)
-    monkeypatch.setattr(verification, "query_unindexed_foreign_keys", lambda lab: set())
+    monkeypatch.setattr(verification, "query_foreign_keys", lambda lab: set())
     (tmp_path / "it.sql").write_text("COMMIT;")
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: {sql: it.sql}}")
     without_fault = stored(tmp_path / "served", 0.03)
