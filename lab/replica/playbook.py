@@ -148,12 +148,14 @@ class PlannedTask:
     """A task that a playbook may run. `place` has its file, line and name; known variables are filled in.
 
     `host` is where it runs, after `delegate_to`. It is empty or a template if that is known only when it runs.
+    `is_optional` means that it has a condition, or that its failure may be tolerated.
     """
 
     module: str
     arguments: Mapping[str, Any]
     place: str
     host: str = ""
+    is_optional: bool = False
 
 
 def list_tasks_and_find_problem(path: Path, inventory: Path) -> tuple[list[PlannedTask], list[str], str]:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import re
+import shlex
 from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
 import oracledb
 
@@ -13,12 +16,11 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import SEMICOLON, Say, _
-from lab.core.topology import Topology, read_topology
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.engine import connect
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import pack_code_for_ansible_role
-from lab.replica.playbook import Event, PlannedTask, list_tasks_and_find_problem
+from lab.replica.playbook import Event, PlannedTask
 from lab.replica.provision import Lab
 from lab.replica.site.operation import read_sql_statements
 from lab.replica.statements import format_sql_error_location, require_nothing_newly_invalid, run_sql_file_and_commit
@@ -26,8 +28,9 @@ from lab.verify.change import SITE, PlannedProductionChange
 from lab.verify.hidden_effects import find_hidden_effects, read_names
 from lab.verify.inventory import temporary_inventory
 from lab.verify.migrations import apply_migration, roll_back_last_liquibase_update
-from lab.verify.packages import fetch_package_repository, list_packages, offer_repository_to_servers
-from lab.verify.task_check import require_packages_available, require_tasks_can_work
+from lab.verify.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
+from lab.verify.playbook_check import PackageReader, require_playbooks_can_work
+from lab.verify.task_check import MISSING_PROGRAM
 from lab.verify.tool_container import ensure_java_image
 from standin.api import mistake
 
@@ -39,13 +42,11 @@ GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 def check_change_and_fetch_packages(change: PlannedProductionChange, settings: LabSettings, say: Say) -> None:
     """Check that a change can be made, as far as that is possible without a replica, and download its packages.
 
-    Raise StepFailed for the first problem.
+    Raise StepFailed if it cannot.
     """
-    if tasks := require_valid_sql_and_playbooks(change, settings):
-        archive = fetch_package_repository(change.packages, say)
-        application = settings.variables.get("appservers", {}).get("app_server_own", {})
-        installed = [*list_packages(archive, installed=True), *application.get("packages", ())]
-        require_packages_available(tasks, list_packages(archive), installed)
+    require_valid_sql_and_playbooks(
+        change, settings, lambda: read_package_lists(fetch_package_repository(change.packages, say))
+    )
     if change.migration:
         ensure_java_image(connect(say), say)
 
@@ -59,35 +60,19 @@ def offer_packages_of_change(lab: Lab, change: PlannedProductionChange, say: Say
         offer_repository_to_servers(lab, fetch_package_repository(change.packages, say))
 
 
-def require_valid_sql_and_playbooks(change: PlannedProductionChange, settings: LabSettings) -> list[PlannedTask]:
+def require_valid_sql_and_playbooks(
+    change: PlannedProductionChange, settings: LabSettings, read_packages: PackageReader | None = None
+) -> list[PlannedTask]:
     """Check the change's SQL scripts and Ansible playbooks for errors, without running them.
 
     The rollback scripts are checked too. SQL is checked only if the database engine supports this.
-    Return the playbooks' tasks. Raise StepFailed for the first error.
+    Return the playbooks' tasks. Raise StepFailed for the first error in SQL, or as `require_playbooks_can_work` does.
     """
     for script in filter(None, (change.sql, change.back_sql) if CAPABILITIES[settings.engine].own_grammar else ()):
         for statement in read_sql_statements(script):
             if error := mistake(statement):
                 raise StepFailed(error.text, where=format_sql_error_location(script, statement))
-    all_tasks, topology = [], read_topology(settings)
-    for playbook in filter(None, (change.playbook, change.back_playbook)):
-        with temporary_inventory(topology, change) as inventory:
-            tasks, unmatched, problem = list_tasks_and_find_problem(playbook, inventory)
-        if not problem or any("win_" in task.module for task in tasks):  # the guard refuses some with a vaguer reason
-            require_tasks_can_work(tasks)
-        if problem:
-            raise StepFailed(problem, where=playbook.name)
-        if unmatched:
-            raise _make_unmatched_hosts_error(unmatched, playbook, topology)
-        all_tasks += tasks
-    return all_tasks
-
-
-def _make_unmatched_hosts_error(patterns: list[str], playbook: Path, topology: Topology) -> StepFailed:
-    groups = ", ".join(dict.fromkeys(host.groups[0] for host in topology.hosts_without_cold_spares))
-    what = _("`hosts: {}` matches no running server").format(", ".join(dict.fromkeys(patterns)))
-    todo = _("The replica's groups are {}. Map production's names with `groups` or `hosts` in the change's file")
-    return StepFailed(what, where=playbook.name, todo=todo.format(groups))
+    return require_playbooks_can_work(change, settings, read_packages)
 
 
 def apply_change_to_replica(
@@ -157,8 +142,16 @@ def ansible_task_error_message(event: Event) -> str:
         if error and (failed or "failed_when_result" not in result):
             return error[0]
         if failed and (result is task_result or result.get("failed")):
-            return str(result.get("stderr") or result.get("msg") or result).strip().splitlines()[-1]
+            return _describe_failed_result(result)
     return ""
+
+
+def _describe_failed_result(result: Mapping[str, Any]) -> str:
+    command = result.get("cmd")
+    # If it cannot start the program, Ansible gives the error's number as `rc`, and no name.
+    if command and result.get("rc") == errno.ENOENT and str(result.get("msg")).startswith("Error executing command"):
+        return MISSING_PROGRAM.format(shlex.split(command)[0] if isinstance(command, str) else command[0])
+    return str(result.get("stderr") or result.get("msg") or result).strip().splitlines()[-1]
 
 
 def usual_ansible_settings(playbook: Path) -> dict[str, str]:

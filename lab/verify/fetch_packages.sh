@@ -7,6 +7,7 @@ shopt -s nullglob
 repository=/var/cache/lab-packages
 mkdir -p "$repository/partial" /tmp/sources
 cd "$repository"
+: >Newer # the offered packages that would upgrade an installed one
 
 write_index() {
   for file in *.deb; do
@@ -43,6 +44,9 @@ if [ $# -gt 0 ]; then
   # A rollback needs the versions that are installed now. The mirror may no longer have them.
   for file in *.deb; do
     installed=$(dpkg-query --show --showformat '${Version}' "${file%%_*}" 2>/dev/null) || continue
+    if dpkg --compare-versions "$(dpkg-deb --field "$file" Version)" gt-nl "$installed"; then
+      { dpkg-deb --field "$file" Package Version; echo; } >>Newer
+    fi
     [ -z "$installed" ] || apt_get download "${file%%_*}=$installed" >/dev/null 2>&1 || true
   done
   for file in *%*.deb; do mv "$file" "${file//%/_}"; done

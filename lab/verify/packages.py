@@ -27,6 +27,7 @@ from lab.replica.images.apt import SUITE, temporary_apt_config
 from lab.replica.images.base import ensure_base_image, run_in_temp_container
 from lab.replica.images.content import hash_values
 from lab.replica.provision import Lab, convert_docker_errors
+from lab.verify.task_check import PackageLists
 
 FETCH_SCRIPT = Path(__file__).with_name("fetch_packages.sh")
 REPOSITORY = Path("/var/cache/lab-packages")  # on the servers
@@ -83,13 +84,14 @@ def _download_repository(
     archive.with_suffix(".partial").replace(archive)
 
 
-def list_packages(archive: Path, *, installed: bool = False) -> set[str]:
-    """Return each package of a repository as `name` and as `name=version`, and the virtual packages that they provide.
+def read_package_lists(archive: Path) -> PackageLists:
+    """Read what the repository in an archive of `fetch_package_repository` offers, and what the servers have."""
+    return PackageLists(*(_list_packages(archive, index) for index in ("Packages", "Installed", "Newer")))
 
-    If `installed` is true, return the packages that every server already has instead.
-    """
+
+def _list_packages(archive: Path, index_name: str) -> set[str]:
     with tarfile.open(archive) as tar:
-        index = tar.extractfile(f"{REPOSITORY.name}/{'Installed' if installed else 'Packages'}")
+        index = tar.extractfile(f"{REPOSITORY.name}/{index_name}")
         assert index is not None
         paragraphs = index.read().decode(errors="replace").split("\n\n")
     names = set[str]()

@@ -14,7 +14,8 @@ from lab.replica.images.builder import temporary_booted_container
 from lab.replica.playbook import run_playbook
 from lab.replica.provision import Lab
 from lab.verify.deployment import usual_ansible_settings
-from lab.verify.packages import copy_repository_into_container, fetch_package_repository, list_packages
+from lab.verify.packages import copy_repository_into_container, fetch_package_repository, read_package_lists
+from lab.verify.task_check import MISSING_PROGRAMS
 from tests.conftest import say
 
 pytestmark = [pytest.mark.thorough, pytest.mark.timeout(1200)]
@@ -33,21 +34,22 @@ PLAYBOOK = """
 """
 
 
-def build_package(folder: Path, version: int, depends: str = "jq") -> Path:
+def build_package(folder: Path, version: int, depends: str = "jq", name: str = "agent") -> Path:
     """Build a package whose script notes each installation in the repository's folder."""
     (control := folder / str(version) / "DEBIAN").mkdir(parents=True, mode=0o755)
-    fields = f"Package: agent\nVersion: 1:{version}\nDepends: {depends}\n"
+    fields = f"Package: {name}\nVersion: 1:{version}\nDepends: {depends}\n"
     (control / "control").write_text(fields + "Architecture: all\nMaintainer: IT\nDescription: a test\n")
     (control / "preinst").write_text(f"#!/bin/sh\nprintf {version} >>/var/cache/lab-packages/ran\n")
     (control / "preinst").chmod(0o755)
-    subprocess.run(["dpkg-deb", "--build", control.parent, file := folder / f"agent-{version}.deb"], check=True)
+    subprocess.run(["dpkg-deb", "--build", control.parent, file := folder / f"{name}-{version}.deb"], check=True)
     return file
 
 
 def test_packages_are_cached_and_their_scripts_run_only_on_the_server(tmp_path: Path) -> None:
     packages = ("tree", "less", build_package(tmp_path, 1), build_package(tmp_path, 2))
     archive, lab = fetch_package_repository(packages, say), Lab(make_settings("packages"))
-    assert {"libjq1", "agent=1:1", "agent=1:2"} <= list_packages(archive) - list_packages(archive, installed=True)
+    lists = read_package_lists(archive)
+    assert {"libjq1", "agent=1:1", "agent=1:2"} <= lists.offered - lists.installed
     assert archive.stat().st_mtime == fetch_package_repository(packages, say).stat().st_mtime
     lab.prepare_image_store()
     (playbook := tmp_path / "install.yml").write_text(PLAYBOOK)
@@ -60,6 +62,17 @@ def test_packages_are_cached_and_their_scripts_run_only_on_the_server(tmp_path: 
         run_playbook(lab, playbook, inventory=inventory, environment=usual_ansible_settings(playbook))
         assert server.exec_run("cat /var/cache/lab-packages/ran").output == b"121"
         assert set(server.exec_run("dpkg-query --show").output.split()[::2]) == set(installed.split()[::2])
+
+
+def test_only_a_higher_version_of_an_installed_package_is_newer(tmp_path: Path) -> None:
+    higher = build_package(tmp_path, 1, name="less")
+    lower = build_package(tmp_path, 2, name="vim-tiny")  # Debian's has the epoch 2
+    lists = read_package_lists(fetch_package_repository([higher, lower], say))
+    assert lists.newer == {"less", "less=1:1"}
+
+
+def test_the_base_image_lacks_the_packages_that_the_first_check_calls_missing() -> None:
+    assert read_package_lists(fetch_package_repository((), say)).installed.isdisjoint(MISSING_PROGRAMS.values())
 
 
 def test_an_old_archive_is_replaced() -> None:

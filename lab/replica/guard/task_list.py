@@ -133,7 +133,13 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
                 arguments = self._fill_in(task.args, known | item)
                 place = f"{Path(task.get_path()).name}: {task.get_name()}"
                 host = self._fill_in(task.delegate_to, known | item) or (self._host and self._host.name)
-                yield {"module": module, "arguments": arguments, "place": place, "host": str(host or "")}
+                yield {
+                    "module": module,
+                    "arguments": arguments,
+                    "place": place,
+                    "host": str(host or ""),
+                    "is_optional": _is_optional(task),
+                }
                 for name in _as_list(self._fill_in(task.notify, known | item)):
                     self._notified += [TEMPLATE.sub("*", str(part)) for part in _as_list(name)]
                 included = []
@@ -188,6 +194,15 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
         with suppress(AnsibleError):
             return not Templar(self._loader, variables).evaluate_conditional(condition)
         return False
+
+
+def _is_optional(task: Any) -> bool:
+    parent = task._parent
+    while parent is not None:
+        if isinstance(parent, Block) and parent.rescue:
+            return True
+        parent = parent._parent
+    return bool(task.when or task.ignore_errors or task.failed_when)
 
 
 def _as_list(value: Any) -> list[Any]:

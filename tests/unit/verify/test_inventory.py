@@ -23,7 +23,7 @@ ADDED = "- {hosts: dbservers, tasks: [add_host: {name: dbserver-a, groups: chose
 def write_change(folder: Path, pattern: str, names: str = "", earlier_plays: str = "") -> Path:
     play = f'- {{hosts: "{pattern}", tasks: [debug: {{msg: "{{{{ inventory_hostname }}}}"}}]}}'
     (folder / "play.yml").write_text(earlier_plays + play)
-    (folder / "change.yml").write_text(f"playbook: play.yml\n{names}")
+    (folder / "change.yml").write_text(f"playbook: play.yml\nback: none\n{names}")
     return folder / "change.yml"
 
 
@@ -49,7 +49,7 @@ def test_an_unknown_group_is_refused_before_anything_is_built(tmp_path: Path, mo
         ("dbservers:!rac1", "", "rac1"),
         ("dbservers:&appservers", "", "dbservers:&appservers"),
         ("spares", "", "spares"),
-        ("{{ target }}", "", "{{ target }}"),
+        ("{{ groups.rac }}", "", "{{ groups.rac }}"),
         ("{{ target | default('rac*') }}", "", "rac."),
         ("oracle_rac", BY_MANAGER + BY_RESULT + ADDED, "oracle_rac"),
     ],
@@ -72,6 +72,16 @@ def test_a_part_that_matches_nothing_is_named(tmp_path: Path, pattern: str, earl
 )
 def test_mapped_and_computed_names_reach_their_servers(tmp_path: Path, pattern, names, earlier_plays, reached) -> None:
     assert list_reached_hosts(write_change(tmp_path, pattern, names, earlier_plays)) == reached
+
+
+@pytest.mark.thorough
+def test_the_advice_for_hosts_from_a_variable_works(tmp_path: Path) -> None:
+    change = write_change(tmp_path, "{{ target }}")
+    with pytest.raises(StepFailed, match="needs the variable `target`") as raised:
+        list_reached_hosts(change)
+    (tmp_path / "outer.yml").write_text(raised.value.todo.split("`")[1].replace("GROUP", "dbservers"))
+    change.write_text("{playbook: outer.yml, back: none}")
+    assert list_reached_hosts(change) == "dbserver-a dbserver-b"
 
 
 @pytest.mark.thorough

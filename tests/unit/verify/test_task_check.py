@@ -9,13 +9,25 @@ from lab.core.settings import LabSettings
 from lab.replica.playbook import PlannedTask
 from lab.verify.change import PlannedProductionChange, read_planned_change_file
 from lab.verify.deployment import require_valid_sql_and_playbooks
-from lab.verify.task_check import require_packages_available, require_tasks_can_work
+from lab.verify.task_check import (
+    PackageLists,
+    find_impossible_tasks,
+    find_missing_programs,
+    find_undeclared_packages,
+    find_upgrades_without_effect,
+    require_no_obstacles,
+)
+
+
+def make_task(module: str, arguments: dict | str) -> PlannedTask:
+    return PlannedTask(module, {"_raw_params": arguments} if isinstance(arguments, str) else arguments, "p.yml:3")
 
 
 def check(module: str, arguments: dict | str, offered: tuple[str, ...] = ("jq", "jq=1.6-2")) -> None:
-    tasks = [PlannedTask(module, {"_raw_params": arguments} if isinstance(arguments, str) else arguments, "p.yml:3")]
-    require_tasks_can_work(tasks)
-    require_packages_available(tasks, offered, ["curl"])
+    tasks = [make_task(module, arguments)]
+    packages = PackageLists(set(offered), {"curl"})
+    lacking = [*find_undeclared_packages(tasks, packages), *find_missing_programs(tasks, packages)]
+    require_no_obstacles([*find_impossible_tasks(tasks), *lacking], tasks)
 
 
 @pytest.mark.parametrize(
@@ -36,6 +48,10 @@ def check(module: str, arguments: dict | str, offered: tuple[str, ...] = ("jq", 
         ("apt", {"name": "linux-image-amd64"}, "kernel"),
         ("apt", {"name": "ntpsec"}, "time service"),
         ("service", {"name": "chronyd.service", "state": "started"}, "time service"),
+        ("service", {"name": "ssh", "state": "restarted"}, "no host keys"),
+        ("shell", "systemctl reload sshd.service", "no host keys"),
+        ("command", "pcs status", "lack the program `pcs`"),
+        ("shell", "date; /usr/sbin/crm status | head", "lack the program `crm`"),
         ("ansible.posix.sysctl", {}, "kernel"),
         ("command", "sysctl -w vm.swappiness=1", "kernel"),
         ("apt", {"deb": "https://vendor.example/a.deb"}, "no route out"),
@@ -59,6 +75,9 @@ def test_an_impossible_task_is_named_with_advice(module: str, arguments: dict | 
         ("shell", "echo 'yum install x'; cat <<EOF\ndnf is not used\nEOF\nsysctl vm.swappiness"),
         ("shell", "if command -v dnf; then dnf install jq; else apt-get install jq; fi"),
         ("shell", "echo srvctl >/etc/motd; ls /stage/opatch"),
+        ("shell", "ssh-keygen -A; systemctl restart ssh"),
+        ("shell", "pcs status || crm_mon -1"),
+        ("command", "jq --version"),
         ("uri", {"url": "http://127.0.0.1:80/health.json"}),
     ],
 )
@@ -71,6 +90,47 @@ def test_an_upgrade_needs_a_declared_package(module: str, arguments: dict | str)
     check(module, arguments)
     with pytest.raises(StepFailed, match="would find no package"):
         check(module, arguments, ())
+
+
+@pytest.mark.parametrize(
+    ("module", "arguments", "newer", "is_refused"),
+    [
+        ("apt", {"upgrade": "safe"}, set(), True),
+        ("apt", {"upgrade": "safe"}, {"curl"}, False),
+        ("package", {"name": "openssl", "state": "latest"}, {"curl"}, True),
+        ("package", {"name": "openssl, jq", "state": "latest"}, set(), False),
+        ("apt", {"name": "openssl=3"}, set(), True),
+        ("apt", {"name": "openssl=2"}, set(), False),
+        ("apt", {"name": "openssl"}, set(), False),
+        ("shell", "apt-get -y install openssl", set(), True),
+        ("shell", "apt-get -y install --reinstall openssl", set(), False),
+    ],
+)
+def test_an_upgrade_needs_something_newer(module: str, arguments: dict | str, newer: set, is_refused: bool) -> None:
+    installed = {"openssl", "openssl=3", "curl"}
+    packages = PackageLists(installed | {"openssl=2", "jq"}, installed, newer)
+    errors = find_upgrades_without_effect([make_task(module, arguments)], packages)
+    assert [error.what for error in errors] == [
+        "The upgrade finds nothing newer: a new replica has openssl=3"
+    ] * is_refused
+
+
+THREE_OBSTACLES = """
+- hosts: dbservers
+  tasks:
+    - dnf: {name: openssl, state: latest}
+    - apt: {name: tree}
+    - service: {name: chronyd, state: started}
+    - {command: pcs status, ignore_errors: true}
+"""
+
+
+@pytest.mark.slow
+def test_one_answer_names_all_obstacles(tmp_path: Path) -> None:
+    (tmp_path / "p.yml").write_text(THREE_OBSTACLES)
+    change = PlannedProductionChange(playbook=tmp_path / "p.yml")
+    with pytest.raises(StepFailed, match="3 obstacles, and 1 of 4 tasks can be tried: .*dnf.*chronyd.*tree"):
+        require_valid_sql_and_playbooks(change, LabSettings(), PackageLists)
 
 
 @pytest.mark.parametrize("package", ["-oAPT::x=y", "jq; id", "jq-", "missing.deb", "a.rpm", "linux-image-amd64"])
@@ -148,5 +208,5 @@ def test_a_rollback_is_checked_too_and_nothing_runs(task: str, reason: str, tmp_
 def test_a_link_to_a_package_file_is_a_file_whatever_its_target_is_called(tmp_path: Path) -> None:
     (tmp_path / "download").touch()
     (tmp_path / "agent.deb").symlink_to("download")
-    (tmp_path / "c.yml").write_text("{playbook: c.yml, packages: [agent.deb, jq]}")
+    (tmp_path / "c.yml").write_text("{playbook: c.yml, packages: [agent.deb, jq], back: none}")
     assert read_planned_change_file(tmp_path / "c.yml").packages == (tmp_path / "download", "jq")
