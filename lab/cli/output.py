@@ -15,6 +15,7 @@ from lab.cli.bilingual import option
 from lab.core.errors import BadInput
 from lab.core.text import Language, Text, _, local, reader_language
 
+CLOSING_ROWS = 5  # for a last line with a long path, and the shell's prompt
 FORCE = option("--force", is_flag=True, help=_("Replace the file if it exists."))
 
 
@@ -42,6 +43,17 @@ def wrap_to_terminal(text: str) -> str:
     console = rich.console.Console()
     lines = (rich.text.Text(line).wrap(console, console.width - 2) for line in local(text).split("\n"))
     return "\n".join("\n  ".join(part.plain.rstrip() for part in parts) for parts in lines)
+
+
+def repeat_first_line_if_scrolled_away(lines: list[str]) -> list[str]:
+    """Return the lines to print after these, so that a terminal still shows the first one, or its beginning."""
+    columns, rows = shutil.get_terminal_size()
+    needed = wrap_to_terminal("\n".join(lines)).count("\n") + 1
+    if not sys.stdout.isatty() or needed + CLOSING_ROWS <= rows:
+        return []
+    first = rich.text.Text(lines[0])
+    first.truncate(columns * rows // 2, overflow="ellipsis")
+    return ["", first.plain]
 
 
 def wrap_prose(text: str) -> str:

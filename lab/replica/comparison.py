@@ -10,6 +10,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from itertools import chain, islice
+from operator import itemgetter
 from typing import Any
 
 import oracledb
@@ -319,8 +320,30 @@ def count_emergency_rows_not_merged(
                 for side in (copy_at_activation, copy, main)
             )
             result.compared += (new - old).total()
-            result.add_difference(name, "not-merged", ((new - old) - (merged - old)).total())
+            missing = (new - old) - (merged - old)
+            altered = _guess_altered_columns(kept, missing, merged - new)
+            result.add_difference(name, "merged-differently" if altered else "not-merged", missing.total(), altered)
     return result
+
+
+def _guess_altered_columns(
+    columns: list[str], missing: Counter[tuple[Any, ...]], unexpected: Counter[tuple[Any, ...]]
+) -> list[str]:
+    """Return the few columns without which the missing rows are among the unexpected ones, or else none.
+
+    The rows cannot be paired by their keys, because a merge may give them new ones.
+    """
+
+    def are_found_by(positions: list[int]) -> bool:
+        values = itemgetter(*positions)
+        return Counter(map(values, missing.elements())) <= Counter(map(values, unexpected.elements()))
+
+    equal: list[int] = []
+    for position in range(len(columns)):
+        if are_found_by([*equal, position]):
+            equal.append(position)
+    altered = [column for position, column in enumerate(columns) if position not in equal]
+    return altered if len(altered) <= len(equal) else []
 
 
 def count_rows_damaged_by_merge(

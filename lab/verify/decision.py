@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import re
 from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -17,7 +18,7 @@ from lab.results.checkers.overload import MIN_ADDED_CORES
 from lab.verify.change import NO_WAY_BACK, PlannedProductionChange
 from lab.verify.comparison import MIN_RUNS
 from lab.verify.fallbacks import FallbackComparison
-from lab.verify.foreign_keys import ForeignKey, find_keys_without_index
+from lab.verify.foreign_keys import GENERATED_NAME, ForeignKey, find_keys_that_lost_their_index, find_new_keys
 from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
 from lab.verify.series import (
@@ -35,6 +36,7 @@ logger = logging.getLogger(__name__)
 GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
 APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")
 COLUMN_TOO_NARROW_ERRORS = ("ORA-01441", "ORA-12899")
+VIOLATED_KEY = re.compile(r"ORA-0229[12]: [^(]*\([^.]*\.([^)]+)\)")
 RUN_S, OVERHEAD_S = 40, 300  # on two cores: one run; building, changing and removing the replica
 MAX_LEFTOVERS_SHOWN = 10
 
@@ -83,7 +85,8 @@ class ChangeVerificationReport:
         compared: The runs of each rehearsal of `programme`. `latency` has those without a fault.
         fallbacks: The runs of each rehearsal of a fallback system.
         objections: Problems found outside the runs, such as a foreign key that loses its index.
-        new_keys_without_index: The names of such foreign keys. They are advice, and decide nothing.
+        new_keys: The foreign keys that the change adds.
+        removed_for_good: The names of the rows and columns that a change without a way back removes.
         doubts: Problems found outside the runs that may not be the change's fault.
         engine_differences: Messages about differences between the stand-in and Oracle that the change touches.
         not_offered: Messages about the fallback systems that the site lacks.
@@ -108,7 +111,8 @@ class ChangeVerificationReport:
     fallbacks: list[FallbackComparison] = field(init=False)
     latency: LatencyComparison = field(default_factory=lambda: LatencyComparison(WITHOUT_FAULT))
     objections: list[str] = field(default_factory=list)
-    new_keys_without_index: list[str] = field(default_factory=list)
+    new_keys: list[ForeignKey] = field(default_factory=list)
+    removed_for_good: list[str] = field(default_factory=list)
     doubts: list[str] = field(default_factory=list)
     unexercised: list[str] = field(default_factory=list)
     engine_differences: list[str] = field(default_factory=list)
@@ -140,15 +144,20 @@ class ChangeVerificationReport:
             each.times_decide = not (self.outage_without_fault or is_spoiled(self.latency.before))
 
     def compare_foreign_keys(self, before: Set[ForeignKey], after: Set[ForeignKey]) -> None:
-        """Object to each key that loses its index, and note the new keys that have none."""
-        lost, self.new_keys_without_index = find_keys_without_index(before, after)
+        """Object to each key that loses its index, and note the new keys."""
+        self.new_keys = find_new_keys(before, after)
+        lost = map(str, find_keys_that_lost_their_index(before, after))
         self.objections += map(_("the foreign key {} loses its index: Oracle locks the whole table").format, lost)
 
     @property
     def advice(self) -> list[str]:
         """Messages about what the change board should know, whatever the decision is."""
-        message = _("a new foreign key has no index, so Oracle locks its table when a parent row is deleted: {}")
-        return [message.format(COMMA.join(self.new_keys_without_index))] if self.new_keys_without_index else []
+        unindexed = [str(key) for key in self.new_keys if not key.has_index]
+        topics = {
+            _("the change removes or renames data: {}"): self.removed_for_good,
+            _("a new foreign key has no index, so Oracle locks its table when a parent row is deleted: {}"): unindexed,
+        }
+        return [message.format(COMMA.join(names)) for message, names in topics.items() if names]
 
     @property
     def added_load(self) -> str:
@@ -172,7 +181,8 @@ class ChangeVerificationReport:
         fine: str = _("no problems found, but {}").format(caveats[0]) if caveats else _("no problems found")
         repairs, load = self._repairs, [self.added_load] if self.added_load else []
         if problems := self.reasons_to_reject_change or self.inconclusive_reasons:
-            return [*map(mask_secrets, (SEMICOLON.join([problems[0], *no_way_back]), *problems[1:], *load))]
+            first: str = SEMICOLON.join([problems[0], *self._name_keys_behind(problems[0]), *no_way_back])
+            return [*map(mask_secrets, (first, *problems[1:], *load))]
         slowdowns = load + [operation.slowdown for operation in self.latency.operations if operation.slowdown]
         slowdowns += [item.possible_slowdown for item in self.latency.operations if item.possible_slowdown][:1]
         first = SEMICOLON.join([*repairs[:1], *slowdowns[:1]]) or next(self._describe_failed_runs(), fine)
@@ -235,7 +245,7 @@ class ChangeVerificationReport:
         if self.servers_left_down:  # also if the playbook then failed while it waited for them
             return [CAUSE_AND_PLACE.format(text, APPLYING) for text in (*self.servers_left_down, self.refused) if text]
         if any(code in self.refused for code in COLUMN_TOO_NARROW_ERRORS):
-            return [_("{}: a column is too narrow for the data").format(self.refused)]
+            return [_("a column is too narrow for the data: {}").format(self.refused)]
         if self.applied and not self.applied.has_begun:
             return []
         failed_actions: dict[str, str] = {APPLYING: self.refused, ROLLING_BACK: self.rollback_error}
@@ -316,6 +326,15 @@ class ChangeVerificationReport:
         is_repaired = self.latency.after and self.latency.may_be_repaired and late == self.latency.baseline
         message = _("the replica has an outage without a fault and without the change, so no time decides: {}")
         return message.format(late[0].reason) if late and not is_repaired else ""
+
+    def _name_keys_behind(self, problem: str) -> Iterator[str]:
+        """Name the table and columns of a violated new key. A copy has other generated names than its source."""
+        if violated := VIOLATED_KEY.search(problem):
+            keys = [key for key in self.new_keys if key.name == violated[1]]
+            if not keys and violated[1].startswith(GENERATED_NAME):
+                keys = [key for key in self.new_keys if key.name.startswith(GENERATED_NAME)]
+            if keys:
+                yield _("the change adds the foreign key {}").format(COMMA.join(map(str, keys)))
 
     def _describe_failed_runs(self) -> Iterator[str]:
         for step in (*self.fallbacks, *self.compared, self.latency):

@@ -57,19 +57,15 @@ def match_keys_with_indexes(key_columns: Iterable[Row], index_columns: Iterable[
     return keys
 
 
-def find_keys_without_index(before: Set[ForeignKey], after: Set[ForeignKey]) -> tuple[list[str], list[str]]:
-    """Name the keys that a change leaves without an index, as (those that had one, those that are new)."""
-    lost = []
-    new = []
-    for key in sorted(after):
-        if key.has_index:
-            continue
-        earlier = [old for old in before if old.is_same_as(key)]
-        if not earlier:
-            new.append(str(key))
-        elif any(old.has_index for old in earlier):
-            lost.append(str(key))
-    return lost, new
+def find_new_keys(before: Set[ForeignKey], after: Set[ForeignKey]) -> list[ForeignKey]:
+    """Return the keys that a change adds."""
+    return [key for key in sorted(after - before) if not any(map(key.is_same_as, before))]
+
+
+def find_keys_that_lost_their_index(before: Set[ForeignKey], after: Set[ForeignKey]) -> list[ForeignKey]:
+    """Return the keys that had an index before a change, and have none after it."""
+    indexed = [key for key in before if key.has_index]
+    return [key for key in sorted(after - before) if not key.has_index and any(map(key.is_same_as, indexed))]
 
 
 def _group_columns_by_key_or_index(rows: Iterable[Row]) -> dict[str, tuple[str, list[str]]]:

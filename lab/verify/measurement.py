@@ -13,7 +13,7 @@ from enum import StrEnum
 from lab.core.errors import RunDataIncomplete
 from lab.core.privacy import mask_data_in_error
 from lab.core.problems import Code
-from lab.core.text import SEMICOLON, Language, Text, _, local
+from lab.core.text import COLON, SEMICOLON, Language, Text, _, local
 from lab.rehearsal.runner import RunResult
 from lab.replica.docker.pressure import is_machine_busy
 from lab.replica.faults.application_programs import ApplicationInstanceFault
@@ -24,7 +24,6 @@ from lab.results.checkers.judge import CHECKERS
 from lab.results.checkers.overload import OVERLOAD, cpu_pressure_between, explain_miss
 from lab.results.history import ClientRequestState
 from lab.results.report.phases import seconds_from_fault_to_each_event
-from lab.results.report.table import failure_reasons
 from lab.results.run_data import RunData, load_run_data
 from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Miss, Outcome, Verdict
@@ -32,6 +31,18 @@ from lab.results.verdict import Finding, Miss, Outcome, Verdict
 logger = logging.getLogger(__name__)
 ABORT, HEALTH, OUTAGE, WAIT = "completed", "steady-state", "outage", "wait"  # keys of `Measurement.failures`
 SPLIT_BRAIN = ("one-node-open", "one-primary", "storage-lock")
+# The other checkers' summaries count what was checked, and their details name the harm.
+SUMMARY_IS_HARM = (
+    "lost-operations",
+    "lost-commits",
+    "nothing-doubled",
+    "refused-stayed-out",
+    "no-failures",
+    "takeover",
+    "forgotten-faults",
+    "desks-moved",
+    OUTAGE,
+)
 MIN_PERIOD_S = 5.0  # over which the CPU pressure is taken
 WITHOUT_FAULT = _("serving without a fault")
 # An Oracle error with its text, except those that only say that the database cannot be reached.
@@ -205,7 +216,18 @@ def _list_failures(verdict: Verdict, data: RunData) -> Iterator[tuple[str, tuple
         yield name, (kinds[name], mask_data_in_error(cause))
     for kind in FailureKind:
         for name in (name for name in failed if kinds[name] is kind and name not in causes):
-            yield name, (kind, failure_reasons(replace(verdict, findings=(failed[name],)))[0])
+            yield name, (kind, describe_harm(failed[name]))
+
+
+def describe_harm(finding: Finding) -> str:
+    """Describe a check that did not pass for the change board: the harm first, and the checker's name last."""
+    if finding.checker in SUMMARY_IS_HARM or not finding.details:
+        harm = finding.summary
+        source = COLON.join((finding.checker, *finding.details[:1]))
+    else:
+        harm = finding.details[0]
+        source = COLON.join((finding.checker, finding.summary)) if finding.details[1:] else finding.checker
+    return _("{} ({})").format(mask_data_in_error(harm), mask_data_in_error(source))
 
 
 def _classify(finding: Finding, data: RunData) -> FailureKind:

@@ -346,6 +346,16 @@ class ChangeTrial:
                 i: how for i, how in changed.items() if i.kind != "database" or i.name.startswith(DATABASE_SETTINGS)
             }
             report.unexercised += describe_untested_parts(report.change, lab.hospital.site, parts, now.schema)
+            if report.change.is_irreversible:  # otherwise the comparison after the rollback finds these
+                report.removed_for_good = self._list_removed_data(now.schema)
+
+    def _list_removed_data(self, now: ConfigSnapshot) -> list[str]:
+        removed = find_tables_that_lost_rows(self._schema_as_built, self._schema_after_work, now)
+        for item in sorted(self._original.schema.keys() - now.keys()):
+            table = DbObjectOrSettingId("TABLE", item.name.partition(".")[0])
+            if item == table or (item.kind == "COLUMN" and table in now):
+                removed.append(item)
+        return [item.display_name for item in removed]
 
     def _reboot(self) -> None:
         """Reboot each touched server. If that fails, try the same reboots on a replica without the change."""

@@ -54,7 +54,7 @@ def test_example_changes_are_valid(tmp_path: Path) -> None:
         for path in save_examples("docs/how-to/verify.md", tmp_path)
         if "title:" in path.read_text()
     ]
-    assert [change.script_kinds_without_rollback for change in changes] == [[], [], []]
+    assert [change.is_irreversible for change in changes] == [False, False, False]
 
 
 def test_example_operations_and_application_load_in_a_site(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ from lab.verify.change import read_planned_change_file
 from lab.verify.deployment import apply_change_to_replica
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
-CHANGE = "{playbook: play.yml, groups: {oracle_rac: [dbservers], windows: []}, hosts: {rac1: dbserver-a}}"
+CHANGE = "{playbook: play.yml, back: none, groups: {oracle_rac: [dbservers], windows: []}, hosts: {rac1: dbserver-a}}"
 PLAYS = """
 - hosts: oracle_rac
   tasks:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 from pathlib import Path
 
 import pytest
+import yaml
 
 from lab.cli import main
 from lab.core.settings import make_settings
@@ -16,7 +18,9 @@ from lab.verify.change import read_planned_change_file
 from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.verification import verify_change_and_rollback
 from tests.conftest import say
+from tests.machine.test_migrations import copy_changes_with_tools
 from tests.replica.test_own_site import WORKLOAD
+from tests.replica.test_vendor_applications import create_war_site
 from tests.unit.verify.test_pull_request import commit
 
 pytestmark = [pytest.mark.thorough, pytest.mark.catalogue, pytest.mark.timeout(3600)]  # some minutes each
@@ -84,6 +88,22 @@ def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, ru
         change, BeforeAfterRehearsalPlan(scenarios, 1), site.apply_to_settings(make_settings(NAME, size="tiny")), say
     )
     assert report.decision == NO_GO and "posting" in report.reasons_to_reject_change[0], report.reasons_to_reject_change
+
+
+def test_a_vendors_migration_without_a_way_back_is_go(tmp_path: Path, monkeypatch, capfd) -> None:
+    """The site has a vendor's application and a standby. The migration has a key without an index, and a grant."""
+    site = create_war_site(tmp_path)
+    settings = site / "site.yml"
+    settings.write_text(yaml.safe_dump(yaml.safe_load(settings.read_bytes()) | {"standby": True}))
+    change = copy_changes_with_tools(tmp_path / "changes") / "vendor.yml"
+    monkeypatch.setenv("LAB_SITE", str(site))
+    capfd.readouterr()
+    status = main(["verify", "--lab", NAME, str(change)])
+    answer = capfd.readouterr()
+    print(*answer)
+    assert status == 0 and answer.out.startswith("GO  the change has no way back")
+    assert "ACT_FK_TASK_WARD" in answer.out and re.search("not tried: .*REPORTING", answer.out)
+    assert re.search(r"3\.2\.1-emergency-server.* works", answer.out)
 
 
 def test_a_pull_request_that_slows_the_failover_is_refused(tmp_path: Path, monkeypatch, capfd) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import sys
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -13,7 +12,7 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
-from lab.cli.output import wrap_prose
+from lab.cli.output import repeat_first_line_if_scrolled_away, wrap_prose
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
 from lab.core.installation import require_checkout
@@ -211,8 +210,7 @@ class Verifier:
         page = write_decision_html(report, site.title)
         write_atomically(page.with_suffix(".json"), figures + "\n")
         lines = list(format_report_for_terminal(report))
-        if sys.stdout.isatty():  # the tables and notes may push the first line off the screen
-            lines += ["", lines[0]]
+        lines += repeat_first_line_if_scrolled_away(lines)
         lines.append(local(_("{}  for the change board: {}").format(report.decision, page)))
         click.echo(figures if self.options.json else wrap_prose("\n".join(lines)))
         return (

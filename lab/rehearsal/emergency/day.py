@@ -219,6 +219,7 @@ class EmergencyServerPeriod:
             compare()
 
     def _repair_main_db_and_stop_clients(self) -> str:
+        self.context.record.say(_("repairing the main system, and waiting for its database"))
         self.context.heal_faults()
         for host in self.context.lab.topology.group("dbservers"):
             self.context.lab.container(host.name).start()

@@ -17,6 +17,7 @@ from lab.replica.comparison import (
     PossibleRowChanges,
     TableRowsByPrimaryKey,
     compare_schema_copy_with_source,
+    count_emergency_rows_not_merged,
 )
 from lab.results.checkers.judge import CHECKERS, run_checker
 from lab.results.metadata import RunMetadata
@@ -47,6 +48,19 @@ def contents(**tables: Rows) -> Contents:
 
 def problems(result: CopyVersusSourceResult) -> list[str]:
     return [" ".join([entry["problem"], *entry["columns"]]) for entry in result.differences]
+
+
+@pytest.mark.parametrize(
+    ("merged", "expected"),
+    [
+        ([(number, name, room + 1) for number, name, room in STAFF], "merged-differently room"),
+        (STAFF[1:], "not-merged"),
+        ([*STAFF[1:], (99, "of the main system", 1)], "not-merged"),
+    ],
+)
+def test_a_column_that_the_merge_has_altered_is_named(merged: Rows, expected: str) -> None:
+    result = count_emergency_rows_not_merged(contents(staff=[]), contents(staff=STAFF), contents(staff=merged), COLUMNS)
+    assert problems(result) == [expected]
 
 
 @pytest.mark.parametrize(

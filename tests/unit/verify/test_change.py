@@ -30,12 +30,8 @@ def written(folder: Path, text: str) -> Path:
 
 def test_a_change_names_its_files_from_its_own_folder(tmp_path: Path) -> None:
     (tmp_path / "new.sql").write_text("CREATE TABLE x (id NUMBER);")
-    change = read_planned_change_file(written(tmp_path, "sql: new.sql"))
-    assert (
-        change.sql == tmp_path / "new.sql"
-        and change.title == "change"
-        and change.script_kinds_without_rollback == ["sql"]
-    )
+    change = read_planned_change_file(written(tmp_path, "{sql: new.sql, back: none}"))
+    assert change.sql == tmp_path / "new.sql" and change.title == "change" and change.is_irreversible
 
 
 @pytest.mark.parametrize(
@@ -49,6 +45,10 @@ def test_a_change_names_its_files_from_its_own_folder(tmp_path: Path) -> None:
         ("variables: {dbservers: {db_cluster_tokn: 3}}", "'db_cluster_tokn'"),
         ("variables: {dbservers: {db_cluster_timing_overrides: {tokn: 3}}}", "'tokn'"),
         ("sql: gone.sql", "'gone.sql'"),
+        ("playbook: change.yml", "`back: {playbook: FILE}`, or `back: none`"),
+        ("{playbook: change.yml, back: {}}", "A rollback is missing"),
+        ("{playbook: change.yml, back: no}", "none"),
+        ("{playbook: change.yml, back: {playbook: gone.yml}}", "'gone.yml'"),
         ("release: gone", "'gone'"),
         ("{sql: change.yml, back: {variables: {}}}", "'variables'"),
     ],

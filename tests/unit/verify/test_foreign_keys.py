@@ -1,13 +1,57 @@
 """An index serves a foreign key if it begins with the key's columns."""
 
-from lab.verify.foreign_keys import find_keys_without_index
+from dataclasses import replace
+from pathlib import Path
 
+import pytest
+
+from lab.core.settings import LabSettings
+from lab.verify.change import PlannedProductionChange
+from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.foreign_keys import ForeignKey, match_keys_with_indexes
+
+INDEXED = ForeignKey("EMPLOYEES", "EMPLOYEES_GRADE_FK", ("GRADE",), has_index=True)
+BARE = replace(INDEXED, has_index=False)
 KEYS = [
     ("T.ONE_FK", 1, "T", "A"),
     ("T.TWO_FK", 1, "T", "B"),
     ("T.TWO_FK", 2, "T", "C"),
     ("U.ONE_FK", 1, "U", "A"),
 ]
+
+
+def find_keys_without_index(keys: list, indexes: list) -> set[str]:
+    return {key.name for key in match_keys_with_indexes(keys, indexes) if not key.has_index}
+
+
+def compare(before: set[ForeignKey], after: set[ForeignKey]) -> ChangeVerificationReport:
+    report = ChangeVerificationReport(PlannedProductionChange(), LabSettings(), BeforeAfterRehearsalPlan([], 1), Path())
+    report.compare_foreign_keys(before, after)
+    return report
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "stops", "is_named"),
+    [
+        (set(), BARE, False, True),
+        (set(), INDEXED, False, False),
+        ({BARE}, replace(BARE, name="RENAMED"), False, False),
+        ({INDEXED}, BARE, True, False),
+        ({INDEXED}, replace(BARE, name="MADE_AGAIN"), True, False),
+        ({INDEXED}, replace(BARE, table="STAFF"), True, False),
+        ({replace(INDEXED, name="SYS_C1")}, replace(BARE, name="SYS_C1", table="WARDS"), False, True),
+    ],
+)
+def test_only_a_lost_index_stops_the_rehearsal(before: set, after: ForeignKey, stops: bool, is_named: bool) -> None:
+    report = compare(before, {after})
+    assert (report.must_stop, bool(report.advice)) == (stops, is_named)
+
+
+@pytest.mark.parametrize(("violated", "is_named"), [("SYS_C7", True), ("OLD_FK", False)])
+def test_a_violated_new_key_is_named_with_its_table_and_column(violated: str, is_named: bool) -> None:
+    report = compare(set(), {replace(INDEXED, name="SYS_C1")})
+    report.objections.append(f"ORA-02292: integrity constraint (COPY1.{violated}) violated")
+    assert ("EMPLOYEES.SYS_C1 (GRADE)" in report.reasons[0]) is is_named
 
 
 def test_only_leading_columns_of_the_same_table_count() -> None:

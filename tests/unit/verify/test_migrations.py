@@ -10,11 +10,11 @@ from lab.verify.change import PlannedProductionChange, read_planned_change_file
 FILES = "tool/flyway-commandline.jar tool/liquibase.jar tool/ojdbc8.jar db/V1_9__a.sql db/V1.10__b.sql"
 
 
-def read(folder: Path, keys: str) -> PlannedProductionChange:
+def read(folder: Path, keys: str, back: str = "back: none") -> PlannedProductionChange:
     for name in FILES.split():
         (folder / name).parent.mkdir(exist_ok=True)
         (folder / name).touch()
-    (folder / "change.yml").write_text(f"migration: {{folder: db, {keys}}}")
+    (folder / "change.yml").write_text(f"migration: {{folder: db, {keys}}}\n{back}")
     return read_planned_change_file(folder / "change.yml")
 
 
@@ -24,8 +24,9 @@ def test_applied_versions_are_compared_as_numbers(tmp_path: Path) -> None:
 
 
 def test_only_flyway_needs_a_rollback_script(tmp_path: Path) -> None:
-    assert read(tmp_path, "tool: tool").script_kinds_without_rollback == ["migration"]
-    assert read(tmp_path, "tool: tool, changelog: V1_9__a.sql").script_kinds_without_rollback == []
+    with pytest.raises(BadInput, match="`back: {sql: FILE}`, or `back: none`"):
+        read(tmp_path, "tool: tool", back="")
+    assert read(tmp_path, "tool: tool, changelog: V1_9__a.sql", back="").is_rolled_back_by_liquibase
 
 
 @pytest.mark.parametrize(

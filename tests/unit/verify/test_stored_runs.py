@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
@@ -22,6 +23,7 @@ from lab.verify import measurement, sides, verification
 from lab.verify.decision import APPLYING, ROLLING_BACK
 from lab.verify.leftovers import ReplicaSnapshot
 from tests.unit.results.checkers.recorded import unpack
+from tests.unit.verify.test_foreign_keys import BARE
 from tests.unit.verify.test_latency import stored
 
 pytestmark = pytest.mark.thorough
@@ -110,7 +112,31 @@ def test_data_that_are_lost_while_the_replica_is_changed_are_a_no_go(verify, tmp
     green, lost = store_run(tmp_path / "green"), Finding("lost-operations", Outcome.FAIL, "13 lost")
     red = replace(green, verdict=replace(green.verdict, verdict=Outcome.FAIL, findings=(lost,)))
     answer = verify(lambda side, scenario: red if scenario.trigger == step else green)[1]
-    assert answer.startswith(f"NO-GO  lost-operations: 13 lost [{step}]"), answer
+    assert answer.startswith(f"NO-GO  13 lost (lost-operations) [{step}]"), answer
+
+
+def test_without_a_way_back_all_is_rehearsed_and_the_control_is_a_new_replica(
+    verify, tmp_path: Path, monkeypatch
+) -> None:
+    (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
+    run = store_run(tmp_path / "green")
+    events = []
+    build = sides.LocallyBuiltReplica.build
+
+    def note_build(replica: sides.LocallyBuiltReplica) -> None:
+        events.append("build")
+        build(replica)
+
+    def note_run(side: str, scenario: Scenario) -> RunResult:
+        events.append(f"{scenario.runs.name}: {scenario.trigger}")
+        return run
+
+    monkeypatch.setattr(sides.LocallyBuiltReplica, "build", note_build)
+    monkeypatch.setattr(verification, "query_foreign_keys", MagicMock(side_effect=[set(), {BARE}] * 2))
+    status, answer = verify(note_run)
+    assert status == 0 and re.match("GO  the change has no way back; .*EMPLOYEES_GRADE_FK", answer), answer
+    assert events[-3:] == ["after: power-loss", "build", "again: serving without a fault"]
+    assert ROLLING_BACK not in answer
 
 
 def test_the_answer_names_a_difference_of_the_standin(verify, tmp_path: Path) -> None:

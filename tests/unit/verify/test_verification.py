@@ -17,6 +17,7 @@ from unittest.mock import Mock, patch
 import pytest
 
 from lab.cli import main
+from lab.cli.output import repeat_first_line_if_scrolled_away
 from lab.cli.progress import progress
 from lab.core.settings import make_settings
 from lab.core.wait import wait_until
@@ -253,6 +254,20 @@ def test_the_first_line_and_the_table_show_the_same_figures(tmp_path: Path) -> N
     assert "4.6 s before, 14.4 s after" in first and row.split()[2:6] == ["4.6", "s", "14.4", "s"]
 
 
+def test_a_longer_outage_is_shown_before_the_third_series(tmp_path: Path, capsys) -> None:
+    compared(tmp_path, [5], [8])
+    assert "warning: the outage is longer" in capsys.readouterr().out.partition("== without it again")[0]
+
+
+def test_a_terminal_gets_the_first_line_again_if_it_has_scrolled_away(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("COLUMNS", "80")
+    monkeypatch.setenv("LINES", "24")
+    lines = ["NO-GO  why", *["a long note " * 20] * 8]
+    with patch("sys.stdout.isatty", return_value=True):
+        assert repeat_first_line_if_scrolled_away(lines) == ["", "NO-GO  why"]
+        assert repeat_first_line_if_scrolled_away(lines[:2]) == []
+
+
 def test_a_long_wait_is_not_silent(monkeypatch: pytest.MonkeyPatch, capsys) -> None:
     monkeypatch.setattr("lab.cli.progress.LONGEST_SILENCE_S", 0.01)
     with progress() as say:
@@ -264,7 +279,7 @@ def test_no_output_has_the_password_of_a_failed_statement(tmp_path: Path, monkey
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
     (tmp_path / "it.sql").write_text("CRATE USER a IDENTIFIED BY tiger;")
     (tmp_path / "it.yml").write_text("- {hosts: all, tasks: [command: /opt/tool sys/tiger@HIS]}")
-    (tmp_path / "change.yml").write_text("{sql: it.sql, playbook: it.yml}")
+    (tmp_path / "change.yml").write_text("{sql: it.sql, playbook: it.yml, back: none}")
     assert main(["verify", str(tmp_path / "change.yml")]) == 2
     outputs = ["".join(capfd.readouterr()), *(path.read_text() for path in tmp_path.glob("runs/verify/*/decision.*"))]
     assert len(outputs) == 3 and all("IDENTIFIED BY ***" in text and "tiger" not in text for text in outputs)
@@ -306,7 +321,7 @@ def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
     monkeypatch.setattr(sides, "Lab", None)
     (tmp_path / "it").write_text(text)
-    (tmp_path / "change.yml").write_text(f"\ufeff{key}: it")
+    (tmp_path / "change.yml").write_text(f"\ufeff{key}: it\nback: none")
     assert main(["verify", str(tmp_path / "change.yml"), "--undecided", "0"]) == 2
     assert capfd.readouterr().out.startswith(f"CANNOT TELL  {first}")
     assert stored_runs() == []
@@ -319,6 +334,11 @@ def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd
         ("ok", {"results": [{"stdout": "done"}, {"stdout": "SP2-0734: unknown"}]}, "SP2-0734: unknown"),
         ("ok", {"stdout": "ORA-00942: gone already", "failed_when_result": False}, ""),
         ("failed", {"stderr": "date: cannot set date", "msg": "non-zero return code"}, "date: cannot set date"),
+        (
+            "failed",
+            {"cmd": "vxdg list", "rc": 2, "msg": "Error executing command."},
+            "the replica's servers lack the program `vxdg`",
+        ),
         ("skipped", {}, ""),
     ],
 )

@@ -40,6 +40,7 @@ DIFFERENCE_TEXTS = {
     "missing": _("{0}: {1} rows of the source are missing"),
     "extra": _("{0}: {1} rows are not in the source"),
     "not-merged": _("{0}: {1} rows are missing or have other values"),
+    "merged-differently": _("{0}: {1} rows have other values in {2}, or are missing"),
     "removed": _("{0}: the merge has removed or changed {1} rows of the main system"),
     "doubled": _("{0}: {1} rows were merged more than once"),
     "no-table": _("the table {0} is missing"),
@@ -96,7 +97,10 @@ def describe_copy_source_difference(entry: TimelineEntry[ComparisonDetail], diff
     """Return one line about a difference that the comparison in this timeline entry has found."""
     columns = COMMA.join(difference.columns)
     problem = DIFFERENCE_TEXTS[difference.problem].format(difference.part, difference.count, columns)
-    return labelled(COPY_LABELS[entry.detail.copy] + f" {entry.name}", problem)
+    copy = COPY_LABELS[entry.detail.copy] + f" {entry.name}"
+    if entry.detail.copy == "merge":
+        copy = _("step 3.2.1-P, the merge from {}").format(entry.name)
+    return labelled(copy, problem)
 
 
 def _has_only_requests(run_data: RunData) -> bool:
