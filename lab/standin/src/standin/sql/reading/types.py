@@ -48,6 +48,8 @@ def read_type(cursor: TokenCursor) -> Type:
     words: tuple[str, ...] = (word,)
     if word == "LONG" and cursor.accept("RAW"):
         words = ("LONG", "RAW")
+    elif word == "LONG":
+        cursor.accept("VARCHAR")  # the spelling of DB2 and SQL/DS
     if word == "TIMESTAMP" and cursor.accept("WITH"):
         words = ("TIMESTAMP", "LOCAL") if cursor.accept("LOCAL") else ("TIMESTAMP", "ZONE")
         cursor.expect("TIME", "ZONE")
