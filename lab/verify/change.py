@@ -25,9 +25,9 @@ from lab.core.yamlfile import (
 )
 from lab.replica.images.content import list_ansible_roles_for_group
 from lab.replica.site.loader import read_site
-from lab.replica.site.operation import read_sql_statements
 from lab.replica.site.site import Site
 from lab.replica.site.values import ClusterTimings
+from lab.verify.change_sql import read_change_script
 from lab.verify.migrations import Migration
 from lab.verify.task_check import KERNEL, KERNEL_PACKAGE
 
@@ -86,6 +86,16 @@ class PlannedProductionChange:
         migrations = self.migration.list_scripts() if self.migration else []
         paths = (self.playbook, self.sql, *migrations, self.back_sql, self.back_playbook)
         return list(dict.fromkeys(filter(None, paths)))
+
+    def read_scripts(self, site: Site) -> dict[Path, str]:
+        """Return the text of each of `script_paths`. That of an SQL script includes those it calls. Raises BadInput."""
+        texts = {}
+        for path in self.script_paths:
+            if path in (self.sql, self.back_sql):
+                texts[path] = "\n/\n".join(statement.sql for statement in read_change_script(path, site))
+            else:
+                texts[path] = path.read_text("utf-8-sig", "replace")
+        return texts
 
     @property
     def is_rolled_back_by_liquibase(self) -> bool:
@@ -153,11 +163,6 @@ def _validate_package(package: str, info: ValidationInfo) -> str:
     return package
 
 
-def _validate_sql(script: Path) -> Path:
-    read_sql_statements(script)
-    return script
-
-
 def _validate_variables(variables: Variables) -> Variables:
     groups = sorted({name.strip() for play in load_yaml_unvalidated(SITE) for name in str(play["hosts"]).split(",")})
     for group, values in variables.items():
@@ -184,9 +189,7 @@ class PlaybookAndSqlPaths(StrictYamlModel):
     """A playbook and an SQL script, with paths relative to the change file."""
 
     playbook: RelativePath | None = Field(None, description="An Ansible playbook.")
-    sql: Annotated[RelativePath, make_pydantic_validator(_validate_sql)] | None = Field(
-        None, description="Run as the hospital's schema."
-    )
+    sql: RelativePath | None = Field(None, description="Run as the hospital's schema.")
 
 
 class MigrationSection(StrictYamlModel):
@@ -280,7 +283,7 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
         )
     _require_valid_names(file, str(path))
     running = (site or read_site(None)).ansible_variables_for_release(file.release) if file.release else {}
-    return PlannedProductionChange(
+    change = PlannedProductionChange(
         title=mask_secrets(file.title or path.stem),
         variables=merge_ansible_group_variables(file.variables, {"appservers": running} if running else {}),
         playbook=file.playbook,
@@ -294,3 +297,5 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
         hosts=file.hosts,
         packages=tuple(Path(package) if package.startswith("/") else package for package in file.packages),
     )
+    change.read_scripts(site or read_site(None))  # refuses bad SQL before anything is built
+    return change

@@ -20,16 +20,17 @@ from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import pack_code_for_ansible_role
 from lab.replica.playbook import Event, PlannedTask, list_tasks_and_find_problem
 from lab.replica.provision import Lab
-from lab.replica.site.operation import read_sql_statements
-from lab.replica.statements import format_sql_error_location, require_nothing_newly_invalid, run_sql_file_and_commit
+from lab.replica.site.export_runner import predict_error, run_statements_strictly
+from lab.replica.site.loader import read_site
+from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.change import SITE, PlannedProductionChange
+from lab.verify.change_sql import read_change_script
 from lab.verify.hidden_effects import find_hidden_effects, read_names
 from lab.verify.inventory import temporary_inventory
 from lab.verify.migrations import apply_migration, roll_back_last_liquibase_update
 from lab.verify.packages import fetch_package_repository, list_packages, offer_repository_to_servers
 from lab.verify.task_check import require_packages_available, require_tasks_can_work
 from lab.verify.tool_container import ensure_java_image
-from standin.api import mistake
 
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
 ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")
@@ -66,9 +67,9 @@ def require_valid_sql_and_playbooks(change: PlannedProductionChange, settings: L
     Return the playbooks' tasks. Raise StepFailed for the first error.
     """
     for script in filter(None, (change.sql, change.back_sql) if CAPABILITIES[settings.engine].own_grammar else ()):
-        for statement in read_sql_statements(script):
-            if error := mistake(statement):
-                raise StepFailed(error.text, where=format_sql_error_location(script, statement))
+        for statement in read_change_script(script, read_site(settings.site)):
+            if error := predict_error(statement):
+                raise StepFailed(error, where=statement.place_and_start)
     all_tasks, topology = [], read_topology(settings)
     for playbook in filter(None, (change.playbook, change.back_playbook)):
         with temporary_inventory(topology, change) as inventory:
@@ -93,7 +94,7 @@ def _make_unmatched_hosts_error(patterns: list[str], playbook: Path, topology: T
 def apply_change_to_replica(
     lab: Lab, change: PlannedProductionChange, playbook_variables: Mapping[str, str] | None = None
 ) -> list[str]:
-    """Apply a planned change to a running replica, and describe the plays and tasks that ran on no server.
+    """Apply a planned change to a running replica, and describe its parts that were not run as written.
 
     Set the Ansible variables, run the playbook, the SQL script and the migrations, and install the application release,
     in this order. Raise StepFailed if a step fails, or may break an object that the replica has left out.
@@ -106,9 +107,9 @@ def apply_change_to_replica(
         )
     not_applied = _run_playbook(lab, change, change.playbook, playbook_variables) if change.playbook else []
     if change.sql:
-        _run_sql_script_and_recompile(lab, change.sql)
+        not_applied += _run_sql_script_and_recompile(lab, change.sql)
     if change.migration:
-        apply_migration(lab, change.migration)
+        not_applied += apply_migration(lab, change.migration)
     if left_out:
         gone = names - read_names(lab.hospital)
         for problem in find_hidden_effects(gone, left_out, lab.hospital.site.schema_statements):
@@ -127,15 +128,14 @@ def roll_back(
     """Undo a change in reverse order: release, migrations, SQL, playbook, then Ansible variables.
 
     `original_variables` holds the original variables. An SQL script or playbook without a rollback script is not
-    undone. Return a message for the plays and tasks that ran on no server. Raise StepFailed if a step fails.
+    undone. Return messages for the parts that were not run as written. Raise StepFailed if a step fails.
     """
     if change.release:
         _install_release(lab, PROJECT)
     if change.migration and change.is_rolled_back_by_liquibase:
         roll_back_last_liquibase_update(lab, change.migration)
-    if change.back_sql:
-        _run_sql_script_and_recompile(lab, change.back_sql)
-    not_applied = _run_playbook(lab, change, change.back_playbook, playbook_variables) if change.back_playbook else []
+    not_applied = _run_sql_script_and_recompile(lab, change.back_sql) if change.back_sql else []
+    not_applied += _run_playbook(lab, change, change.back_playbook, playbook_variables) if change.back_playbook else []
     if change.variables:
         _set_variables_and_rerun_roles(lab, original_variables, change)
     return not_applied
@@ -240,13 +240,13 @@ def _install_release(lab: Lab, release: Path) -> None:
     )
 
 
-def _run_sql_script_and_recompile(lab: Lab, script: Path) -> None:
-    """Run an SQL script as the schema owner, then recompile and check the schema's objects.
+def _run_sql_script_and_recompile(lab: Lab, script: Path) -> list[str]:
+    """Run an SQL script as the schema owner, then recompile and check the schema's objects. Return notes.
 
     Raise StepFailed if a statement or a compilation fails. Earlier statements are not undone.
     """
     try:
         with connect_as_schema_owner(lab) as connection, require_nothing_newly_invalid(connection, script.name):
-            run_sql_file_and_commit(connection, script)
+            return run_statements_strictly(connection, read_change_script(script, lab.hospital.site))
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=script.name) from None

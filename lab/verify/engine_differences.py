@@ -32,12 +32,12 @@ def describe_engine_differences(change: PlannedProductionChange, site: Site, eng
     """Return a message for each difference that the change's scripts, or the new lines of its release, touch."""
     if not CAPABILITIES[engine].own_grammar:
         return []
-    texts = {script.name: script.read_text(encoding="utf-8", errors="replace") for script in change.script_paths}
+    texts = [(path.name, text) for path, text in change.read_scripts(site).items()]
     if change.programs:
         old, new = (read_text_of_files_and_archives(site.list_release_files(path)) for path in (None, change.programs))
-        texts |= {name: _remove_known_lines(text, old.get(name, "").splitlines()) for name, text in new.items()}
+        texts += [(name, _remove_known_lines(text, old.get(name, "").splitlines())) for name, text in new.items()]
     first_files: dict[str, str] = {}
-    for name, text in texts.items():
+    for name, text in texts:
         for message in find_differences(text, site.character_set):
             first_files.setdefault(message, name)
     return [message.format(name) for message, name in first_files.items()]

@@ -14,11 +14,13 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.privacy import mask_secrets
 from lab.core.shell import ShellScript
-from lab.core.text import _
+from lab.core.text import COMMA, _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.execution import run_in_container
 from lab.replica.provision import Lab
+from lab.replica.site.export_runner import NO_PRIVILEGES
 from lab.replica.statements import require_nothing_newly_invalid
+from lab.verify.grantees import temporary_grantees
 from lab.verify.tool_container import TIMEOUT_S, TOOL_USER, WORK_FOLDER, temporary_tool_container
 
 MAIN_CLASSES = {
@@ -83,12 +85,12 @@ def _parse_version(version: str) -> list[int]:
     return [int(part) for part in re.findall(r"\d+", version)]
 
 
-def apply_migration(lab: Lab, migration: Migration) -> None:
-    """Run the new migrations as the schema's owner.
+def apply_migration(lab: Lab, migration: Migration) -> list[str]:
+    """Run the new migrations as the schema's owner. Return a note if they grant to accounts that the replica lacks.
 
     Raise StepFailed if the tool fails, finds nothing to run, or leaves a program that does not compile.
     """
-    with _open_tool_and_check_compilation(lab, migration) as (run_tool, cursor):
+    with _open_tool_and_check_compilation(lab, migration) as (run_tool, cursor, grantees):
         if migration.applied:  # a history table that came with a site's schema does not have production's rows
             for table in migration.history_tables:
                 if _table_exists(cursor, table):
@@ -103,31 +105,34 @@ def apply_migration(lab: Lab, migration: Migration) -> None:
         if _query_executed_migrations(cursor, migration) <= executed_before:
             what = _("{} ran no migration in the hospital's schema").format(migration.tool_name.title())
             raise StepFailed(what, where=migration.folder.name, todo=_("Check the files' names and `applied`"))
+    return [NO_PRIVILEGES.format(COMMA.join(grantees))] if grantees else []
 
 
 def roll_back_last_liquibase_update(lab: Lab, migration: Migration) -> None:
     """Let Liquibase undo the changesets that `apply_migration` ran. Raises StepFailed."""
-    with _open_tool_and_check_compilation(lab, migration) as (run_tool, cursor):
+    with _open_tool_and_check_compilation(lab, migration) as (run_tool, cursor, _grantees):
         run_tool("rollback-count", f"--count={cursor.execute(LAST_UPDATE_SIZE_QUERY).fetchone()[0]}")
 
 
 @contextmanager
 def _open_tool_and_check_compilation(
     lab: Lab, migration: Migration
-) -> Iterator[tuple[Callable[..., None], oracledb.Cursor]]:
-    """Yield a function that runs a command of the tool, and a cursor of the schema's owner.
+) -> Iterator[tuple[Callable[..., None], oracledb.Cursor, list[str]]]:
+    """Yield a function that runs a command of the tool, a cursor of the schema's owner, and the temporary accounts.
 
     Afterwards, raise StepFailed for any new compilation error, because both tools report success in spite of one.
     """
     files = {"tool": migration.tool, "migrations": migration.folder}
     files |= {f"config{migration.config.suffix}": migration.config} if migration.config else {}
+    text = "\n;".join(path.read_text("utf-8-sig", "replace") for path in migration.list_scripts())
     try:
         with (
             temporary_tool_container(lab, files) as container,
             connect_as_schema_owner(lab) as connection,
             require_nothing_newly_invalid(connection, migration.folder.name),
+            temporary_grantees(lab, connection.cursor(), text) as grantees,
         ):
-            yield partial(_run_tool, lab, migration, container), connection.cursor()
+            yield partial(_run_tool, lab, migration, container), connection.cursor(), grantees
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=migration.folder.name) from None
 

@@ -6,16 +6,17 @@ from collections import Counter
 from collections.abc import Sequence, Set
 from dataclasses import dataclass
 
-from lab.core.text import SEMICOLON, _
+from lab.core.text import COLON, SEMICOLON, _
 from lab.replica.site.export_reader import PASSED_OVER, ExportedStatement, format_notes
+from lab.replica.site.export_runner import REPLICAS_LIMITS
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut, SchemaLoad, list_titles
+from lab.verify.change_sql import RUNS_TWICE
 from lab.verify.decision import COLUMN_TOO_NARROW_ERRORS, ChangeVerificationReport
 from lab.verify.foreign_keys import UNINDEXED_KEY
 from lab.verify.hidden_effects import Names, find_hidden_effects, read_names
 
 MAX_ERRORS_SHOWN = 10
-REPLICAS_LIMITS = ("ORA-01917", "ORA-01919", "ORA-03001")  # no such user or role; a clause that the stand-in lacks
 
 
 @dataclass(frozen=True)
@@ -39,7 +40,7 @@ def refuse_if_change_needs_left_out(report: ChangeVerificationReport, database: 
     """Note what the replica's schema lacks, and refuse a change that needs it. Raises StepFailed."""
     load = database.read_schema_load()
     _note_gaps(report, load)
-    scripts = {path.name: path.read_text(encoding="utf-8", errors="replace") for path in report.change.script_paths}
+    scripts = {path.name: text for path, text in report.change.read_scripts(database.site).items()}
     problems = database.site.find_unmet_needs(load.left_out, scripts)
     report.refused = next(iter(problems), "")
 
@@ -64,6 +65,7 @@ def refuse_what_does_not_load(report: ChangeVerificationReport, old: LoadedSchem
             failures.append(item)
     failures.sort(key=lambda item: not item.error.startswith(COLUMN_TOO_NARROW_ERRORS))
     problems: list[str] = [_("the new version fails at {}").format(item.describe()) for item in failures]
+    problems += [COLON.join((item.place, RUNS_TWICE)) for item in added if item.may_run_twice]
     problems += find_hidden_effects(old.names - new.names, new.load.left_out, new.statements)
     if len(problems) > MAX_ERRORS_SHOWN:
         problems[MAX_ERRORS_SHOWN:] = [_("and {} more").format(len(problems) - MAX_ERRORS_SHOWN)]

@@ -19,12 +19,11 @@ from lab.core.privacy import mask_secrets
 from lab.core.text import COLON, COMMA, SEMICOLON, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.emergency.day import INCLUDED_PROCEDURES
-from lab.replica.site.operation import read_sql_statements
+from lab.replica.site.loader import read_site
 from lab.results.history import ClientRequestState
 from lab.results.report.table import wide_console
 from lab.results.run_data import load_run_data
 from lab.results.store import write_atomically
-from lab.verify.change import PlannedProductionChange
 from lab.verify.comparison import SpeedComparisonOutcome, estimate_shift
 from lab.verify.decision import ROLLING_BACK, ChangeVerificationReport
 from lab.verify.measurement import Measurement
@@ -69,6 +68,7 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
     tried = (step for step in report.compared if step.after)
     shown = max(tried, key=lambda step: (bool(step.reason_to_reject), len(step.after)), default=None)
     span = math.ceil(max([*shown.outages.baseline_s, *shown.outages.after_s, 4]) + 2) if shown else 0
+    scripts = report.change.read_scripts(read_site(report.settings.site)) if report.change.script_paths else {}
     page = pages.get_template("decision.html.j2").render(
         _=_,
         report=report,
@@ -79,7 +79,7 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
         rows=list(_comparison_table_rows(report)),
         latency_head=LATENCY_HEAD,
         latency_rows=list(_latency_table_rows(report)),
-        scripts=_read_scripts_without_passwords(report.change),
+        scripts=[(path.name, mask_secrets(text)) for path, text in scripts.items()],
         not_tried=list(_list_untested_items(report)),
         conditions=_describe_test_conditions(report),
         shown=shown,
@@ -119,16 +119,6 @@ def _format_table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> Iterato
 
 def _format_figure(template: str, value: float | None) -> str:
     return MISSING if value is None else template.format(value)
-
-
-def _read_scripts_without_passwords(change: PlannedProductionChange) -> list[tuple[str, str]]:
-    """Return (file name, text) for each playbook and SQL script of the change and of its rollback."""
-    scripts = []
-    for path in change.script_paths:
-        is_sql = path in (change.sql, change.back_sql)
-        text = "\n/\n".join(read_sql_statements(path)) if is_sql else path.read_text("utf-8-sig", "replace")
-        scripts.append((path.name, mask_secrets(text)))
-    return scripts
 
 
 def _latency_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str, ...]]:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
+from unittest.mock import patch
 
 import pytest
 
@@ -15,6 +16,8 @@ from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.cleanup import list_lab_containers, remove_lab
 from lab.replica.docker.networks import ensure_networks
 from lab.replica.provision import Lab
+from lab.replica.site.left_out import SchemaLoad
+from lab.replica.site.loader import read_site
 from lab.verify.change import read_planned_change_file
 from lab.verify.deployment import apply_change_to_replica, roll_back
 from lab.verify.migrations import Migration, apply_migration
@@ -51,7 +54,12 @@ def small_lab(postgres_dsn: str) -> Iterator[Lab]:
     address = lab.topology.networks["lan"].address(1)
     try:
         with ServerThread(Settings(listen=address, port=0), lambda: open_database({"dsn": postgres_dsn})) as server:
-            vars(lab)["hospital"] = SimpleNamespace(dsn=f"{address}:{server.port}/XEPDB1", account=("HIS", "secret"))
+            vars(lab)["hospital"] = SimpleNamespace(
+                dsn=f"{address}:{server.port}/XEPDB1",
+                account=("HIS", "secret"),
+                site=read_site(None),
+                read_schema_load=SchemaLoad,
+            )
             with connect_as_schema_owner(lab) as connection:
                 connection.cursor().execute("CREATE TABLE invoices (total NUMBER)")
             yield lab
@@ -91,6 +99,13 @@ def test_a_bad_migration_is_named(
         migration = replace(migration, changelog="", applied="1", config=config)
     with pytest.raises(StepFailed, match=error):
         apply_migration(small_lab, migration)
+
+
+@patch.object(Lab, "secrets", {"oracle_password": "manager"})
+def test_a_grant_to_another_system_is_named(small_lab: Lab, changes: Path, tmp_path: Path) -> None:
+    (tmp_path / "V2__grant.sql").write_text("GRANT SELECT ON invoices TO laboratory;")
+    notes = apply_migration(small_lab, Migration(changes / "tool", tmp_path, applied="1"))
+    assert notes == ["the replica does not set privileges of LABORATORY"]
 
 
 def test_a_failure_counts_even_if_flyway_exits_with_zero(small_lab: Lab, changes: Path, tmp_path: Path) -> None:

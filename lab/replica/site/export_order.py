@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from itertools import chain
 from pathlib import Path, PureWindowsPath
 
 from lab.core.text import _, escaped, labelled
@@ -85,24 +86,12 @@ def order_statements(
         folder: The site's `schema/`. If any script calls another, one in a subfolder runs only when it is called.
         scripts: The statements of each script, in order. No other file is read, whatever path follows an `@`.
     """
-    calls = {
-        statement: _find_script(statement, scripts)
-        for script in scripts.values()
-        for statement in script
-        if statement.is_call
-    }
+    calls = {item: find_script(item, scripts) for item in chain(*scripts.values()) if item.is_call}
     problems, reached = list[tuple[Path, str]](), set[Path]()
 
-    def expand(path: Path, *callers: Path) -> Iterator[ExportedStatement]:
+    def read(path: Path) -> Sequence[ExportedStatement]:
         reached.add(path)
-        for statement in scripts[path]:
-            if not statement.is_call:
-                yield statement
-            elif (called := calls[statement]) and called not in (path, *callers):
-                yield from expand(called, path, *callers)
-            else:
-                message = _("`{}` must name one other script in schema/. Add the file, or remove the line")
-                problems.append((path, message.format(CALLED_SCRIPT.sub(r"\1 ...", statement.sql))))
+        return scripts[path]
 
     called_scripts = set(calls.values())
     first_scripts = []
@@ -112,7 +101,14 @@ def order_statements(
         if path not in called_scripts and not needs_call:
             first_scripts.append(path)
     problems += _find_repeated_versions(first_scripts)
-    statements = [statement for path in first_scripts for statement in expand(path)]
+    statements = []
+    for path in first_scripts:
+        for statement in expand_calls(path, read, calls.get):
+            if statement.is_call:
+                message = _("`{}` must name one other script in schema/. Add the file, or remove the line")
+                problems.append((statement.path, message.format(CALLED_SCRIPT.sub(r"\1 ...", statement.sql))))
+            else:
+                statements.append(statement)
     problems += _find_changes_of_account(statements)
     for path, script in scripts.items():
         if script and path not in reached:
@@ -124,10 +120,29 @@ def order_statements(
     return statements, [escaped(labelled(path.relative_to(folder.parent), problem)) for path, problem in problems]
 
 
-def _find_script(call: ExportedStatement, scripts: Iterable[Path]) -> Path | None:
-    """Return the one script whose path ends most like the called one, which is often that on the exporting PC."""
+def expand_calls(
+    path: Path,
+    read: Callable[[Path], Iterable[ExportedStatement]],
+    find: Callable[[ExportedStatement], Path | None],
+    *callers: Path,
+) -> Iterator[ExportedStatement]:
+    """Yield a script's statements with each `@file` written out. A call stays if it finds no file, or a caller."""
+    for statement in read(path):
+        if statement.is_call and (called := find(statement)) and called not in (path, *callers):
+            yield from expand_calls(called, read, find, path, *callers)
+        else:
+            yield statement
+
+
+def read_called_name(call: ExportedStatement) -> PureWindowsPath:
+    """Return the path after an `@` in lower case, with the suffix that SQL*Plus adds."""
     name = PureWindowsPath(CALL.sub("", call.sql, count=1).strip("\"'; \t").lower())
-    wanted = [name.name if name.suffix else f"{name.name}.sql", *name.parts[-2::-1]]
+    return name if name.suffix else name.parent / f"{name.name}.sql"
+
+
+def find_script(call: ExportedStatement, scripts: Iterable[Path]) -> Path | None:
+    """Return the one script whose path ends most like the called one, which is often that on the exporting PC."""
+    wanted = list(reversed(read_called_name(call).parts))
     wanted += str(call.path.parent).lower().split("/")[::-1]
     scores = {
         path: len(os.path.commonprefix([wanted, str(path).lower().split("/")[::-1]]))

@@ -1,4 +1,4 @@
-"""Reading the SQL scripts in a site's `schema/`, as the usual tools export them. All other SQL is read strictly."""
+"""Reading the SQL scripts in a site's `schema/` and in a change, as the usual tools write them."""
 
 from __future__ import annotations
 
@@ -7,13 +7,14 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cached_property, lru_cache
+from functools import cache, cached_property, lru_cache
 from itertools import pairwise
 from pathlib import Path
 
+from lab.core.privacy import mask_secrets
 from lab.core.text import COMMA, _
 from lab.replica.site.operation import read_text_file
-from lab.services.dbclient.script import COMMAND, COMMENT_OR_STRING, STORED_CODE, split_statements
+from lab.services.dbclient.script import BETWEEN, COMMAND, COMMENT_OR_STRING, STORED_CODE, split_statements
 
 FLAGS = re.IGNORECASE | re.DOTALL
 SCRIPT_SUFFIX = re.compile(
@@ -94,17 +95,23 @@ ACCENTED_LETTERS = re.compile(
 )
 TYPE_OID = re.compile(r"^\s*OID\s+'[0-9A-F]{32}'", FLAGS)
 PLACEHOLDER = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>\$\{{[\w.:-]+}})", FLAGS)
+# What follows a statement: its terminator, comments, and perhaps a `/`, on which SQL*Plus runs it again.
+TAIL = re.compile(rf"(?:; END;)?\s*(?:;|/(?!\*))?{BETWEEN.pattern}(?P<slash>/)?", FLAGS)
+CHANGES_ROWS = re.compile(r"(INSERT|UPDATE|DELETE|MERGE|BEGIN|DECLARE|CALL)\b", FLAGS)
+SCHEMA_NOTE = _("note: schema/{}: {}: {}")
 PASSED_OVER = _("passed over ({})")
 NAMES_IN_NOTE = 5
 
 
 @dataclass(frozen=True)
 class ExportedStatement:
-    """One statement of a script in `schema/`.
+    """One statement of a script in `schema/` or in a change.
 
     Attributes:
         is_foreign: Whether it works in another account than the owner.
         guessed_encoding: The encoding in which its text was read, if that may be wrong.
+        may_run_twice: Whether it changes rows, and a second terminator makes SQL*Plus repeat it.
+        must_run: Whether it is sent to the database even if it is not part of a schema.
     """
 
     path: Path
@@ -112,12 +119,20 @@ class ExportedStatement:
     line: int = 0
     is_foreign: bool = False
     guessed_encoding: str = ""
+    may_run_twice: bool = False
+    must_run: bool = False
 
     @property
     def place(self) -> str:
-        """The file below the site's folder, and the line if it is known."""
-        file = "schema/" + str(self.path).rpartition("/schema/")[2]
+        """The file, from `schema/` on if it lies there, and the line if it is known."""
+        _site, is_in_schema, name = f"/{self.path}".rpartition("/schema/")
+        file = f"schema/{name}" if is_in_schema else self.path.name
         return f"{file}:{self.line}" if self.line else file
+
+    @property
+    def place_and_start(self) -> str:
+        """The place and the first words, without passwords, for an error message."""
+        return f"{self.place}: {' '.join(mask_secrets(self.sql).split())[:60]}"
 
     @cached_property
     def verb(self) -> str:
@@ -193,6 +208,8 @@ class ExportedStatement:
     @property
     def reason_not_to_run(self) -> str:
         """Why the statement is never sent to the database, or "" if it is sent."""
+        if self.must_run:
+            return ""
         if self.is_foreign and self.kind == "SYNONYM":
             return _("not part of a schema")
         return next((reason for reason, pattern in NEVER_RUN.items() if pattern.match(self.sql)), "")
@@ -246,14 +263,16 @@ def _can_decode(content: bytes, encoding: str) -> bool:
 def _read_statements(path: Path, text: str) -> list[ExportedStatement]:
     statements = []
     line = 1
-    previous = end = 0
+    previous = 0
+    tail = TAIL.match(text)
     for sql in _split_export(text):
         written = sql.removeprefix("BEGIN ").removesuffix("; END;")  # an EXEC has been rewritten
-        if (begin := text.find(written, end)) >= 0:
+        if tail and (begin := text.find(written, tail.end())) >= 0:
             line += text.count("\n", previous, begin)
             previous = begin
-            end = begin + len(written)
-        statements += [ExportedStatement(path, part, line) for part in _adapt_statement(sql)]
+            tail = TAIL.match(text, begin + len(written))
+        twice = bool(tail and tail["slash"] and CHANGES_ROWS.match(sql))
+        statements += [ExportedStatement(path, part, line, may_run_twice=twice) for part in _adapt_statement(sql)]
     return statements
 
 
@@ -307,13 +326,24 @@ def _split_at_missing_slashes(sql: str) -> Iterable[str]:
     return (part for begin, end in pairwise([0, *ends, len(sql)]) for part in split_statements(sql[begin:end]))
 
 
-def remap_owner(statements: Sequence[ExportedStatement], exported: str, owner: str) -> list[ExportedStatement]:
-    """Replace the account `exported` with `owner` before the scripts' own objects, but not in strings and comments."""
-    objects = {normalize_name(head["name"]) for statement in statements if (head := HEAD.match(statement.sql))}
+def remap_owner(
+    statements: Sequence[ExportedStatement], exported: str, owner: str, schema: Iterable[ExportedStatement] = ()
+) -> list[ExportedStatement]:
+    """Replace the account `exported` with `owner` before objects, but not in strings and comments.
+
+    Where an alias or a package has the account's name, only the objects of `statements` and `schema` count.
+    """
+    objects = {normalize_name(head["name"]) for item in (*statements, *schema) if (head := HEAD.match(item.sql))}
+
+    @cache
+    def is_ambiguous(sql: str) -> bool:
+        return exported in objects or exported in (normalize_name(token[0]) for token in QUALIFIED_NAME.finditer(sql))
 
     def remap_name(token: re.Match[str]) -> str:
-        is_object = token["name"] and normalize_name(token["name"]) in objects  # and not a column after an alias
-        return f"{owner}.{token['name']}" if is_object and normalize_name(token["owner"]) == exported else token[0]
+        if not token["name"] or normalize_name(token["owner"]) != exported:
+            return token[0]
+        is_object = normalize_name(token["name"]) in objects or not is_ambiguous(token.string)
+        return f"{owner}.{token['name']}" if is_object else token[0]
 
     def remap_sql(sql: str) -> str:
         if CURRENT_SCHEMA.match(sql):
@@ -350,7 +380,7 @@ def _list_qualified_names(sql: str) -> Iterator[tuple[str, str]]:
             yield from _list_qualified_names(token[0].replace("'", " "))
 
 
-def format_notes(notes: Iterable[tuple[ExportedStatement, str]]) -> Iterator[str]:
+def format_notes(notes: Iterable[tuple[ExportedStatement, str]], template: str = SCHEMA_NOTE) -> Iterator[str]:
     """Yield one line for each file and remark, with the first statements that the remark is about."""
     groups: dict[tuple[str, str], list[str]] = {}
     for statement, remark in notes:
@@ -358,4 +388,4 @@ def format_notes(notes: Iterable[tuple[ExportedStatement, str]]) -> Iterator[str
     for (file, remark), titles in groups.items():
         shown = [*dict.fromkeys(titles)][:NAMES_IN_NOTE]
         more = [_("{} in all").format(len(titles))] if len(titles) > len(shown) else []
-        yield _("note: schema/{}: {}: {}").format(file, remark, COMMA.join([*shown, *more]))
+        yield template.format(file, remark, COMMA.join([*shown, *more]))

@@ -1,4 +1,4 @@
-"""Running the statements of a site's `schema/`. What the engine cannot create is left out and named."""
+"""Running the statements of a site's `schema/`, where a failure is left out and named, and those of a change."""
 
 from __future__ import annotations
 
@@ -35,7 +35,9 @@ NEEDS_ANOTHER_OBJECT = NO_SUCH_OBJECT | {902, 904, 1400, 2268, 2270, 2291, 3001,
 NO_SPACE = {257, 1114, 1536, 1652, 1653, 1654, 1658, 1659, 1691, 4030, 4031, 12953, 12954, 30036}
 ALREADY_EXISTS = {955, 1408, 2260, 2261, 2264, 2275}
 UNIMPLEMENTED = 3001
+REPLICAS_LIMITS = ("ORA-01917", "ORA-01919", "ORA-03001")  # no such user or role; a clause that the stand-in lacks
 NO_SUCH_COLUMN, NAME_IN_USE, NO_SUCH_TABLESPACE, ALREADY_NOT_NULL = 904, 955, 959, 1442
+NO_PRIVILEGES = _("the replica does not set privileges of {}")
 
 TABLE = rf"(?:{NAME}\.)?({NAME})"
 DROP = re.compile(rf"(ALTER\s+TABLE\s+{TABLE}\s+)?DROP\b", FLAGS)
@@ -46,7 +48,9 @@ ONLY_NOT_NULL = re.compile(
 COMPILE = re.compile(rf"ALTER\s+\w+\s+{TABLE}\s+COMPILE\b", FLAGS)
 EMPTY_TABLE = re.compile(r"(DELETE|TRUNCATE)\b(?!.*\bSELECT\b)", FLAGS)
 KEY_OR_INDEX = re.compile(
-    rf"(^CREATE\s+(?:UNIQUE\s+)?INDEX\s+(?:{NAME}\.)?|\bCONSTRAINT\s+)({NAME})(?=\s+(?:ON|PRIMARY|UNIQUE)\b)", FLAGS
+    rf"(^\w+\s+(?:UNIQUE\s+)?INDEX\s+(?:{NAME}\.)?|\bDROP\s+CONSTRAINT\s+"
+    rf"|\bCONSTRAINT\s+(?={NAME}\s+(?:PRIMARY|UNIQUE)\b))({NAME})",
+    FLAGS,
 )
 TABLESPACE = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<clause>\bTABLESPACE\s+{NAME})', FLAGS)
 INDEX = re.compile(rf"CREATE\s+(UNIQUE\s+)?INDEX\s+{TABLE}\s+ON\s+{TABLE}\s*\(([^()]*)\)", FLAGS)
@@ -73,23 +77,41 @@ def run_exported_statements(
     return list(format_notes(runner.notes)), left_out, list_rejected(runner.first_errors)
 
 
+def run_statements_strictly(connection: oracledb.Connection, statements: Sequence[ExportedStatement]) -> list[str]:
+    """Run a change's statements in their order, and commit. Return notes on those that were not run as written.
+
+    Raises:
+        StepFailed: One fails, and not only for a limit of the replica. Earlier ones are not undone.
+    """
+    runner = _ExportRunner(connection, SchemaReferences((), is_complete=True))
+    for statement in statements:
+        failure = runner.run_first_time(statement)
+        error = failure.message if failure else runner.first_errors.get(statement, "")
+        if failure or (error and not error.startswith(REPLICAS_LIMITS)):
+            raise StepFailed(error, where=statement.place_and_start)
+    connection.commit()
+    return list(format_notes(runner.notes, _("in {}, {}: {}")))
+
+
 def predict_left_out(statements: Sequence[ExportedStatement]) -> list[LeftOut]:
     """List what the stand-in's parser already rejects, with what depends on it. The database may reject more."""
-    errors = {}
-    for statement in statements:
-        if statement.reason_not_to_run or _explain_needless_statement(statement.sql):
-            continue
-        if error := mistake(statement.sql):
-            shorter = statement.without_storage_clauses()
-            if not shorter or mistake(shorter.sql):
-                errors[statement] = mask_data_in_error(error.text)
-    return list_left_out(statements, errors)
+    return list_left_out(statements, {item: error for item in statements if (error := predict_error(item))})
+
+
+def predict_error(statement: ExportedStatement) -> str:
+    """Return the error of the stand-in's parser, or "" if there is none or the lab can avoid it."""
+    if statement.reason_not_to_run or _explain_needless_statement(statement.sql):
+        return ""
+    if not (error := mistake(statement.sql)):
+        return ""
+    shorter = statement.without_storage_clauses()
+    return "" if shorter and not mistake(shorter.sql) else mask_data_in_error(error.text)
 
 
 def _explain_needless_statement(sql: str) -> str:
     """Return why the schema is complete without this statement, or "" if it is not."""
     if grant := GRANT.match(sql):
-        return _("the replica does not set privileges of {}").format(" ".join(grant[1].split()))
+        return NO_PRIVILEGES.format(" ".join(grant[1].split()))
     return _("compiled with the default settings") if COMPILE.match(sql) else ""
 
 
@@ -117,12 +139,9 @@ class _ExportRunner:
     def run_all(self, statements: Sequence[ExportedStatement]) -> list[LeftOut]:
         for position, statement in enumerate(statements):
             self.positions[statement] = position
-            if statement.guessed_encoding:
-                remark = _("read as {}, which is a guess (if it is wrong, save the file as UTF-8 with a BOM)")
-                self.notes.append((statement, remark.format(statement.guessed_encoding)))
             if statement.replaces or (statement.verb == "DROP" and statement.kind):
                 self._forget_failed_definition(statement.subject)
-            if failure := self._run(statement):
+            if failure := self.run_first_time(statement):
                 self.failures[statement] = failure
         self._retry_failures()
         invalid = self._find_invalid_definitions(statements)
@@ -133,6 +152,12 @@ class _ExportRunner:
         invalid = {statement: error for statement, error in invalid.items() if statement.kind == "TRIGGER"}
         invalid |= self._find_invalid_definitions(statements)
         return list_left_out(statements, invalid | self._list_errors())
+
+    def run_first_time(self, statement: ExportedStatement) -> _Failure | None:
+        if statement.guessed_encoding:
+            remark = _("read as {}, which is a guess (if it is wrong, save the file as UTF-8 with a BOM)")
+            self.notes.append((statement, remark.format(statement.guessed_encoding)))
+        return self._run(statement)
 
     def _list_errors(self) -> dict[ExportedStatement, str]:
         return {statement: failure.message for statement, failure in self.failures.items()}
@@ -243,7 +268,7 @@ class _ExportRunner:
         return self._execute(failure.statement)
 
     def _rename_new_index(self, failure: _Failure) -> _Failure | None:
-        """Give another name to a new key or index that is named like a table, for the same reason."""
+        """Give another name to a new key or index that is named like a table, for the same reason. A DROP follows."""
         statement = failure.statement
 
         def add_suffix(token: re.Match[str]) -> str:
@@ -251,7 +276,7 @@ class _ExportRunner:
             is_taken = statement.subject == ("TABLE", name) or set(self._list_kinds(name)) - {"INDEX"}
             return f'{token[1]}"{name}_IX"' if is_taken else token[0]
 
-        may_be_taken = failure.code in (NAME_IN_USE, UNIMPLEMENTED)
+        may_be_taken = failure.code in (NAME_IN_USE, UNIMPLEMENTED) or DROP.match(statement.sql)
         if not may_be_taken or (sql := KEY_OR_INDEX.sub(add_suffix, statement.sql)) == statement.sql:
             return failure
         self.notes.append((statement, _("an index or key of the same name got the suffix _IX")))

@@ -14,13 +14,14 @@ import pytest
 
 from lab.core.errors import BadInput, StepFailed
 from lab.replica.site.database import SiteDatabase
+from lab.replica.site.export_runner import run_statements_strictly
 from lab.replica.site.left_out import list_titles
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import LEDGER, ClientOperation
 from lab.replica.site.scaffold import create_site_folder_from_example
-from lab.replica.statements import run_sql_file_and_commit
 from lab.services.dbclient.script import split_statements
 from lab.verify.change import PlannedProductionChange
+from lab.verify.change_sql import read_change_script
 from lab.verify.deployment import apply_change_to_replica
 from lab.verify.schema_versions import read_loaded_schema, refuse_if_change_needs_left_out, refuse_what_does_not_load
 from standin.tests.wire.server_thread import ServerThread
@@ -199,7 +200,7 @@ def test_the_usual_tools_exports_load_but_fail_as_a_change(make_site: MakeSite) 
     assert count(database, "user_tab_comments WHERE comments = '诊室'") == 1
     (change := database.site.folder / "change.sql").write_text("DROP TABLE missing;")
     with database.connect() as connection, pytest.raises(StepFailed, match="ORA-00942"):
-        run_sql_file_and_commit(connection, change)
+        run_statements_strictly(connection, read_change_script(change, database.site))
 
 
 @pytest.mark.thorough
@@ -252,7 +253,7 @@ def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSit
     database = make_site({"export.sql": TABLE + INCOMPLETE})
     database.ensure_schema(recreate_outdated=False)
     script = tmp_path / "change.sql"
-    report = Mock(change=Mock(script_paths=[script]))
+    report = Mock(change=PlannedProductionChange(sql=script))
     for sql, name in {
         "DROP INDEX by_id": "BY_ID",
         "CREATE TABLE scans (n DATE)": "SCANS",

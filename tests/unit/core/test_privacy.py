@@ -6,7 +6,7 @@ import pytest
 
 from lab.core.privacy import mask_secrets
 from lab.core.text import Text
-from lab.replica.statements import format_sql_error_location
+from lab.replica.site.export_reader import ExportedStatement
 
 SPELLINGS = r"""
 ALTER USER his IDENTIFIED BY hush;
@@ -109,4 +109,4 @@ def test_a_known_secret_is_masked_anywhere_in_both_languages() -> None:
 
 @pytest.mark.parametrize("padding", range(25, 45, 4))
 def test_a_statement_is_masked_before_it_is_shortened(padding: int) -> None:
-    assert "zz" not in format_sql_error_location(Path("a.sql"), f"CALL {'p' * padding}('his/{'z' * 30}@HIS')")
+    assert "zz" not in ExportedStatement(Path("a.sql"), f"CALL {'p' * padding}('his/{'z' * 30}@HIS')").place_and_start

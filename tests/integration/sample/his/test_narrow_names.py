@@ -11,8 +11,10 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.core.privacy import mask_data_in_error
 from lab.core.settings import PROJECT, LabSettings
-from lab.replica.statements import run_sql_file_and_commit
+from lab.replica.site.export_runner import run_statements_strictly
+from lab.replica.site.loader import read_site
 from lab.verify.change import read_planned_change_file
+from lab.verify.change_sql import read_change_script
 from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 
 from .hospital import hospital_of_its_own
@@ -28,7 +30,7 @@ def test_eight_characters_hold_the_names_but_eight_bytes_are_no_go(tmp_path: Pat
     ):
         connection.cursor().execute("ALTER TABLE patients MODIFY (name VARCHAR2(8 CHAR))")
         with pytest.raises(StepFailed) as failure:
-            run_sql_file_and_commit(connection, change.sql)
+            run_statements_strictly(connection, read_change_script(change.sql, read_site(None)))
     error = mask_data_in_error(failure.value.format_one_line())
     report = ChangeVerificationReport(change, LabSettings(), BeforeAfterRehearsalPlan([], 1), tmp_path, refused=error)
     assert report.decision == NO_GO and report.reasons[0].startswith("ORA-01441")

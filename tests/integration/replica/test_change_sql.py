@@ -1,0 +1,126 @@
+"""A vendor's SQL is applied and rolled back as it is shipped: the steps of `lab verify` that need only a database."""
+
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import pytest
+
+from lab.core.errors import StepFailed
+from lab.core.settings import LabSettings
+from lab.replica.site.database import SiteDatabase
+from lab.verify.change import PlannedProductionChange
+from lab.verify.deployment import apply_change_to_replica, require_valid_sql_and_playbooks, roll_back
+from lab.verify.grantees import temporary_grantees
+from lab.verify.hidden_effects import read_names
+from lab.verify.schema_versions import refuse_if_change_needs_left_out
+
+from .test_exports import MakeSite, count, make_site
+
+__all__ = ["make_site"]
+WARDS = "CREATE TABLE wards (id NUMBER(4), name VARCHAR2(20)); INSERT INTO wards VALUES (1, '住院');\n"
+# The change, its rollback, rows of which there is one in between, and a part of the notes.
+TAKEN = {
+    "GBK that is valid UTF-8": (
+        "UPDATE wards SET id = 2 WHERE name = '住院';",
+        "UPDATE wards SET id = 1;",
+        "wards WHERE id = 2",
+        "read as GBK",
+    ),
+    "a view for another system": (
+        "CREATE VIEW v AS SELECT id FROM wards; GRANT SELECT ON v TO laboratory; CREATE PUBLIC SYNONYM v FOR v;",
+        "DROP PUBLIC SYNONYM v; REVOKE SELECT ON v FROM laboratory; DROP VIEW v;",
+        "v",
+        "privileges of laboratory",
+    ),
+    "the exported owner": (
+        "ALTER TABLE his.wards RENAME TO units; CREATE VIEW his.v AS SELECT id FROM his.units;",
+        'DROP VIEW "HIS"."V"; ALTER TABLE his.units RENAME TO wards;',
+        "v",
+        "",
+    ),
+    "a called script": (
+        "SPOOL release.log\n@@columns.sql\nSPOOL OFF",
+        "ALTER TABLE wards DROP COLUMN phone;\n/",
+        "wards WHERE phone IS NULL",
+        "",
+    ),
+    "a key named as its table": (
+        "CREATE TABLE shifts (code CHAR(1), CONSTRAINT shifts PRIMARY KEY (code));",
+        "DROP TABLE shifts;",
+        "user_constraints WHERE table_name = 'SHIFTS'",
+        "_IX",
+    ),
+    "such a key, dropped by its name": (
+        "ALTER TABLE wards ADD CONSTRAINT wards UNIQUE (id);",
+        "ALTER TABLE wards DROP CONSTRAINT wards;",
+        "user_constraints WHERE table_name = 'WARDS'",
+        "_IX",
+    ),
+    "such an index": (
+        "CREATE INDEX wards ON wards (id) TABLESPACE his_index;",
+        "DROP INDEX wards;",
+        "user_indexes WHERE table_name = 'WARDS'",
+        "_IX",
+    ),
+    "LONG VARCHAR": (
+        "CREATE TABLE letters (id NUMBER(9), body LONG VARCHAR);",
+        "DROP TABLE letters;",
+        "user_tab_columns WHERE data_type = 'LONG'",
+        "",
+    ),
+}
+REFUSED = {
+    "DELETE FROM missing": "ORA-00942.*change.sql:1",
+    "GRANT SELECT ON missing TO laboratory": "ORA-00942",
+    "GRANT SELEKT ON wards TO PUBLIC": "ORA-",
+    "INSERT INTO later VALUES (1); CREATE TABLE later (n NUMBER)": "ORA-00942",
+    "CREATE TABLE twice (n NUMBER);\nCREATE TABLE twice (n NUMBER)": "ORA-00955.*change.sql:2",
+    "CREATE TABLE typo (n NUMBER) TABELSPACE users": "ORA-",
+    "ALTER TABLE lis.wards ADD n NUMBER": "ORA-",
+    "ALTER PROFILE default LIMIT FAILED_LOGIN_ATTEMPTS 1": "ORA-01031",
+}
+
+
+def load(make_site: MakeSite, schema: str, settings: str = "") -> SiteDatabase:
+    database = make_site({"a.sql": WARDS + schema}, f"character_set: ZHS16GBK\n{settings}", "gbk")
+    database.ensure_schema(recreate_outdated=False)
+    return database
+
+
+def apply(database: SiteDatabase, sql: str, back: str = "COMMIT") -> tuple[PlannedProductionChange, str]:
+    """Check and make a change, and return it with its notes. Raises StepFailed."""
+    folder = database.site.folder / "changes"
+    folder.mkdir(exist_ok=True)
+    for name, text in {"change": sql, "back": back, "columns": "ALTER TABLE wards ADD phone CHAR(9);"}.items():
+        (folder / f"{name}.sql").write_text(text, "gbk")
+    change = PlannedProductionChange(sql=folder / "change.sql", back_sql=folder / "back.sql")
+    require_valid_sql_and_playbooks(change, LabSettings(site=str(database.site.folder)))
+    refuse_if_change_needs_left_out(report := Mock(change=change), database)
+    if report.refused:
+        raise StepFailed(report.refused)
+    return change, "\n".join(apply_change_to_replica(Mock(hospital=database), change))
+
+
+def test_a_change_is_read_as_the_schema_is_but_may_not_fail(make_site: MakeSite) -> None:
+    database = load(make_site, "", "exported: HIS")
+    names = read_names(database)
+    for case, (sql, back, rows, note) in TAKEN.items():
+        change, notes = apply(database, sql, back)
+        assert count(database, rows) == 1 and note in notes and bool(note) == bool(notes), case
+        roll_back(Mock(hospital=database), change, {})
+        assert read_names(database) == names, case
+    for sql, error in REFUSED.items():
+        with pytest.raises(StepFailed, match=error):
+            pytest.fail(f"{sql}: {apply(database, sql)}")
+
+
+def test_a_tool_can_grant_to_accounts_that_the_replica_lacks(make_site: MakeSite) -> None:
+    database = load(make_site, "")
+    lab = Mock(hospital=database, secrets={"oracle_password": database.administrator})
+    grants = ['grant select, update on wards to lis, "PACS", his with grant option', "REVOKE DELETE ON wards FROM lis"]
+    with database.connect() as connection, temporary_grantees(lab, connection.cursor(), ";".join(grants)) as created:
+        for sql in grants:
+            connection.cursor().execute(sql)
+    assert created == ["LIS", "PACS"] and count(database, "all_users WHERE username IN ('LIS', 'PACS', 'HIS')") == 1
+    assert count(database, "user_tab_privs WHERE table_name = 'WARDS'") == 2
