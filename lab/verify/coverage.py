@@ -12,12 +12,12 @@ from collections.abc import Iterator, Mapping
 from lab.core.archives import read_text_of_files_and_archives
 from lab.core.text import COMMA, _
 from lab.replica.site.site import Site
+from lab.services.dbclient.script import remove_comments
 from lab.verify.change import PlannedProductionChange
 from lab.verify.impact import describe_untested_settings
 from lab.verify.leftovers import GONE, ConfigSnapshot, DbObjectOrSettingId
 
 WORD = re.compile(r"[\w$#]+")
-COMMENT = re.compile(r"--[^\n]*|/\*.*?\*/", re.DOTALL)
 WRITTEN = re.compile(r'\b(?:INTO|UPDATE|DELETE(?:\s+FROM)?)\s+(?:[\w$#"]+\.)?"?([\w$#]+)')
 CODE = ("VIEW", "SYNONYM", "TRIGGER", "PROCEDURE", "FUNCTION", "PACKAGE", "TYPE")
 # A statement that would use it: {0} is its whole name, {1} and {2} are the parts before and after the dot.
@@ -55,7 +55,7 @@ def describe_untested_parts(
         else ()
     )
     for thing in find_changed_but_unused_db_objects(
-        changed_items, snapshot, "\n".join([*(COMMENT.sub(" ", text) for text in statements), *programs])
+        changed_items, snapshot, "\n".join([*map(remove_comments, statements), *programs])
     ):
         table, _, part = thing.name.partition(".")
         yield UNUSED.format(
@@ -85,7 +85,7 @@ def find_changed_but_unused_db_objects(
             thing for thing in snapshot.keys() - reached if _is_db_object_referenced(thing, words, written)
         }
         reached |= newly_reached
-        text = "\n".join(COMMENT.sub(" ", snapshot[thing]) for thing in newly_reached if thing.kind in CODE)
+        text = "\n".join(remove_comments(snapshot[thing]) for thing in newly_reached if thing.kind in CODE)
     idle = [item for item, how in changed_items.items() if item.kind.isupper() and how != GONE and item not in reached]
     parents = {item.name: item for item in idle if item.kind in ("TABLE", "VIEW", "PACKAGE")}
     return [item for item in idle if parents.get(item.name.partition(".")[0], item) == item and "$$" not in item.name]

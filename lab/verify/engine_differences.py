@@ -12,8 +12,8 @@ from lab.core.archives import read_text_of_files_and_archives
 from lab.core.capabilities import CAPABILITIES
 from lab.core.text import _
 from lab.replica.site.site import Site
+from lab.services.dbclient.script import REMARK
 from lab.verify.change import PlannedProductionChange
-from lab.verify.coverage import COMMENT
 
 ROWID = _("{} uses ROWID, which an UPDATE changes on the stand-in and not on Oracle")
 RESTART = _("{} changes rows that it searches for; after a lock wait Oracle searches again, the stand-in does not")
@@ -45,7 +45,8 @@ def describe_engine_differences(change: PlannedProductionChange, site: Site, eng
 
 def find_differences(text: str, character_set: str) -> list[str]:
     """Return the message templates of the differences that the SQL in a text may touch."""
-    statements = " ".join(re.sub(r"(?m)^/\s*$", ";", COMMENT.sub(" ", text)).upper().split()).split(";")
+    code = REMARK.sub(lambda token: " " if token["comment"] else token[0].replace(";", " "), text)
+    statements = " ".join(re.sub(r"(?m)^/\s*$", ";", code).upper().split()).split(";")
     return [
         message
         for message, pattern in PATTERNS.items()

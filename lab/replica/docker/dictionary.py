@@ -14,6 +14,7 @@ from lab.replica import burst_table
 from lab.replica.docker.changes import hash_with_salt
 from lab.replica.queries import fetch_dictionary_rows
 from lab.results.state_diff import COUNTER, INVALID, NOTE, UNREAD, WAS_SET
+from lab.services.dbclient.script import REMARK
 
 # The recycle bin; what each nightly copy creates; the lab's own account, which no backup holds.
 IGNORED = re.compile(rf"\.BIN\$|^DIRECTORY SYS\.LAB_STRAIGHT$| {burst_table.ACCOUNT}\b")
@@ -85,7 +86,7 @@ SOURCE = "SELECT type, owner, name, text FROM dba_source WHERE owner {} ORDER BY
 POSITIONS = """SELECT sequence_owner, sequence_name, last_number * SIGN(increment_by), cache_size * ABS(increment_by)
 FROM dba_sequences WHERE cycle_flag = 'N' AND sequence_owner {}"""
 GENERATED = re.compile(r"\b(SYS_(?:C|IL|LOB|NC|IOT_TOP_)|ISEQ\$\$_)\d[\w$]*")  # an import numbers these anew
-COMMENT = re.compile(r"""('[^']*'|"[^"]*")|(?:\s|--(?!\+)[^\n]*|/\*(?!\+).*?\*/)+""", re.DOTALL)
+BLANKS = re.compile(rf"{REMARK.pattern}|(?P<blanks>\s+)")
 PDB_GUID = re.compile(r"(?<=/)[0-9A-F]{32}$")  # each new pluggable database has another one
 NAME = r'(?:"[^"]+"|[\w$#]+)'
 # Stored code up to its name, and a trigger up to its table.
@@ -152,7 +153,7 @@ def normalise_definition(name: str, definition: str, code: str) -> str:
         definition: Its values in the dictionary's views.
         code: Its text in DBA_SOURCE, or "".
     """
-    definition, code = (COMMENT.sub(lambda match: match[1] or " ", text).strip() for text in (definition, code))
+    definition, code = map(_remove_layout, (definition, code))
     if name.startswith(("CONSTRAINT", "INDEX")):  # the stand-in sets other parentheses after an import
         definition = re.sub("[()]", "", definition)
     elif name == "DIRECTORY SYS.DATA_PUMP_DIR":
@@ -162,3 +163,9 @@ def normalise_definition(name: str, definition: str, code: str) -> str:
         owner = name.partition(".")[0].split()[-1]
         code = f"{words.replace(f' {owner}.', ' ')} {code[heading.end() :].lstrip()}"
     return f"{definition} {code}".strip()
+
+
+def _remove_layout(sql: str) -> str:
+    """Reduce comments and white space to single blanks. Hints and strings stay."""
+    sql = REMARK.sub(lambda token: " " if token["comment"] and token[0][2:3] != "+" else token[0], sql)
+    return BLANKS.sub(lambda token: " " if token["blanks"] else token[0], sql).strip()

@@ -13,10 +13,10 @@ from pydantic import Field
 from lab.core.errors import BadInput
 from lab.core.text import SEMICOLON, _
 from lab.core.yamlfile import Seconds, StrictYamlModel, parse_yaml, validate_as_type
-from lab.services.dbclient.script import COMMAND, split_statements
+from lab.services.dbclient.script import COMMAND, remove_comments_and_strings, split_statements
 
 HEAD = re.compile(r"\s*/\*(.*?)\*/", re.DOTALL)
-BIND = re.compile(r"--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|\"[^\"]*\"|(?<!:):([^\W\d_]\w*)", re.DOTALL)
+BIND = re.compile(r'"[^"]*"|(?<!:):([^\W\d_]\w*)')
 QUERY = re.compile(r"(SELECT|WITH)\b", re.IGNORECASE)
 DML = re.compile(r"\s*(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)
 FORBIDDEN_STATEMENT = re.compile(
@@ -127,7 +127,7 @@ def read_text_file(path: Path, encoding: str = "utf-8-sig", errors: str = "stric
 
 def list_bind_names(statement: str) -> tuple[str, ...]:
     """Return a statement's distinct bind names, in lower case."""
-    return tuple(dict.fromkeys(name.lower() for name in BIND.findall(statement) if name))
+    return tuple(dict.fromkeys(name.lower() for name in BIND.findall(remove_comments_and_strings(statement)) if name))
 
 
 def _parse_yaml_header(text: str) -> SqlFileHeader:

@@ -14,6 +14,7 @@ from lab.replica.large_tables import choose_summed_tables, read_group_sums
 from lab.replica.site.operation import DML, LEDGER, ClientOperation
 from lab.replica.snapshot import NO_TABLE, TABLES, Snapshot, TableSnapshot, read_snapshot
 from lab.results.run_state import TableCounts
+from lab.services.dbclient.script import remove_comments_and_strings
 from lab.services.emergency.row_hash import read_columns
 
 MAX_ROWS = 50_000  # a larger table is only counted
@@ -23,7 +24,6 @@ COLUMNS = "SELECT table_name, column_name, virtual_column FROM user_tab_cols"
 DEPENDENT = "SELECT table_name FROM user_constraints WHERE delete_rule IN ('CASCADE', 'SET NULL')"
 INDIRECT = """
 SELECT object_name, object_type FROM user_objects WHERE object_type IN ('VIEW', 'SYNONYM', 'MATERIALIZED VIEW')"""
-REMARKS = re.compile(r"--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|\"", re.DOTALL)
 TARGET = r"(?=\s+(?:[\w$#]+\.)?([\w$#]+))"
 INSERT = re.compile(r"\s*insert\s+into\s+([\w$#]+)\s*\(([^()]*)\)\s*values\s*\((.*)\)\s*", re.DOTALL)
 UNREADABLE = re.compile(r"EXECUTE\s+IMMEDIATE|DBMS_SQL|\bWRAPPED\b|SET\s+ROW\b|\b(UPDATE|DELETE(\s+FROM)?|INTO)\s*\(")
@@ -60,9 +60,9 @@ def find_writable_tables_and_columns(
         dependent = {name for (name,) in cursor.execute(DEPENDENT).fetchall()}
         indirect = dict(cursor.execute(INDIRECT).fetchall())
     statements = [statement for operation in operations for statement, _ in operation.statements]
-    text = REMARKS.sub(
-        lambda match: "" if match[0] == '"' else " ", "\n;".join([*statements, read_plsql_source(connection)])
-    ).upper()
+    text = (
+        remove_comments_and_strings("\n;".join([*statements, read_plsql_source(connection)])).replace('"', "").upper()
+    )
     updates: dict[str, set[str]] = {}
     for table, rest in re.findall(rf"\bUPDATE{TARGET}(?=([^;]*))", text):
         updates.setdefault(table, set()).update(re.findall(r"[\w$#]+", rest), re.findall(r":\w+\.([\w$#]+)", text))
@@ -134,7 +134,7 @@ def find_insert_only_columns(
     columns: dict[str, set[str]] = {}
     assigned = set(re.findall(r"(?:into\s+:new\.|:new\.(?=[\w$#]+\s*:=))([\w$#]+)", plsql_source.lower()))
     for statement in (plsql_source, *(text for operation in operations for text, _ in operation.statements)):
-        text, bound = REMARKS.sub(lambda match: "" if match[0] == '"' else " ", statement).lower(), set()
+        text, bound = remove_comments_and_strings(statement).replace('"', "").lower(), set()
         if insert := INSERT.fullmatch(text):
             values, nested = insert[3], 1
             while nested:

@@ -9,13 +9,12 @@ from dataclasses import dataclass, field
 from functools import cache
 
 from lab.replica.site.export_reader import FLAGS, NAME, ExportedStatement, normalize_name
-from lab.services.dbclient.script import COMMENT_OR_STRING
+from lab.services.dbclient.script import remove_comments, remove_comments_and_strings
 
 RELATION_KINDS = {"TABLE", "VIEW", "MATERIALIZED VIEW", "SYNONYM"}
 CODE_KINDS = {"FUNCTION", "PROCEDURE", "PACKAGE", "PACKAGE BODY", "TYPE", "TYPE BODY", "SEQUENCE", "SYNONYM"}
 ROW_KINDS = ("INSERT", "UPDATE", "DELETE", "TRUNCATE", "MERGE", "BEGIN", "DECLARE", "CALL")
 SELECT = re.compile(r"\bSELECT\b", FLAGS)
-REMARK = re.compile(rf'(?P<name>"[^"]*")|{COMMENT_OR_STRING}', FLAGS)
 OBJECT = rf"(?:{NAME}\s*\.\s*)?({NAME})"
 WRITTEN = re.compile(
     rf"\b(?:(?:INSERT|MERGE)\s+INTO|UPDATE|DELETE(?:\s+FROM)?|INTO(?=\s+[^\s(]+\s*(?:\(|VALUES\b)))\b(?=\s*{OBJECT})",
@@ -55,7 +54,7 @@ class References:
 @cache
 def find_references(sql: str) -> References:
     """Return the names that the SQL refers to, outside comments and strings."""
-    code = _without_remarks(sql)
+    code = remove_comments_and_strings(sql)
     written = _find_names(WRITTEN, code)
     targets = _find_names(SYNONYM_TARGET, code)
     relations = written | targets | _find_names(READ, code) | _find_names(ALTERED, code)
@@ -66,18 +65,18 @@ def find_references(sql: str) -> References:
 
 def list_altered_tables(sql: str) -> set[str]:
     """Return the tables that the SQL alters, or on which it creates a trigger or an index, also in dynamic SQL."""
-    return _find_names(ALTERED, REMARK.sub(lambda token: " " if token[0][0] in "-/" else token[0], sql))
+    return _find_names(ALTERED, remove_comments(sql))
 
 
 def list_defined_names(sql: str) -> set[str]:
     """Return the indexes, constraints and programs that the SQL creates, alters or drops."""
-    return _find_names(DEFINED, _without_remarks(sql))
+    return _find_names(DEFINED, remove_comments_and_strings(sql))
 
 
 @cache
 def list_words(sql: str) -> set[str]:
     """Return all names and keywords of the SQL, outside comments and strings."""
-    return _find_names(re.compile(NAME), _without_remarks(sql))
+    return _find_names(re.compile(NAME), remove_comments_and_strings(sql))
 
 
 @cache
@@ -87,11 +86,7 @@ def _list_read_tables(sql: str) -> set[str]:
 
 @cache
 def _has_dynamic_sql(sql: str) -> bool:
-    return bool(DYNAMIC_SQL.search(_without_remarks(sql)))
-
-
-def _without_remarks(sql: str) -> str:
-    return REMARK.sub(lambda token: token["name"] or " ", sql)
+    return bool(DYNAMIC_SQL.search(remove_comments_and_strings(sql)))
 
 
 def _find_names(pattern: re.Pattern[str], code: str) -> set[str]:

@@ -1,4 +1,4 @@
-"""Splitting an SQL script into statements, as SQL*Plus does."""
+"""Splitting an SQL script into statements, as SQL*Plus does, and finding its strings and comments."""
 
 from __future__ import annotations
 
@@ -19,8 +19,22 @@ EXECUTE = re.compile(r"EXEC(?:UTE)?[ \t]+([^\n]*?)[ \t\r;]*$", re.IGNORECASE | r
 # SQL*Plus's commands that matter, and that no database takes. Each is yielded as a statement, so that it is refused.
 COMMAND = re.compile(r"(@|(START|CONN(ECT)?|(UN)?DEF(INE)?|ACC(EPT)?|VAR(IABLE)?|HOST)\b)[^\n]*", re.IGNORECASE)
 SLASH = re.compile(r"^[ \t]*/[ \t\r]*$", re.MULTILINE)
-COMMENT_OR_STRING = r"--[^\n]*|/\*.*?\*/|\bn?q'(?:\[.*?]|\{.*?}|\(.*?\)|<.*?>|(?P<quote>\S).*?(?P=quote))'|'[^']*'"
-TOKEN = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;|{SLASH.pattern})', re.DOTALL | re.MULTILINE | re.IGNORECASE)
+# The lab's one pattern for these. Put it first among the alternatives of a search, which then passes over them.
+COMMENT_OR_STRING = (
+    r"(?is:(?P<comment>--[^\n]*|/\*.*?\*/)|\bn?q'(?:\[.*?]|\{.*?}|\(.*?\)|<.*?>|(?P<quote>\S).*?(?P=quote))'|'[^']*')"
+)
+REMARK = re.compile(rf'{COMMENT_OR_STRING}|(?P<name>"[^"]*")')
+TOKEN = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;|{SLASH.pattern})', re.MULTILINE)
+
+
+def remove_comments(sql: str) -> str:
+    """Replace each comment with a blank."""
+    return REMARK.sub(lambda token: " " if token["comment"] else token[0], sql)
+
+
+def remove_comments_and_strings(sql: str) -> str:
+    """Replace each comment and each string with a blank. Quoted names stay."""
+    return REMARK.sub(lambda token: token["name"] or " ", sql)
 
 
 def split_statements(text: str) -> Iterator[str]:

@@ -13,18 +13,18 @@ from contextlib import contextmanager
 
 import oracledb
 
+from lab.services.dbclient.script import COMMENT_OR_STRING
 from lab.services.emergency.business import MergeResult, UnresolvedMergeConflict
 from lab.services.emergency.own import HospitalEmergencySql
 
 MERGE_SCRIPT = "emergency/merge.sql"
 STAGING = "LAB_STAGING_"
 NAME = r'(?:"[^"]+"|[\w$#]+)'
-LINKED_TABLE = re.compile(
-    rf"--[^\n]*|/\*.*?\*/|'(?:[^']|'')*'|(?:{NAME}\.)?(?P<table>{NAME})\s*@\s*{NAME}(?:\.{NAME})*|{NAME}", re.DOTALL
-)
+LINKED_TABLE = re.compile(rf"{COMMENT_OR_STRING}|(?:{NAME}\.)?(?P<table>{NAME})\s*@\s*{NAME}(?:\.{NAME})*|{NAME}")
 # A staging table cannot stand in for these: a write, a sequence, and a link in dynamic SQL.
 UNSUPPORTED_LINK = re.compile(
-    rf"(?i)\b(?:INTO|UPDATE|DELETE(?:\s+FROM)?)\s+(?:{NAME}\.)?{NAME}\s*@|\.(?:NEXT|CURR)VAL\s*@|IMMEDIATE\s*'[^']*@"
+    rf"(?i)\b(?:INTO|UPDATE|DELETE(?:\s+FROM)?)\s+(?:{NAME}\.)?{NAME}\s*@"
+    r"|\.(?:NEXT|CURR)VAL\s*@|IMMEDIATE\s*(?:q'[^;]*|'[^']*)@"
 )
 # The script does not know the lab's own table, in which the SQL operations have their keys.
 MERGE_LEDGER = "INSERT INTO {0} SELECT * FROM {1} e WHERE e.op_key NOT IN (SELECT op_key FROM {0})"

@@ -26,6 +26,8 @@ from lab.verify.engine_differences import (
         ("update t set a = 1; select a from t where b = 1", []),
         ("create index i on t (a)\n/\ncreate index j on t (b) online", [BLOCKING_DDL]),
         ("alter table t add (checked number); create index i on t (a) online", []),
+        ("update t set phone = '--', fax = ';' where rowid = :1", [ROWID, RESTART]),
+        ("update t set a = q'[it's /*]' where b = '*/' -- rowid", [RESTART]),
         ("select name from t order by name", [GBK_ORDER]),
     ],
 )

@@ -2,8 +2,10 @@
 
 import pytest
 
+from lab.replica.site.operation import list_bind_names
 from lab.sample.his.schema.versions import SchemaSetupError, read_schema_files
-from lab.services.dbclient.script import split_statements
+from lab.services.dbclient.script import remove_comments_and_strings, split_statements
+from lab.services.emergency.merge_script import replace_links_with_staging_tables
 
 
 @pytest.mark.parametrize(
@@ -36,6 +38,13 @@ def test_a_script_splits_at_its_terminators(script: str, statements: list[str] |
         assert len(parts) == 1 and parts[0].endswith("END;")
     else:
         assert parts == statements
+
+
+@pytest.mark.parametrize("text", ["'--'", "q'[it's :x]'", "NQ'!it's\na@b!'", "'it''s'", '"it\'s"', "/* it's */"])
+def test_a_string_or_comment_hides_nothing_that_follows(text: str) -> None:
+    sql = f"SELECT {text}, :id FROM bills@emergency; UPDATE t SET s = 'x'"
+    assert list_bind_names(sql) == ("id",) and "UPDATE t" in remove_comments_and_strings(sql)
+    assert list(replace_links_with_staging_tables([sql])[1]) == ['"BILLS"']
 
 
 def test_every_schema_file_splits_into_statements_that_oracle_knows() -> None:
