@@ -12,8 +12,8 @@ from lab.core.archives import read_text_of_files_and_archives
 from lab.core.capabilities import CAPABILITIES
 from lab.core.text import _
 from lab.replica.site.site import Site
+from lab.services.dbclient.script import REMARK
 from lab.verify.change import PlannedProductionChange
-from lab.verify.coverage import COMMENT
 
 ROWID = _("{} uses ROWID, which an UPDATE changes on the stand-in and not on Oracle")
 RESTART = _("{} changes rows that it searches for; after a lock wait Oracle searches again, the stand-in does not")
@@ -32,12 +32,12 @@ def describe_engine_differences(change: PlannedProductionChange, site: Site, eng
     """Return a message for each difference that the change's scripts, or the new lines of its release, touch."""
     if not CAPABILITIES[engine].own_grammar:
         return []
-    texts = {script.name: script.read_text(encoding="utf-8", errors="replace") for script in change.script_paths}
+    texts = [(path.name, text) for path, text in change.read_scripts(site).items()]
     if change.programs:
         old, new = (read_text_of_files_and_archives(site.list_release_files(path)) for path in (None, change.programs))
-        texts |= {name: _remove_known_lines(text, old.get(name, "").splitlines()) for name, text in new.items()}
+        texts += [(name, _remove_known_lines(text, old.get(name, "").splitlines())) for name, text in new.items()]
     first_files: dict[str, str] = {}
-    for name, text in texts.items():
+    for name, text in texts:
         for message in find_differences(text, site.character_set):
             first_files.setdefault(message, name)
     return [message.format(name) for message, name in first_files.items()]
@@ -45,7 +45,8 @@ def describe_engine_differences(change: PlannedProductionChange, site: Site, eng
 
 def find_differences(text: str, character_set: str) -> list[str]:
     """Return the message templates of the differences that the SQL in a text may touch."""
-    statements = " ".join(re.sub(r"(?m)^/\s*$", ";", COMMENT.sub(" ", text)).upper().split()).split(";")
+    code = REMARK.sub(lambda token: " " if token["comment"] else token[0].replace(";", " "), text)
+    statements = " ".join(re.sub(r"(?m)^/\s*$", ";", code).upper().split()).split(";")
     return [
         message
         for message, pattern in PATTERNS.items()

@@ -23,17 +23,16 @@ from lab.verify.task_check import (
     find_undeclared_packages,
     find_upgrades_without_effect,
     installs_packages,
-    require_no_obstacles,
 )
 
 PackageReader = Callable[[], PackageLists]
 ANSIBLES_OWN_NAMES = {"groups", "lookup", "query"}
 
 
-def require_playbooks_can_work(
+def check_playbooks(
     change: PlannedProductionChange, settings: LabSettings, read_packages: PackageReader | None
-) -> list[PlannedTask]:
-    """Return the tasks of a change's playbook and of its rollback. Raise one StepFailed for all obstacles.
+) -> tuple[list[PlannedTask], list[StepFailed]]:
+    """Return the tasks of a change's playbook and of its rollback, and an error for each obstacle.
 
     `read_packages` needs Docker, so it is called only if packages matter. Without it, they are not checked.
     """
@@ -56,8 +55,7 @@ def require_playbooks_can_work(
         obstacles += find_missing_programs(possible, packages)
     except StepFailed as error:  # the mirror lacks a declared package
         obstacles.append(error)
-    require_no_obstacles(obstacles, tasks)
-    return tasks
+    return tasks, obstacles
 
 
 def _read_playbook(
