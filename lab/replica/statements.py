@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 
 import oracledb
@@ -12,17 +12,23 @@ from lab.core.text import _
 
 INVALID = """SELECT object_type, object_name FROM user_objects WHERE status = 'INVALID' AND object_name NOT LIKE 'BIN$%'
   AND object_type IN ('FUNCTION', 'PROCEDURE', 'TRIGGER', 'VIEW', 'PACKAGE', 'PACKAGE BODY', 'TYPE', 'TYPE BODY')"""
+DOES_NOT_COMPILE = _("{}: {} {} does not compile")
 ERRORS = "SELECT type, name, line, text FROM user_errors WHERE attribute = 'ERROR' ORDER BY sequence DESC"
 
 
 @contextmanager
-def require_nothing_newly_invalid(connection: oracledb.Connection, where: str) -> Iterator[None]:
-    """Raise StepFailed if the block leaves a program or view invalid. `where` names the file that it runs."""
-    invalid_before = find_invalid_objects(connection)
+def require_nothing_newly_invalid(
+    connection: oracledb.Connection, where: str, invalid_as_loaded: Iterable[tuple[str, str]]
+) -> Iterator[None]:
+    """Raise StepFailed if the block leaves a program or view invalid. `where` names the file that it runs.
+
+    What is invalid before the block may be so after it, and so may the kinds and names in `invalid_as_loaded`.
+    """
+    invalid_before = {*find_invalid_objects(connection), *invalid_as_loaded}
     yield
     for (kind, name), error in find_invalid_objects(connection).items():
         if (kind, name) not in invalid_before:
-            raise StepFailed(error, where=_("{}: {} {} does not compile").format(where, kind, name))
+            raise StepFailed(error, where=DOES_NOT_COMPILE.format(where, kind, name))
 
 
 def find_invalid_objects(connection: oracledb.Connection) -> dict[tuple[str, str], str]:

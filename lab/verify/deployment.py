@@ -25,10 +25,11 @@ from lab.replica.site.loader import read_site
 from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.change import SITE, PlannedProductionChange
 from lab.verify.change_sql import read_change_script
-from lab.verify.hidden_effects import find_hidden_effects, read_names
+from lab.verify.hidden_effects import find_altered_incomplete_tables, find_hidden_effects, read_names
 from lab.verify.inventory import temporary_inventory
 from lab.verify.migrations import apply_migration, roll_back_last_liquibase_update
 from lab.verify.packages import fetch_package_repository, list_packages, offer_repository_to_servers
+from lab.verify.repairs import leave_out_old_triggers, list_repairs, require_repairs_compile
 from lab.verify.task_check import require_packages_available, require_tasks_can_work
 from lab.verify.tool_container import ensure_java_image
 
@@ -101,6 +102,7 @@ def apply_change_to_replica(
     """
     left_out = lab.hospital.read_schema_load().left_out if change.sql or change.migration else []
     names = read_names(lab.hospital) if left_out else set()
+    repairs = list_repairs(change, lab.hospital) if left_out else []
     if change.variables:
         _set_variables_and_rerun_roles(
             lab, merge_ansible_group_variables(lab.settings.variables, change.variables), change
@@ -111,8 +113,11 @@ def apply_change_to_replica(
     if change.migration:
         not_applied += apply_migration(lab, change.migration)
     if left_out:
-        gone = names - read_names(lab.hospital)
-        for problem in find_hidden_effects(gone, left_out, lab.hospital.site.schema_statements):
+        require_repairs_compile(repairs, lab.hospital)
+        left_out = [item for item in left_out if item not in repairs]
+        now = read_names(lab.hospital)
+        hidden = find_hidden_effects(names - now, left_out, lab.hospital.site.schema_statements)
+        for problem in (*hidden, *find_altered_incomplete_tables((), names ^ now, left_out)):
             raise StepFailed(problem)
     if change.release:
         _install_release(lab, change.release)
@@ -134,7 +139,7 @@ def roll_back(
         _install_release(lab, PROJECT)
     if change.migration and change.is_rolled_back_by_liquibase:
         roll_back_last_liquibase_update(lab, change.migration)
-    not_applied = _run_sql_script_and_recompile(lab, change.back_sql) if change.back_sql else []
+    not_applied = _run_sql_script_and_recompile(lab, change.back_sql, is_rollback=True) if change.back_sql else []
     not_applied += _run_playbook(lab, change, change.back_playbook, playbook_variables) if change.back_playbook else []
     if change.variables:
         _set_variables_and_rerun_roles(lab, original_variables, change)
@@ -240,13 +245,20 @@ def _install_release(lab: Lab, release: Path) -> None:
     )
 
 
-def _run_sql_script_and_recompile(lab: Lab, script: Path) -> list[str]:
+def _run_sql_script_and_recompile(lab: Lab, script: Path, *, is_rollback: bool = False) -> list[str]:
     """Run an SQL script as the schema owner, then recompile and check the schema's objects. Return notes.
 
     Raise StepFailed if a statement or a compilation fails. Earlier statements are not undone.
     """
+    statements = read_change_script(script, lab.hospital.site)
+    if is_rollback:
+        statements = leave_out_old_triggers(statements, lab.hospital)
+    missing = lab.hospital.read_schema_load().missing_objects
     try:
-        with connect_as_schema_owner(lab) as connection, require_nothing_newly_invalid(connection, script.name):
-            return run_statements_strictly(connection, read_change_script(script, lab.hospital.site))
+        with (
+            connect_as_schema_owner(lab) as connection,
+            require_nothing_newly_invalid(connection, script.name, missing),
+        ):
+            return run_statements_strictly(connection, statements)
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=script.name) from None

@@ -3,30 +3,55 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence, Set
+from collections.abc import Iterable, Iterator, Sequence, Set
+from contextlib import contextmanager
 
 import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import _
-from lab.replica.site.export_reader import FLAGS, ExportedStatement
+from lab.replica.site.export_reader import FLAGS, ExportedStatement, normalize_name
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut
-from lab.replica.site.references import find_references, list_words
+from lab.replica.site.references import OBJECT, ROW_KINDS, find_references, list_words
+from lab.services.dbclient.script import remove_comments
 
 Names = Set[tuple[str, str]]  # an object with one of its columns, or with ""
 NAMES = "SELECT table_name, column_name FROM user_tab_columns UNION ALL SELECT object_name, NULL FROM user_objects"
+ALTER_TABLE = re.compile(rf"\bALTER\s+TABLE\b\s*{OBJECT}", FLAGS)
 ALL_COLUMNS = re.compile(r"(SELECT\s*|\.)\*|%ROWTYPE|\bINTO\s+[^\s(]+\s+(VALUES|SELECT)\b", FLAGS)
 
 
 def read_names(database: HospitalDatabase) -> Names:
     """Read the schema's objects and columns from the data dictionary. Raises StepFailed."""
+    with open_session(database) as connection:
+        return {(name, column or "") for name, column in connection.cursor().execute(NAMES)}
+
+
+@contextmanager
+def open_session(database: HospitalDatabase) -> Iterator[oracledb.Connection]:
+    """Yield a session of the schema's owner. A database error raises StepFailed."""
     user, password = database.account
     try:
         with oracledb.connect(user=user, password=password, dsn=database.dsn, tcp_connect_timeout=3) as connection:
-            return {(name, column or "") for name, column in connection.cursor().execute(NAMES)}
+            yield connection
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0]) from None
+
+
+def find_altered_incomplete_tables(texts: Iterable[str], changed: Names, left_out: Sequence[LeftOut]) -> Iterator[str]:
+    """Yield a message for each left-out part of an altered table: in production, the ALTER may collide with it.
+
+    A table is altered if the SQL in `texts` says so, or if one of its columns is in `changed`, as by a changelog.
+    """
+    tables = {name for name, column in changed if column}
+    for text in texts:
+        tables.update(map(normalize_name, ALTER_TABLE.findall(remove_comments(text))))
+    for item in left_out:
+        if item.kind not in ROW_KINDS and not item.kind.endswith("TRIGGER"):
+            for table in sorted(tables.intersection(item.tables)):
+                message = _("the change alters {}, which was loaded without {}. Correct that statement first")
+                yield message.format(table, item.describe())
 
 
 def find_hidden_effects(

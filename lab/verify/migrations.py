@@ -125,11 +125,12 @@ def _open_tool_and_check_compilation(
     files = {"tool": migration.tool, "migrations": migration.folder}
     files |= {f"config{migration.config.suffix}": migration.config} if migration.config else {}
     text = "\n;".join(path.read_text("utf-8-sig", "replace") for path in migration.list_scripts())
+    missing = lab.hospital.read_schema_load().missing_objects
     try:
         with (
             temporary_tool_container(lab, files) as container,
             connect_as_schema_owner(lab) as connection,
-            require_nothing_newly_invalid(connection, migration.folder.name),
+            require_nothing_newly_invalid(connection, migration.folder.name, missing),
             temporary_grantees(lab, connection.cursor(), text) as grantees,
         ):
             yield partial(_run_tool, lab, migration, container), connection.cursor(), grantees

@@ -11,10 +11,11 @@ from lab.replica.site.export_reader import PASSED_OVER, ExportedStatement, forma
 from lab.replica.site.export_runner import REPLICAS_LIMITS
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut, SchemaLoad, list_titles
-from lab.verify.change_sql import RUNS_TWICE
+from lab.verify.change_sql import RUNS_TWICE, read_change_script
 from lab.verify.decision import COLUMN_TOO_NARROW_ERRORS, ChangeVerificationReport
 from lab.verify.foreign_keys import UNINDEXED_KEY
-from lab.verify.hidden_effects import Names, find_hidden_effects, read_names
+from lab.verify.hidden_effects import Names, find_altered_incomplete_tables, find_hidden_effects, read_names
+from lab.verify.repairs import list_repairs
 
 MAX_ERRORS_SHOWN = 10
 
@@ -40,8 +41,17 @@ def refuse_if_change_needs_left_out(report: ChangeVerificationReport, database: 
     """Note what the replica's schema lacks, and refuse a change that needs it. Raises StepFailed."""
     load = database.read_schema_load()
     _note_gaps(report, load)
-    scripts = {path.name: text for path, text in report.change.read_scripts(database.site).items()}
-    problems = database.site.find_unmet_needs(load.left_out, scripts)
+    repairs = list_repairs(report.change, database)
+    left_out = [item for item in load.left_out if item not in repairs]
+    scripts = report.change.read_scripts(database.site)
+    if back := report.change.back_sql:  # the old version of a repaired program may need what is left out
+        repaired = {(item.kind, item.name) for item in repairs}
+        statements = read_change_script(back, database.site)
+        scripts[back] = "\n;".join(statement.sql for statement in statements if statement.subject not in repaired)
+    problems = []
+    for path, text in scripts.items():
+        problems += database.site.find_unmet_needs(left_out, {path.name: text})
+    problems += find_altered_incomplete_tables(scripts.values(), set(), left_out)
     report.refused = next(iter(problems), "")
 
 
@@ -66,6 +76,8 @@ def refuse_what_does_not_load(report: ChangeVerificationReport, old: LoadedSchem
     failures.sort(key=lambda item: not item.error.startswith(COLUMN_TOO_NARROW_ERRORS))
     problems: list[str] = [_("the new version fails at {}").format(item.describe()) for item in failures]
     problems += [COLON.join((item.place, RUNS_TWICE)) for item in added if item.may_run_twice]
+    if not problems:  # a new ALTER that failed is left out itself
+        problems += find_altered_incomplete_tables((item.sql for item in added), set(), new.load.left_out)
     problems += find_hidden_effects(old.names - new.names, new.load.left_out, new.statements)
     if len(problems) > MAX_ERRORS_SHOWN:
         problems[MAX_ERRORS_SHOWN:] = [_("and {} more").format(len(problems) - MAX_ERRORS_SHOWN)]

@@ -88,6 +88,11 @@ class SchemaLoad:
     tables: int = 0
     guessed_encodings: dict[str, str] = field(default_factory=dict)
 
+    @property
+    def missing_objects(self) -> set[tuple[str, str]]:
+        """The kind and the name of all that is left out."""
+        return {(item.kind, item.name) for item in self.left_out}
+
     def describe_tables(self) -> str:
         """Return how many of the schema's tables exist, as "N of M tables"."""
         missing = {item.name for item in self.left_out if item.kind == "TABLE"}

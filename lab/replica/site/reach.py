@@ -60,9 +60,8 @@ def find_writable_tables_and_columns(
         dependent = {name for (name,) in cursor.execute(DEPENDENT).fetchall()}
         indirect = dict(cursor.execute(INDIRECT).fetchall())
     statements = [statement for operation in operations for statement, _ in operation.statements]
-    text = (
-        remove_comments_and_strings("\n;".join([*statements, read_plsql_source(connection)])).replace('"', "").upper()
-    )
+    sql = "\n;".join([*statements, read_plsql_source(connection)])
+    text = remove_comments_and_strings(sql).replace('"', "").upper()
     updates: dict[str, set[str]] = {}
     for table, rest in re.findall(rf"\bUPDATE{TARGET}(?=([^;]*))", text):
         updates.setdefault(table, set()).update(re.findall(r"[\w$#]+", rest), re.findall(r":\w+\.([\w$#]+)", text))

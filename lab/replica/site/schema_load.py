@@ -44,7 +44,7 @@ def load_schema(connection: oracledb.Connection, site: Site, import_dump: DumpIm
             messages += notes
             load.left_out += left_out
             load.rejected += rejected
-    known = {(item.kind, item.name) for item in load.left_out}
+    known = load.missing_objects
     for (kind, name), error in find_invalid_objects(connection).items():  # of a Data Pump file, or of dynamic SQL
         if (kind, name) not in known:
             load.left_out.append(LeftOut(kind, name, "schema/", error))

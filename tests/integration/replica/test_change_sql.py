@@ -80,6 +80,10 @@ REFUSED = {
     "ALTER TABLE lis.wards ADD n NUMBER": "ORA-",
     "ALTER PROFILE default LIMIT FAILED_LOGIN_ATTEMPTS 1": "ORA-01031",
 }
+TIDY = "CREATE OR REPLACE PROCEDURE tidy IS BEGIN UPDATE wards SET {} = NULL; END;\n/\n"
+CALLER = "CREATE PROCEDURE nightly IS BEGIN tidy; END;\n/\n"
+TRIGGER = "CREATE OR REPLACE TRIGGER told AFTER DELETE ON beds BEGIN {}; END;\n/\n"
+SCANS = "CREATE TABLE scans (id NUMBER(9)); ALTER TABLE scans ADD (taken DATE, picture BFILE);"
 
 
 def load(make_site: MakeSite, schema: str, settings: str = "") -> SiteDatabase:
@@ -124,3 +128,40 @@ def test_a_tool_can_grant_to_accounts_that_the_replica_lacks(make_site: MakeSite
             connection.cursor().execute(sql)
     assert created == ["LIS", "PACS"] and count(database, "all_users WHERE username IN ('LIS', 'PACS', 'HIS')") == 1
     assert count(database, "user_tab_privs WHERE table_name = 'WARDS'") == 2
+
+
+def test_a_rollback_may_restore_an_invalid_program(make_site: MakeSite) -> None:
+    database = load(make_site, TIDY.format("title") + CALLER)
+    for sql, back in (
+        (TIDY.format("name") + "EXEC tidy", TIDY.format("title")),
+        ("ALTER TABLE wards ADD title CHAR(1)", "ALTER TABLE wards DROP COLUMN title"),
+    ):
+        change, _notes = apply(database, sql, back)
+        assert count(database, "user_objects WHERE status = 'INVALID'") == 0
+        roll_back(Mock(hospital=database), change, {})
+        assert count(database, "user_objects WHERE object_name = 'TIDY' AND status = 'INVALID'") == 1
+    with pytest.raises(StepFailed, match="TIDY does not compile"):
+        apply(database, TIDY.format("nmae"))
+
+
+@pytest.mark.thorough
+def test_a_repaired_trigger_is_left_out_again_by_its_rollback(make_site: MakeSite) -> None:
+    database = load(make_site, "CREATE TABLE beds (n NUMBER);" + TRIGGER.format("payroll.tell"))
+    with pytest.raises(StepFailed, match="needs TRIGGER TOLD"):
+        apply(database, TRIGGER.format("NULL"), "DROP TRIGGER told")
+    change, _notes = apply(database, TRIGGER.format("NULL"), TRIGGER.format("payroll.tell"))
+    assert count(database, "user_triggers") == 1
+    roll_back(Mock(hospital=database), change, {})
+    assert count(database, "user_triggers") == 0
+
+
+def test_an_alter_of_an_incomplete_table_is_refused(make_site: MakeSite) -> None:
+    database = load(make_site, SCANS, "accept_missing: [SCANS]")
+    for sql in (
+        "ALTER TABLE scans RENAME COLUMN id TO taken",
+        'alter table staff."SCANS" modify id NUMBER(12)',
+        "BEGIN EXECUTE IMMEDIATE 'ALTER TABLE ' || 'scans ADD taken DATE'; END;",
+    ):
+        with pytest.raises(StepFailed, match=r"without ALTER TABLE SCANS \(schema/a.sql:2"):
+            apply(database, sql)
+    apply(database, "ALTER TABLE wards ADD scans NUMBER")
