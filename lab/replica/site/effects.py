@@ -64,6 +64,7 @@ class OperationEffects:
         """Return `operation`, `runs` and `wrote` for each operation with DML or PL/SQL that ran in between.
 
         `wrote` is None if its code only reads. Code that neither reads nor writes is a stub, and counts as False.
+        `used_up` is True if earlier runs on the same data may have left it nothing to change.
         """
         old: dict[str, Any] = dict(list(before[PROGRESS].rows)) if PROGRESS in before else {}
         changed = (
@@ -79,8 +80,15 @@ class OperationEffects:
             elif answers and (has_dml or _calls_program(operation)):
                 wrote = any(answer.get("rows") for answer in answers)
                 wrote = wrote or (_calls_program(operation) and self._has_program_written(operation, changed, answers))
-                results.append({"operation": operation.name, "runs": len(answers), "wrote": wrote})
+                used_up = not wrote and self._may_have_written(operation, stored[: -len(answers)])
+                results.append({"operation": operation.name, "runs": len(answers), "wrote": wrote, "used_up": used_up})
         return results
+
+    def _may_have_written(self, operation: ClientOperation, earlier: Sequence[tuple[str]]) -> bool:
+        """Judge by the operation's earlier answers in the ledger. A program's answer has no number of rows."""
+        if _calls_program(operation):
+            return bool(earlier and self._tables[operation.name])
+        return any(json.loads(answer).get("rows") for (answer,) in earlier)
 
     def _has_program_written(self, operation: ClientOperation, changed: set[str], answers: Sequence[Any]) -> bool:
         """Look for a changed table. If others write it too, run the operation again, look, and roll it back."""

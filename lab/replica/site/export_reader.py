@@ -11,10 +11,18 @@ from functools import cache, cached_property, lru_cache
 from itertools import pairwise
 from pathlib import Path
 
+from lab.core.errors import BadInput
 from lab.core.privacy import mask_secrets
 from lab.core.text import COMMA, _
 from lab.replica.site.operation import read_text_file
-from lab.services.dbclient.script import BETWEEN, COMMAND, COMMENT_OR_STRING, STORED_CODE, split_statements
+from lab.services.dbclient.script import (
+    BETWEEN,
+    COMMAND,
+    COMMENT_OR_STRING,
+    STORED_CODE,
+    remove_comments,
+    split_statements,
+)
 
 FLAGS = re.IGNORECASE | re.DOTALL
 SCRIPT_SUFFIX = re.compile(
@@ -253,6 +261,18 @@ def _guess_encoding(path: Path) -> str:
     return "GBK" if is_chinese else "Windows-1252"  # a name may have a character that GB2312 lacks
 
 
+def _has_utf8_and_gbk(text: str) -> bool:
+    """Tell whether one line is clearly UTF-8 and another GBK. Read as GBK, such a file often gives no error."""
+    has_utf8 = has_gbk = False
+    for line in remove_comments(text).split("\n"):
+        is_common_gbk = _can_decode(line.encode(errors="surrogateescape"), "gb2312")
+        if UNDECODED_BYTE.search(line):
+            has_gbk |= is_common_gbk and not THREE_BYTE_CHARACTER.search(line)
+        else:
+            has_utf8 |= not is_common_gbk and len(THREE_BYTE_CHARACTER.findall(line)) > 1
+    return has_utf8 and has_gbk
+
+
 def _can_decode(content: bytes, encoding: str) -> bool:
     with suppress(UnicodeDecodeError):
         return bool(content.decode(encoding))
@@ -295,13 +315,18 @@ def choose_encoding(path: Path, character_set: str) -> tuple[str, bool]:
     if text.startswith(UTF16_MARKS):
         return "UTF-16", False
     if UNDECODED_BYTE.search(text):  # tools write their headings in the PC's encoding, also above statements in UTF-8
-        text = "".join(_split_export(text))
+        text = "\n".join(_split_export(text))
     if text.isascii():
         return "UTF-8", False
     content = path.read_bytes()
     may_be_gbk = character_set == "ZHS16GBK" and _can_decode(content, "gb18030")
     if UNDECODED_BYTE.search(text):
-        return ("GBK", False) if may_be_gbk else (_guess_encoding(path), True)
+        encoding = "GBK" if may_be_gbk else _guess_encoding(path)
+        if _has_utf8_and_gbk(text) or (encoding, character_set) == ("Windows-1252", "ZHS16GBK"):
+            raise BadInput(
+                _("{} is neither all UTF-8 nor all GBK").format(path.name), todo=_("Save it as UTF-8 with a BOM")
+            )
+        return encoding, not may_be_gbk
     if content.startswith(codecs.BOM_UTF8):
         return "UTF-8", False
     if THREE_BYTE_CHARACTER.search(text):

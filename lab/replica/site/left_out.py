@@ -249,7 +249,8 @@ def find_unmet_needs(
     """Yield a message for each user that needs a missing object, or that uses an incomplete table.
 
     Args:
-        users: The SQL of each operation, check or change, by file. None is unknown SQL, which may write to any table.
+        users: The SQL of each operation, check or change, by file. None is unknown SQL, which may write to any table
+            and call any program.
         accepted: The names in `accept_missing` of site.yml.
     """
     accepted = {name.upper() for name in accepted}
@@ -268,7 +269,8 @@ def find_unmet_needs(
             if sql is not None and reached.is_complete and ANY_TABLE not in tables:
                 # A check on a table that lacks rows could pass only because of that.
                 tables &= (reached.written | read) if item.kind in ROW_KINDS else reached.written
-            if tables and accepted.isdisjoint(map(str.upper, names)):
+            may_be_called = sql is None and item.kind in CODE_KINDS - {"SEQUENCE", "SYNONYM"}
+            if (tables or may_be_called) and accepted.isdisjoint(map(str.upper, names)):
                 gaps[names[0]] = item
         if gaps:
             tables = set[str]().union(*(item.tables for item in gaps.values()))
@@ -276,7 +278,7 @@ def find_unmet_needs(
             message = _(
                 "{}: it may use {}, which lacks {}. Correct that, or write `accept_missing: [{}]` into site.yml"
             )
-            yield message.format(file, COMMA.join(sorted(tables)), lacking, escaped(", ".join(gaps)))
+            yield message.format(file, COMMA.join(sorted(tables)) or "schema/", lacking, escaped(", ".join(gaps)))
 
 
 def list_mentioned(left_out: Iterable[LeftOut], text: str) -> list[LeftOut]:

@@ -92,7 +92,7 @@ class Site:
         limits: The limits that a rehearsal must meet, such as the RTO. The keys are fields of `Limits`.
         standby: Whether the second site, with the standby database, always runs.
         exported: The schema name inside the files of `schema`, if it differs from `owner`.
-        accept_missing: The names of left-out triggers and constraints that the operations may do without.
+        accept_missing: The names of left-out triggers, constraints and programs that the workload may do without.
         rows: The number of rows to generate in each empty table.
         schema: The SQL scripts and Data Pump files that create the schema, in order.
         schema_statements: The statements of these SQL scripts, with `owner` in place of `exported`.

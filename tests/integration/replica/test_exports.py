@@ -19,6 +19,8 @@ from lab.replica.site.left_out import list_titles
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import LEDGER, ClientOperation
 from lab.replica.site.scaffold import create_site_folder_from_example
+from lab.results.checkers.data.operations import check_operations_wrote
+from lab.results.verdict import Outcome
 from lab.services.dbclient.script import split_statements
 from lab.verify.change import PlannedProductionChange
 from lab.verify.change_sql import read_change_script
@@ -246,7 +248,11 @@ def test_what_is_left_out_is_an_error_only_for_sql_that_needs_it(make_site: Make
     try_operation(database, "INSERT INTO orders VALUES (1); INSERT INTO bills VALUES (1)", "audited", "OF_PATIENT")
     with pytest.raises(BadInput, match="needs TABLE SCANS"):
         try_operation(database, "DELETE FROM scans", "SCANS")
-    assert "AUDITED" in database.site.find_unmet_needs(database.read_schema_load().left_out, {"application/": None})[0]
+    left_out = database.read_schema_load().left_out
+    (problem,) = database.site.find_unmet_needs(left_out, {"application/": None})
+    assert "TRIGGER AUDITED" in problem and "PROCEDURE PURGE_ALL" in problem
+    accepting = replace(database.site, accept_missing=["AUDITED", "OF_PATIENT", "T", "PURGE_ALL"])
+    assert not accepting.find_unmet_needs(left_out, {"application/": None})
 
 
 def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSite, tmp_path: Path) -> None:
@@ -429,3 +435,22 @@ def test_an_operation_that_changes_no_row_is_found_although_others_write_its_tab
         "idle-update": False,
     }
     assert count(database, "t WHERE m = 3") == 1
+    assert not any(row.get("used_up") for row in effects)
+
+
+def test_an_operation_whose_work_is_used_up_is_unknown(make_site: MakeSite) -> None:
+    database = make_site({"a.sql": TABLE + "CREATE PROCEDURE settle IS BEGIN UPDATE t SET m = 0; END;"})
+    database.ensure_schema(recreate_outdated=False)
+    operation = ClientOperation("settle", 1, {}, (("BEGIN settle; END;", ()),))
+    database = replace(database, site=replace(database.site, operations=(operation,)))
+    record = f"INSERT INTO {LEDGER} (op_key, kind, answer) VALUES (:1, 'settle', '{{}}')"
+    with database.connect() as connection, connection.cursor() as cursor:
+        for outcome in (Outcome.PASS, Outcome.UNKNOWN):
+            before = database.snapshot(connection)
+            cursor.callproc("settle")
+            cursor.executemany(record, [[f"{outcome}-{number}"] for number in range(20)])
+            connection.commit()
+            rows = database.final_rows(before, database.snapshot(connection))
+            finding = check_operations_wrote(Mock(final_rows=rows.get))
+            assert finding.verdict is outcome
+    assert "`lab reset`" in finding.details[0]

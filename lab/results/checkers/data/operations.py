@@ -275,17 +275,19 @@ def check_data_kept(run_data: RunData) -> Finding:
 def check_operations_wrote(run_data: RunData) -> Finding:
     """Check that a site's SQL operations had an effect. One that stores nothing cannot show that nothing is lost.
 
-    It fails if one changed no row, and is "unknown" if that one ran only a few times.
+    It fails if one changed no row, and is "unknown" if that one ran only a few times or may have used up its work.
     See `lab/replica/site/effects.py`.
     """
     effects = [row for row in run_data.final_rows("effects") if row["wrote"] is not None]
     lookups = [row["operation"] for row in run_data.final_rows("effects") if row["wrote"] is None]
     message = _("`{operation}` ran {runs} times, but no changed row was found. Correct it, or give it `writes: false`")
-    problems = [message.format(**row) for row in effects if not row["wrote"]]
+    used_up = _("`{operation}` changed no row; earlier runs may have used up its work. Run `lab reset`, and try again")
+    idle = [row for row in effects if not row["wrote"]]
+    problems = [(used_up if row.get("used_up") else message).format(**row) for row in idle]
     summary = _("{} of {} kinds of operation changed rows").format(len(effects) - len(problems), len(effects))
     if lookups:
         summary = _("{}; not counted, because their code only reads: {}").format(summary, ", ".join(lookups))
-    is_certain = any(not row["wrote"] and row["runs"] >= MIN_RUNS_WITHOUT_EFFECT for row in effects)
+    is_certain = any(row["runs"] >= MIN_RUNS_WITHOUT_EFFECT and not row.get("used_up") for row in idle)
     outcome = Outcome.FAIL if is_certain else Outcome.UNKNOWN if problems else Outcome.PASS
     return Finding("operations-wrote", outcome if effects else Outcome.NOT_CHECKED, summary, details=tuple(problems))
 

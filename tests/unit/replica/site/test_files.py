@@ -196,6 +196,20 @@ def test_text_is_kept_and_a_guess_is_marked(tmp_path: Path, word: str, encoding:
     assert word in statement.sql and statement.guessed_encoding == guess
 
 
+@pytest.mark.parametrize(
+    "names",
+    [
+        ("门诊".encode("gbk"), "收费处".encode()),
+        ("收费".encode(), "门诊".encode("gbk")),  # all of it is valid GBK
+        ("Café".encode("cp1252"),),
+    ],
+)
+def test_a_file_in_neither_encoding_of_a_gbk_site_is_refused(tmp_path: Path, names: tuple[bytes, ...]) -> None:
+    (tmp_path / "a.sql").write_bytes(b"".join(b"INSERT INTO t VALUES ('%s');" % name for name in names))
+    with pytest.raises(BadInput, match="neither all UTF-8 nor all GBK"):
+        read_export(tmp_path / "a.sql", "ZHS16GBK")
+
+
 def test_a_placeholder_is_refused_by_its_name(tmp_path: Path) -> None:
     script = "INSERT INTO letters VALUES ('${name}');\nCREATE TABLE ${owner}.a (n DATE); DROP TABLE ${owner}.a;"
     assert (
