@@ -88,6 +88,11 @@ class SchemaLoad:
     tables: int = 0
     guessed_encodings: dict[str, str] = field(default_factory=dict)
 
+    @property
+    def missing_objects(self) -> set[tuple[str, str]]:
+        """The kind and the name of all that is left out."""
+        return {(item.kind, item.name) for item in self.left_out}
+
     def describe_tables(self) -> str:
         """Return how many of the schema's tables exist, as "N of M tables"."""
         missing = {item.name for item in self.left_out if item.kind == "TABLE"}
@@ -244,7 +249,8 @@ def find_unmet_needs(
     """Yield a message for each user that needs a missing object, or that uses an incomplete table.
 
     Args:
-        users: The SQL of each operation, check or change, by file. None is unknown SQL, which may write to any table.
+        users: The SQL of each operation, check or change, by file. None is unknown SQL, which may write to any table
+            and call any program.
         accepted: The names in `accept_missing` of site.yml.
     """
     accepted = {name.upper() for name in accepted}
@@ -263,7 +269,8 @@ def find_unmet_needs(
             if sql is not None and reached.is_complete and ANY_TABLE not in tables:
                 # A check on a table that lacks rows could pass only because of that.
                 tables &= (reached.written | read) if item.kind in ROW_KINDS else reached.written
-            if tables and accepted.isdisjoint(map(str.upper, names)):
+            may_be_called = sql is None and item.kind in CODE_KINDS - {"SEQUENCE", "SYNONYM"}
+            if (tables or may_be_called) and accepted.isdisjoint(map(str.upper, names)):
                 gaps[names[0]] = item
         if gaps:
             tables = set[str]().union(*(item.tables for item in gaps.values()))
@@ -271,7 +278,7 @@ def find_unmet_needs(
             message = _(
                 "{}: it may use {}, which lacks {}. Correct that, or write `accept_missing: [{}]` into site.yml"
             )
-            yield message.format(file, COMMA.join(sorted(tables)), lacking, escaped(", ".join(gaps)))
+            yield message.format(file, COMMA.join(sorted(tables)) or "schema/", lacking, escaped(", ".join(gaps)))
 
 
 def list_mentioned(left_out: Iterable[LeftOut], text: str) -> list[LeftOut]:
