@@ -125,7 +125,7 @@ class PlannedProductionChange:
         """Descriptions of the steps that undo the change, or one line that says that there are none."""
         if self.is_irreversible:
             return [NO_WAY_BACK]
-        steps = [_("Install the former release")] if self.programs or not self.description_lines else []
+        steps: list[str] = [_("Install the former release")] if self.programs or not self.description_lines else []
         steps += [_("Run {}").format("liquibase rollback-count")] if self.is_rolled_back_by_liquibase else []
         steps += [_("Run {}").format(path.name) for path in (self.back_sql, self.back_playbook) if path]
         steps += [_("On {}, restore {}").format(group, name) for group, name, _unused in self._variables_for_display]

@@ -223,7 +223,7 @@ def describe_harm(finding: Finding) -> str:
     """Describe a check that did not pass for the change board: the harm first, and the checker's name last."""
     if finding.checker in SUMMARY_IS_HARM or not finding.details:
         harm = finding.summary
-        source = COLON.join((finding.checker, *finding.details[:1]))
+        source: str = COLON.join((finding.checker, *finding.details[:1]))
     else:
         harm = finding.details[0]
         source = COLON.join((finding.checker, finding.summary)) if finding.details[1:] else finding.checker

@@ -74,7 +74,6 @@ def test_mapped_and_computed_names_reach_their_servers(tmp_path: Path, pattern, 
     assert list_reached_hosts(write_change(tmp_path, pattern, names, earlier_plays)) == reached
 
 
-@pytest.mark.thorough
 def test_the_advice_for_hosts_from_a_variable_works(tmp_path: Path) -> None:
     change = write_change(tmp_path, "{{ target }}")
     with pytest.raises(StepFailed, match="needs the variable `target`") as raised:

@@ -21,7 +21,7 @@ from lab.results.run_data import load_run_data
 from lab.results.verdict import Finding, Outcome
 from lab.verify import measurement, sides, verification
 from lab.verify.decision import APPLYING, ROLLING_BACK
-from lab.verify.leftovers import ReplicaSnapshot
+from lab.verify.leftovers import DbObjectOrSettingId, ReplicaSnapshot
 from tests.unit.results.checkers.recorded import unpack
 from tests.unit.verify.test_foreign_keys import BARE
 from tests.unit.verify.test_latency import stored
@@ -137,6 +137,22 @@ def test_without_a_way_back_all_is_rehearsed_and_the_control_is_a_new_replica(
     assert status == 0 and re.match("GO  the change has no way back; .*EMPLOYEES_GRADE_FK", answer), answer
     assert events[-3:] == ["after: power-loss", "build", "again: serving without a fault"]
     assert ROLLING_BACK not in answer
+
+
+def test_data_that_go_without_a_way_back_are_named(verify, tmp_path: Path, monkeypatch) -> None:
+    (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
+    after = {DbObjectOrSettingId("TABLE", "DRUGS"): "", DbObjectOrSettingId("ROWS", "DRUGS"): "5 a"}
+    before = after | {DbObjectOrSettingId("COLUMN", "DRUGS.FORM"): "", DbObjectOrSettingId("ROWS", "DRUGS"): "9 b"}
+    snapshots = [ReplicaSnapshot({}, before), ReplicaSnapshot({}, after)]
+    monkeypatch.setattr(verification, "read_schema", lambda lab: before)
+    monkeypatch.setattr(verification, "snapshot_replica", MagicMock(side_effect=snapshots))
+    run = store_run(tmp_path / "green")
+    assert "rows of DRUGS, COLUMN DRUGS.FORM" in verify(lambda side, scenario: run)[1].splitlines()[0]
+
+
+def test_a_harm_comes_before_the_checkers_name_and_without_its_statistics() -> None:
+    finding = Finding("copy-contents", Outcome.FAIL, "3 comparisons", details=("invoices: 9 rows differ",))
+    assert measurement.describe_harm(finding) == "invoices: 9 rows differ (copy-contents)"
 
 
 def test_the_answer_names_a_difference_of_the_standin(verify, tmp_path: Path) -> None:
