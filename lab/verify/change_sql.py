@@ -15,8 +15,6 @@ from lab.replica.site.export_reader import FLAGS, ExportedStatement, read_export
 from lab.replica.site.operation import refuse_sqlplus_commands
 from lab.replica.site.site import Site
 
-RUNS_TWICE = _("the `/` after this statement makes SQL*Plus run it twice, and other tools once. Remove that `/`")
-
 
 def read_change_script(script: Path, site: Site) -> list[ExportedStatement]:
     """Return the statements of a script and of those that it calls, for the site's `owner`.
@@ -52,8 +50,8 @@ def find_called_script(folder: Path, call: ExportedStatement) -> Path | None:
 def _require_runnable(statement: ExportedStatement, accounts: set[str]) -> None:
     if statement.is_call:
         raise BadInput(_("`@` must name one other script in or below the first script's folder, without arguments"))
-    if statement.may_run_twice:
-        raise BadInput(RUNS_TWICE)
+    if statement.ambiguity:
+        raise BadInput(statement.ambiguity)
     connect = CONNECTED_ACCOUNT.match(statement.sql)
     account = connect[1].upper() if connect else statement.owner
     if account and account not in accounts and not statement.kind:

@@ -12,6 +12,7 @@ import oracledb
 from lab.rehearsal.final_reads import connect_as_system
 from lab.replica.provision import Lab
 from lab.replica.site.export_reader import FLAGS, NAME, normalize_name
+from lab.services.dbclient.script import remove_comments
 
 OBJECT_GRANT = re.compile(
     rf"\b(GRANT|REVOKE)\s+([\w\s,()\"]+?\bON\b\s*{NAME}(?:\.{NAME})?)\s+(?:TO|FROM)\s+({NAME}(?:\s*,\s*{NAME})*)", FLAGS
@@ -26,7 +27,7 @@ def temporary_grantees(lab: Lab, owner: oracledb.Cursor, text: str) -> Iterator[
     They are dropped afterwards, so that the replica lacks their privileges as it lacks those of `schema/`.
     `owner` is a cursor of the schema's owner. Raises oracledb.Error.
     """
-    if not (grants := OBJECT_GRANT.findall(text)):
+    if not (grants := OBJECT_GRANT.findall(remove_comments(text))):
         yield []
         return
     with connect_as_system(lab) as connection, ExitStack() as cleanups:

@@ -11,7 +11,7 @@ from lab.replica.site.export_reader import PASSED_OVER, ExportedStatement, forma
 from lab.replica.site.export_runner import REPLICAS_LIMITS
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut, SchemaLoad, list_titles
-from lab.verify.change_sql import RUNS_TWICE, read_change_script
+from lab.verify.change_sql import read_change_script
 from lab.verify.decision import COLUMN_TOO_NARROW_ERRORS, ChangeVerificationReport
 from lab.verify.foreign_keys import UNINDEXED_KEY
 from lab.verify.hidden_effects import Names, find_altered_incomplete_tables, find_hidden_effects, read_names
@@ -75,7 +75,7 @@ def refuse_what_does_not_load(report: ChangeVerificationReport, old: LoadedSchem
             failures.append(item)
     failures.sort(key=lambda item: not item.error.startswith(COLUMN_TOO_NARROW_ERRORS))
     problems: list[str] = [_("the new version fails at {}").format(item.describe()) for item in failures]
-    problems += [COLON.join((item.place, RUNS_TWICE)) for item in added if item.may_run_twice]
+    problems += [COLON.join((item.place, item.ambiguity)) for item in added if item.ambiguity]
     if not problems:  # a new ALTER that failed is left out itself
         problems += find_altered_incomplete_tables((item.sql for item in added), set(), new.load.left_out)
     problems += find_hidden_effects(old.names - new.names, new.load.left_out, new.statements)

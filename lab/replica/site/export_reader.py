@@ -104,7 +104,7 @@ ACCENTED_LETTERS = re.compile(
 TYPE_OID = re.compile(r"^\s*OID\s+'[0-9A-F]{32}'", FLAGS)
 PLACEHOLDER = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>\$\{{[\w.:-]+}})", FLAGS)
 # What follows a statement: its terminator, comments, and perhaps a `/`, on which SQL*Plus runs it again.
-TAIL = re.compile(rf"(?:; END;)?\s*(?:;|/(?!\*))?{BETWEEN.pattern}(?P<slash>/)?", FLAGS)
+TAIL = re.compile(rf"(?:; END;)?\s*(?P<end>;|/(?!\*))?{BETWEEN.pattern}(?P<slash>/)?", FLAGS)
 CHANGES_ROWS = re.compile(r"(INSERT|UPDATE|DELETE|MERGE|BEGIN|DECLARE|CALL)\b", FLAGS)
 SCHEMA_NOTE = _("note: schema/{}: {}: {}")
 PASSED_OVER = _("passed over ({})")
@@ -118,7 +118,7 @@ class ExportedStatement:
     Attributes:
         is_foreign: Whether it works in another account than the owner.
         guessed_encoding: The encoding in which its text was read, if that may be wrong.
-        may_run_twice: Whether it changes rows, and a second terminator makes SQL*Plus repeat it.
+        ambiguity: Why SQL*Plus and other tools would run it differently, or "".
         must_run: Whether it is sent to the database even if it is not part of a schema.
     """
 
@@ -127,7 +127,7 @@ class ExportedStatement:
     line: int = 0
     is_foreign: bool = False
     guessed_encoding: str = ""
-    may_run_twice: bool = False
+    ambiguity: str = ""
     must_run: bool = False
 
     @property
@@ -291,9 +291,18 @@ def _read_statements(path: Path, text: str) -> list[ExportedStatement]:
             line += text.count("\n", previous, begin)
             previous = begin
             tail = TAIL.match(text, begin + len(written))
-        twice = bool(tail and tail["slash"] and CHANGES_ROWS.match(sql))
-        statements += [ExportedStatement(path, part, line, may_run_twice=twice) for part in _adapt_statement(sql)]
+        ambiguity = _describe_ambiguity(sql, tail) if tail else ""
+        statements += [ExportedStatement(path, part, line, ambiguity=ambiguity) for part in _adapt_statement(sql)]
     return statements
+
+
+def _describe_ambiguity(sql: str, tail: re.Match[str]) -> str:
+    if tail["slash"] and CHANGES_ROWS.match(sql):
+        return _("the `/` after this statement makes SQL*Plus run it twice, and other tools once. Remove that `/`")
+    is_last = tail.end() == len(tail.string)
+    if not (tail["end"] or is_last) and STORED_CODE.match(sql) and sql in tail.string:  # an EXEC needs no `/`
+        return _("SQL*Plus reads the next statement as a part of this program. End the program with a `/` line")
+    return ""
 
 
 def _adapt_statement(sql: str) -> list[str]:
