@@ -12,7 +12,11 @@ from pathlib import Path
 
 import yaml
 
+from lab.core.errors import BadInput
+from lab.replica.site.export_order import read_called_name
+from lab.replica.site.export_reader import SCRIPT_SUFFIX, read_export
 from lab.verify.change import ChangeFile
+from lab.verify.change_sql import find_called_script
 from lab.verify.git import list_differing_files, resolve_commit, run_git
 
 CHANGES = "changes"
@@ -74,7 +78,7 @@ def _is_part_of_other_change(file: Path, used: dict[Path, set[str]]) -> bool:
 
 
 def _find_used_paths(site: Path, change: Path, files: list[Path]) -> set[str]:
-    """Return patterns for the files and folders that a change names, directly or through its playbooks and roles.
+    """Return patterns for the files and folders that a change names, directly or through its scripts and roles.
 
     They need not exist, so a change is also verified when one of its files has been deleted.
     """
@@ -83,7 +87,7 @@ def _find_used_paths(site: Path, change: Path, files: list[Path]) -> set[str]:
     while unread:
         for file in unread:
             node = _parse_yaml(site / file)
-            names = [*_list_possible_file_names(node)]
+            names = [*_list_possible_file_names(node), *_list_called_scripts(site, file)]
             if isinstance(node, yaml.SequenceNode):  # a playbook, or a file of tasks
                 folders.update(file.parent / name for name in ANSIBLE_SEARCH_FOLDERS)
                 names += ANSIBLE_IMPLICIT_FOLDERS
@@ -97,6 +101,15 @@ def _find_used_paths(site: Path, change: Path, files: list[Path]) -> set[str]:
             if file not in already_read and _matches(file, exact if _is_change_file(site / file) else patterns)
         ]
     return {pattern for pattern in patterns if "*" not in pattern} | set(map(str, already_read))
+
+
+def _list_called_scripts(site: Path, file: Path) -> Iterator[str]:
+    """Yield the files that an SQL script calls with `@`, relative to its folder."""
+    with suppress(BadInput):  # the change's own check reports that
+        for statement in read_export(site / file, "") if SCRIPT_SUFFIX.fullmatch(file.suffix) else ():
+            if statement.is_call:
+                called = find_called_script(site / CHANGES, statement)
+                yield os.path.relpath(called, site / file.parent) if called else read_called_name(statement).as_posix()
 
 
 def _list_possible_file_names(node: yaml.Node | None) -> Iterator[str]:

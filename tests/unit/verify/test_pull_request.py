@@ -52,6 +52,7 @@ def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         ("echo '{\"sql\": a.sql}' >changes/a.yaml", "a.yaml"),
         ("mkdir changes/五月; echo 'sql: ../a.sql' >'changes/五月/a b.yml'", "a b.yml"),
         ("echo >>changes/a.sql; echo >>site.yml", "site sql.yml"),
+        ("cd changes; echo @@B >a.sql; echo @c.sql >b.sql; touch C.sql", "sql.yml"),
         ("rm changes/a.sql", "sql.yml"),
         ("rm changes/{a.sql,sql.yml}", ""),
         ("mv changes/{sql,new}.yml", "new.yml"),
@@ -91,6 +92,7 @@ def test_later_commits_of_the_target_and_files_of_the_job_do_not_count(site: Pat
     [
         ("touch README.md", 0, "NOTHING VERIFIED"),
         ("touch changes/b.sql", 2, "NOT VERIFIED  changes/b.sql"),
+        ("cd changes; echo @@B >a.sql; echo @c.sql >b.sql; touch C.sql", "sql.yml"),
         ("rm changes/a.sql", 2, "NOT VERIFIED"),
         ("sed -i 's/token: .*/token: 60000/' site.yml", 1, "NO-GO  the cluster waits 60 s"),
         ("sed -i 's/app.py/& -Doracle.jdbc.ReadTimeout=0/' site.yml", 1, "NO-GO  a request may hang without"),
