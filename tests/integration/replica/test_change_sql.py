@@ -34,9 +34,9 @@ TAKEN = {
         "privileges of laboratory",
     ),
     "the exported owner": (
-        "ALTER TABLE his.wards RENAME TO units; CREATE VIEW his.v AS SELECT id FROM his.units;",
-        'DROP VIEW "HIS"."V"; ALTER TABLE his.units RENAME TO wards;',
-        "v",
+        "ALTER TABLE his.wards ADD fax CHAR(9);",
+        "ALTER TABLE his.wards DROP COLUMN fax;",
+        "wards WHERE fax IS NULL",
         "",
     ),
     "a called script": (
@@ -51,7 +51,15 @@ TAKEN = {
         "user_constraints WHERE table_name = 'SHIFTS'",
         "_IX",
     ),
-    "such a key, dropped by its name": (
+    "LONG VARCHAR": (
+        "CREATE TABLE letters (id NUMBER(9), body LONG VARCHAR);",
+        "DROP TABLE letters;",
+        "user_tab_columns WHERE data_type = 'LONG'",
+        "",
+    ),
+}
+VARIANTS = {
+    "a key named as its table, and dropped by that name": (
         "ALTER TABLE wards ADD CONSTRAINT wards UNIQUE (id);",
         "ALTER TABLE wards DROP CONSTRAINT wards;",
         "user_constraints WHERE table_name = 'WARDS'",
@@ -63,12 +71,13 @@ TAKEN = {
         "user_indexes WHERE table_name = 'WARDS'",
         "_IX",
     ),
-    "LONG VARCHAR": (
-        "CREATE TABLE letters (id NUMBER(9), body LONG VARCHAR);",
-        "DROP TABLE letters;",
-        "user_tab_columns WHERE data_type = 'LONG'",
+    "the exported owner before a new name": (
+        "ALTER TABLE his.wards RENAME TO units; CREATE VIEW his.v AS SELECT id FROM his.units;",
+        'DROP VIEW "HIS"."V"; ALTER TABLE his.units RENAME TO wards;',
+        "v",
         "",
     ),
+    "a role": ("CREATE ROLE r; GRANT SELECT ON wards TO r; GRANT r TO laboratory;", "DROP ROLE r;", "wards", "ROLE r"),
 }
 REFUSED = {
     "DELETE FROM missing": "ORA-00942.*change.sql:1",
@@ -106,10 +115,21 @@ def apply(database: SiteDatabase, sql: str, back: str = "COMMIT") -> tuple[Plann
     return change, "\n".join(apply_change_to_replica(Mock(hospital=database), change))
 
 
+def test_one_change_with_the_usual_habits_is_made_and_rolled_back(make_site: MakeSite) -> None:
+    database = load(make_site, "", "exported: HIS")
+    names = read_names(database)
+    scripts, rollbacks, rows, expected_notes = zip(*TAKEN.values(), strict=True)
+    change, notes = apply(database, "\n".join(scripts), "\n".join(reversed(rollbacks)))
+    assert {count(database, source) for source in rows} == {1} and all(note in notes for note in expected_notes)
+    roll_back(Mock(hospital=database), change, {})
+    assert read_names(database) == names
+
+
+@pytest.mark.thorough
 def test_a_change_is_read_as_the_schema_is_but_may_not_fail(make_site: MakeSite) -> None:
     database = load(make_site, "", "exported: HIS")
     names = read_names(database)
-    for case, (sql, back, rows, note) in TAKEN.items():
+    for case, (sql, back, rows, note) in VARIANTS.items():
         change, notes = apply(database, sql, back)
         assert count(database, rows) == 1 and note in notes and bool(note) == bool(notes), case
         roll_back(Mock(hospital=database), change, {})
@@ -119,6 +139,7 @@ def test_a_change_is_read_as_the_schema_is_but_may_not_fail(make_site: MakeSite)
             pytest.fail(f"{sql}: {apply(database, sql)}")
 
 
+@pytest.mark.thorough
 def test_a_tool_can_grant_to_accounts_that_the_replica_lacks(make_site: MakeSite) -> None:
     database = load(make_site, "")
     lab = Mock(hospital=database, secrets={"oracle_password": database.administrator})
@@ -130,18 +151,26 @@ def test_a_tool_can_grant_to_accounts_that_the_replica_lacks(make_site: MakeSite
     assert count(database, "user_tab_privs WHERE table_name = 'WARDS'") == 2
 
 
-def test_a_rollback_may_restore_an_invalid_program(make_site: MakeSite) -> None:
-    database = load(make_site, TIDY.format("title") + CALLER)
-    for sql, back in (
+@pytest.mark.parametrize(
+    ("sql", "back"),
+    [
         (TIDY.format("name") + "EXEC tidy", TIDY.format("title")),
-        ("ALTER TABLE wards ADD title CHAR(1)", "ALTER TABLE wards DROP COLUMN title"),
-    ):
-        change, _notes = apply(database, sql, back)
-        assert count(database, "user_objects WHERE status = 'INVALID'") == 0
-        roll_back(Mock(hospital=database), change, {})
-        assert count(database, "user_objects WHERE object_name = 'TIDY' AND status = 'INVALID'") == 1
+        pytest.param("ALTER TABLE wards ADD title DATE", "ALTER TABLE wards DROP (title)", marks=pytest.mark.thorough),
+    ],
+    ids=["new text", "new column"],
+)
+def test_a_rollback_may_restore_an_invalid_program(make_site: MakeSite, sql: str, back: str) -> None:
+    database = load(make_site, TIDY.format("title") + CALLER)
+    change, _notes = apply(database, sql, back)
+    assert count(database, "user_objects WHERE status = 'INVALID'") == 0
+    roll_back(Mock(hospital=database), change, {})
+    assert count(database, "user_objects WHERE object_name = 'TIDY' AND status = 'INVALID'") == 1
+
+
+@pytest.mark.thorough
+def test_a_repair_must_compile(make_site: MakeSite) -> None:
     with pytest.raises(StepFailed, match="TIDY does not compile"):
-        apply(database, TIDY.format("nmae"))
+        apply(load(make_site, TIDY.format("title")), TIDY.format("nmae"))
 
 
 @pytest.mark.thorough
