@@ -92,7 +92,6 @@ def test_later_commits_of_the_target_and_files_of_the_job_do_not_count(site: Pat
     [
         ("touch README.md", 0, "NOTHING VERIFIED"),
         ("touch changes/b.sql", 2, "NOT VERIFIED  changes/b.sql"),
-        ("cd changes; echo @@B >a.sql; echo @c.sql >b.sql; touch C.sql", "sql.yml"),
         ("rm changes/a.sql", 2, "NOT VERIFIED"),
         ("sed -i 's/token: .*/token: 60000/' site.yml", 1, "NO-GO  the cluster waits 60 s"),
         ("sed -i 's/app.py/& -Doracle.jdbc.ReadTimeout=0/' site.yml", 1, "NO-GO  a request may hang without"),
