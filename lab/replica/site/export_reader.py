@@ -300,7 +300,8 @@ def _describe_ambiguity(sql: str, tail: re.Match[str]) -> str:
     if tail["slash"] and CHANGES_ROWS.match(sql):
         return _("the `/` after this statement makes SQL*Plus run it twice, and other tools once. Remove that `/`")
     is_last = tail.end() == len(tail.string)
-    if not (tail["end"] or is_last) and STORED_CODE.match(sql) and sql in tail.string:  # an EXEC needs no `/`
+    is_exec = sql not in tail.string[max(0, tail.start() - len(sql)) : tail.end()]  # it has been rewritten
+    if STORED_CODE.match(sql) and not (tail["end"] or is_last or is_exec):
         return _("SQL*Plus reads the next statement as a part of this program. End the program with a `/` line")
     return ""
 

@@ -268,7 +268,7 @@ class _ExportRunner:
         return self._execute(failure.statement)
 
     def _rename_new_index(self, failure: _Failure) -> _Failure | None:
-        """Give another name to a new key or index that is named like a table, for the same reason. A DROP follows."""
+        """Give another name to a key or index that is named like a table, where it is created or dropped."""
         statement = failure.statement
 
         def add_suffix(token: re.Match[str]) -> str:
