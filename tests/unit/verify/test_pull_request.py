@@ -52,6 +52,7 @@ def site(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
         ("echo '{\"sql\": a.sql}' >changes/a.yaml", "a.yaml"),
         ("mkdir changes/五月; echo 'sql: ../a.sql' >'changes/五月/a b.yml'", "a b.yml"),
         ("echo >>changes/a.sql; echo >>site.yml", "site sql.yml"),
+        ("cd changes; echo @@B >a.sql; echo @c.sql >b.sql; touch C.sql", "sql.yml"),
         ("rm changes/a.sql", "sql.yml"),
         ("rm changes/{a.sql,sql.yml}", ""),
         ("mv changes/{sql,new}.yml", "new.yml"),
