@@ -48,6 +48,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
     hospital = MagicMock(site=read_site(None))
+    hospital.read_schema_load.return_value.left_out = []
     monkeypatch.setattr(sides, "Lab", lambda settings: MagicMock(settings=settings, hospital=hospital))
     monkeypatch.setattr(verification, "connect", MagicMock())
     monkeypatch.setattr(measurement, "is_machine_busy", lambda lab_name: False)
@@ -59,7 +60,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: {sql: it.sql}}")
     without_fault = stored(tmp_path / "served", 0.03)
 
-    def run_command(choose: Callable[[str, Scenario], RunResult]) -> tuple[int, str]:
+    def run_command(choose: Callable[[str, Scenario], RunResult], *, fallbacks: bool = False) -> tuple[int, str]:
         def run(lab: object, scenario: Any, *others: object) -> RunResult:
             chosen = choose(scenario.runs.name.replace("again", "before"), scenario)
             if scenario.trigger != measurement.WITHOUT_FAULT or chosen.verdict.finding_of_checker("completed"):
@@ -67,7 +68,8 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
             return replace(without_fault, verdict=replace(without_fault.verdict, findings=chosen.verdict.findings))
 
         monkeypatch.setattr(sides, "run_and_store_rehearsal", run)
-        return main(["verify", str(tmp_path / "change.yml"), "--trigger", "power-loss"]), capfd.readouterr().out
+        options = ["--trigger", "power-loss"] + ([] if fallbacks else ["--rehearse", "3.1-one-node"])
+        return main(["verify", str(tmp_path / "change.yml"), *options]), capfd.readouterr().out
 
     return run_command
 
@@ -133,8 +135,10 @@ def test_without_a_way_back_all_is_rehearsed_and_the_control_is_a_new_replica(
 
     monkeypatch.setattr(sides.LocallyBuiltReplica, "build", note_build)
     monkeypatch.setattr(verification, "query_foreign_keys", MagicMock(side_effect=[set(), {BARE}] * 2))
-    status, answer = verify(note_run)
+    monkeypatch.setattr(verification, "apply_change_to_replica", MagicMock())
+    status, answer = verify(note_run, fallbacks=True)
     assert status == 0 and re.match("GO  the change has no way back; .*EMPLOYEES_GRADE_FK", answer), answer
+    assert events[:4] == ["build", "after: power-loss", "after: power-loss", "build"]
     assert events[-3:] == ["after: power-loss", "build", "again: serving without a fault"]
     assert ROLLING_BACK not in answer
 
