@@ -11,8 +11,8 @@ import oracledb
 
 from lab.rehearsal.final_reads import connect_as_system
 from lab.replica.provision import Lab
-from lab.replica.site.export_reader import FLAGS, NAME, normalize_name
-from lab.services.dbclient.script import remove_comments
+from lab.replica.site.export_reader import FLAGS
+from lab.services.dbclient.script import NAME, normalize_name, remove_comments
 
 OBJECT_GRANT = re.compile(
     rf"\b(GRANT|REVOKE)\s+([\w\s,()\"]+?\bON\b\s*{NAME}(?:\.{NAME})?)\s+(?:TO|FROM)\s+({NAME}(?:\s*,\s*{NAME})*)", FLAGS

@@ -10,10 +10,10 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import _
-from lab.replica.site.export_reader import FLAGS, ExportedStatement, normalize_name
+from lab.replica.site.export_reader import FLAGS, ExportedStatement
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut
-from lab.replica.site.references import OBJECT, ROW_KINDS, find_references, list_words
+from lab.replica.site.references import OBJECT, ROW_KINDS, find_names, find_references, list_words
 from lab.services.dbclient.script import remove_comments
 
 Names = Set[tuple[str, str]]  # an object with one of its columns, or with ""
@@ -46,7 +46,7 @@ def find_altered_incomplete_tables(texts: Iterable[str], changed: Names, left_ou
     """
     tables = {name for name, column in changed if column}
     for text in texts:
-        tables.update(map(normalize_name, ALTER_TABLE.findall(remove_comments(text))))
+        tables |= find_names(ALTER_TABLE, remove_comments(text))
     for item in left_out:
         if item.kind not in ROW_KINDS and not item.kind.endswith("TRIGGER"):
             for table in sorted(tables.intersection(item.tables)):

@@ -18,6 +18,7 @@ from lab.core.text import COMMA, _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.execution import run_in_container
 from lab.replica.provision import Lab
+from lab.replica.site.export_order import parse_version
 from lab.replica.site.export_runner import NO_PRIVILEGES
 from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.grantees import temporary_grantees
@@ -74,15 +75,11 @@ class Migration:
         scripts = []
         for path in sorted(path for path in self.folder.rglob("*") if path.is_file() and not path.is_symlink()):
             version = re.match(r"V([\d._]+?)__", path.name)
-            if version and not self.changelog and _parse_version(version[1]) <= _parse_version(self.applied):
+            if version and not self.changelog and parse_version(version[1]) <= parse_version(self.applied):
                 continue
             if path.suffix.lower() == ".sql" or b"databaseChangeLog" in path.read_bytes():
                 scripts.append(path)
         return scripts
-
-
-def _parse_version(version: str) -> list[int]:
-    return [int(part) for part in re.findall(r"\d+", version)]
 
 
 def apply_migration(lab: Lab, migration: Migration) -> list[str]:

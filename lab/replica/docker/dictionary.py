@@ -14,7 +14,7 @@ from lab.replica import burst_table
 from lab.replica.docker.changes import hash_with_salt
 from lab.replica.queries import fetch_dictionary_rows
 from lab.results.state_diff import COUNTER, INVALID, NOTE, UNREAD, WAS_SET
-from lab.services.dbclient.script import REMARK
+from lab.services.dbclient.script import NAME, REMARK, normalize_name
 
 # The recycle bin; what each nightly copy creates; the lab's own account, which no backup holds.
 IGNORED = re.compile(rf"\.BIN\$|^DIRECTORY SYS\.LAB_STRAIGHT$| {burst_table.ACCOUNT}\b")
@@ -88,7 +88,6 @@ FROM dba_sequences WHERE cycle_flag = 'N' AND sequence_owner {}"""
 GENERATED = re.compile(r"\b(SYS_(?:C|IL|LOB|NC|IOT_TOP_)|ISEQ\$\$_)\d[\w$]*")  # an import numbers these anew
 BLANKS = re.compile(rf"{REMARK.pattern}|(?P<blanks>\s+)")
 PDB_GUID = re.compile(r"(?<=/)[0-9A-F]{32}$")  # each new pluggable database has another one
-NAME = r'(?:"[^"]+"|[\w$#]+)'
 # Stored code up to its name, and a trigger up to its table.
 HEADING = re.compile(rf"^(?:TRIGGER\b.*?\bON\b|\w+(?: BODY\b)?) ?{NAME}(?:\.{NAME})?", re.IGNORECASE)
 LONGEST_SHOWN = 60
@@ -159,7 +158,7 @@ def normalise_definition(name: str, definition: str, code: str) -> str:
     elif name == "DIRECTORY SYS.DATA_PUMP_DIR":
         definition = PDB_GUID.sub("GUID", definition)
     if heading := HEADING.match(code):  # Data Pump quotes the names there, and adds their owner
-        words = re.sub(NAME, lambda word: word[0].strip('"') if '"' in word[0] else word[0].upper(), heading[0])
+        words = re.sub(NAME, lambda word: normalize_name(word[0]), heading[0])
         owner = name.partition(".")[0].split()[-1]
         code = f"{words.replace(f' {owner}.', ' ')} {code[heading.end() :].lstrip()}"
     return f"{definition} {code}".strip()

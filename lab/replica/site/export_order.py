@@ -43,10 +43,14 @@ def _split_numbers(name: str) -> list[str | int]:
 
 
 def _read_version(path: Path) -> tuple[int, ...]:
-    """Return the version of a Flyway migration, in which 1.0 equals 1. It is empty for another file."""
-    if not (migration := MIGRATION.fullmatch(path.stem)):
-        return ()
-    return tuple(map(int, re.split("[._]", re.sub(r"([._]0+)+$", "", migration["version"]))))
+    """Return the version of a Flyway migration. It is empty for another file."""
+    migration = MIGRATION.fullmatch(path.stem)
+    return parse_version(migration["version"]) if migration else ()
+
+
+def parse_version(version: str) -> tuple[int, ...]:
+    """Return the numbers of a Flyway version, in which 1.0 equals 1."""
+    return tuple(map(int, re.findall(r"\d+", re.sub(r"([._]0+)+$", "", version))))
 
 
 def list_skipped_migrations(paths: Iterable[Path]) -> set[Path]:

@@ -19,7 +19,9 @@ from lab.services.dbclient.script import (
     BETWEEN,
     COMMAND,
     COMMENT_OR_STRING,
+    NAME,
     STORED_CODE,
+    normalize_name,
     remove_comments,
     split_statements,
 )
@@ -31,7 +33,6 @@ SCRIPT_SUFFIX = re.compile(
 BACKUP_SUFFIX = re.compile(r"\.(bak|old|orig|off|disabled|tmp|undo|rollback|\d+)|.*~.*", FLAGS)
 MAX_UNKNOWN_FILE_BYTES = 50_000_000  # a larger one is data, and is not read to find that out
 MAX_DAMAGED_SHARE = 0.05
-NAME = r'(?:"[^"]+"|[\w$#]+)'
 # The start of a statement, up to the object that it creates or changes.
 HEAD = re.compile(
     r"(?:(?:CREATE|ALTER|DROP|TRUNCATE|COMMENT\s+ON)\s+"
@@ -221,11 +222,6 @@ class ExportedStatement:
         if self.is_foreign and self.kind == "SYNONYM":
             return _("not part of a schema")
         return next((reason for reason, pattern in NEVER_RUN.items() if pattern.match(self.sql)), "")
-
-
-def normalize_name(name: str) -> str:
-    """Return an SQL identifier as the data dictionary stores it."""
-    return name.strip('"') if name.startswith('"') else name.upper()
 
 
 def read_export(path: Path, character_set: str) -> list[ExportedStatement]:

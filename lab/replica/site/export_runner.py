@@ -12,19 +12,11 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import _
-from lab.replica.site.export_reader import (
-    FLAGS,
-    HEAD,
-    NAME,
-    PASSED_OVER,
-    ExportedStatement,
-    format_notes,
-    normalize_name,
-)
+from lab.replica.site.export_reader import FLAGS, HEAD, PASSED_OVER, ExportedStatement, format_notes
 from lab.replica.site.left_out import LeftOut, list_left_out, list_rejected
-from lab.replica.site.references import SchemaReferences
+from lab.replica.site.references import OBJECT, SchemaReferences
 from lab.replica.statements import find_invalid_objects
-from lab.services.dbclient.script import COMMAND, COMMENT_OR_STRING
+from lab.services.dbclient.script import COMMAND, COMMENT_OR_STRING, NAME, normalize_name
 from standin.api import mistake
 
 logger = logging.getLogger(__name__)
@@ -39,13 +31,12 @@ REPLICAS_LIMITS = ("ORA-01917", "ORA-01919", "ORA-03001")  # no such user or rol
 NO_SUCH_COLUMN, NAME_IN_USE, NO_SUCH_TABLESPACE, ALREADY_NOT_NULL = 904, 955, 959, 1442
 NO_PRIVILEGES = _("the replica does not set privileges of {}")
 
-TABLE = rf"(?:{NAME}\.)?({NAME})"
-DROP = re.compile(rf"(ALTER\s+TABLE\s+{TABLE}\s+)?DROP\b", FLAGS)
+DROP = re.compile(rf"(ALTER\s+TABLE\s+{OBJECT}\s+)?DROP\b", FLAGS)
 GRANT = re.compile(r"(?:GRANT|REVOKE)\b.*?\b(?:TO|FROM)\s+" + rf"({NAME}(?:\s*,\s*{NAME})*)", FLAGS)
 ONLY_NOT_NULL = re.compile(
-    rf"ALTER\s+TABLE\s+{TABLE}\s+MODIFY[\s(]+{NAME}\s+(CONSTRAINT\s+{NAME}\s+)?NOT\s+NULL(\s+ENABLE)?[\s)]*$", FLAGS
+    rf"ALTER\s+TABLE\s+{OBJECT}\s+MODIFY[\s(]+{NAME}\s+(CONSTRAINT\s+{NAME}\s+)?NOT\s+NULL(\s+ENABLE)?[\s)]*$", FLAGS
 )
-COMPILE = re.compile(rf"ALTER\s+\w+\s+{TABLE}\s+COMPILE\b", FLAGS)
+COMPILE = re.compile(rf"ALTER\s+\w+\s+{OBJECT}\s+COMPILE\b", FLAGS)
 EMPTY_TABLE = re.compile(r"(DELETE|TRUNCATE)\b(?!.*\bSELECT\b)", FLAGS)
 KEY_OR_INDEX = re.compile(
     rf"(^\w+\s+(?:UNIQUE\s+)?INDEX\s+(?:{NAME}\.)?|\bDROP\s+CONSTRAINT\s+"
@@ -53,7 +44,7 @@ KEY_OR_INDEX = re.compile(
     FLAGS,
 )
 TABLESPACE = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<clause>\bTABLESPACE\s+{NAME})', FLAGS)
-INDEX = re.compile(rf"CREATE\s+(UNIQUE\s+)?INDEX\s+{TABLE}\s+ON\s+{TABLE}\s*\(([^()]*)\)", FLAGS)
+INDEX = re.compile(rf"CREATE\s+(UNIQUE\s+)?INDEX\s+{OBJECT}\s+ON\s+{OBJECT}\s*\(([^()]*)\)", FLAGS)
 INDEXES = """SELECT i.uniqueness, LISTAGG(c.column_name, ',') WITHIN GROUP (ORDER BY c.column_position)
   FROM user_indexes i JOIN user_ind_columns c ON c.index_name = i.index_name
   WHERE i.table_name = :1 GROUP BY i.index_name, i.uniqueness"""

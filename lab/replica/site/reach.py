@@ -12,6 +12,7 @@ import oracledb
 from lab.replica.comparison import DEFINITIONS, SEQUENCES, PossibleRowChanges
 from lab.replica.large_tables import choose_summed_tables, read_group_sums
 from lab.replica.site.operation import DML, LEDGER, ClientOperation
+from lab.replica.site.references import has_dynamic_sql
 from lab.replica.snapshot import NO_TABLE, TABLES, Snapshot, TableSnapshot, read_snapshot
 from lab.results.run_state import TableCounts
 from lab.services.dbclient.script import remove_comments_and_strings
@@ -26,7 +27,7 @@ INDIRECT = """
 SELECT object_name, object_type FROM user_objects WHERE object_type IN ('VIEW', 'SYNONYM', 'MATERIALIZED VIEW')"""
 TARGET = r"(?=\s+(?:[\w$#]+\.)?([\w$#]+))"
 INSERT = re.compile(r"\s*insert\s+into\s+([\w$#]+)\s*\(([^()]*)\)\s*values\s*\((.*)\)\s*", re.DOTALL)
-UNREADABLE = re.compile(r"EXECUTE\s+IMMEDIATE|DBMS_SQL|\bWRAPPED\b|SET\s+ROW\b|\b(UPDATE|DELETE(\s+FROM)?|INTO)\s*\(")
+WHOLE_ROW = re.compile(r"SET\s+ROW\b")
 
 
 @dataclass(frozen=True)
@@ -68,7 +69,7 @@ def find_writable_tables_and_columns(
     inserts = set(re.findall(rf"\bINTO{TARGET}", text))
     deletes = set(re.findall(rf"\b(?:DELETE(?:\s+FROM)?|MERGE\s+INTO){TARGET}", text))
     through_views = indirect.keys() & {*inserts, *deletes, *updates}
-    if through_views or UNREADABLE.search(text) or any(operation.is_http for operation in operations):
+    if through_views or has_dynamic_sql(sql) or WHOLE_ROW.search(text) or any(item.is_http for item in operations):
         return None
     implicit_tables = {name for name, kind in indirect.items() if kind == "MATERIALIZED VIEW"} | (
         dependent if deletes else set()

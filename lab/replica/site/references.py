@@ -8,8 +8,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import cache
 
-from lab.replica.site.export_reader import FLAGS, NAME, ExportedStatement, normalize_name
-from lab.services.dbclient.script import remove_comments, remove_comments_and_strings
+from lab.replica.site.export_reader import FLAGS, ExportedStatement
+from lab.services.dbclient.script import NAME, normalize_name, remove_comments, remove_comments_and_strings
 
 RELATION_KINDS = {"TABLE", "VIEW", "MATERIALIZED VIEW", "SYNONYM"}
 CODE_KINDS = {"FUNCTION", "PROCEDURE", "PACKAGE", "PACKAGE BODY", "TYPE", "TYPE BODY", "SEQUENCE", "SYNONYM"}
@@ -55,28 +55,28 @@ class References:
 def find_references(sql: str) -> References:
     """Return the names that the SQL refers to, outside comments and strings."""
     code = remove_comments_and_strings(sql)
-    written = _find_names(WRITTEN, code)
-    targets = _find_names(SYNONYM_TARGET, code)
-    relations = written | targets | _find_names(READ, code) | _find_names(ALTERED, code)
+    written = find_names(WRITTEN, code)
+    targets = find_names(SYNONYM_TARGET, code)
+    relations = written | targets | find_names(READ, code) | find_names(ALTERED, code)
     for tables in FROM_LIST.findall(code):
-        relations |= _find_names(re.compile(rf"(?:^|,)\s*{OBJECT}"), tables)
-    return References(relations, written, targets | _find_names(CALLED, code))
+        relations |= find_names(re.compile(rf"(?:^|,)\s*{OBJECT}"), tables)
+    return References(relations, written, targets | find_names(CALLED, code))
 
 
 def list_altered_tables(sql: str) -> set[str]:
     """Return the tables that the SQL alters, or on which it creates a trigger or an index, also in dynamic SQL."""
-    return _find_names(ALTERED, remove_comments(sql))
+    return find_names(ALTERED, remove_comments(sql))
 
 
 def list_defined_names(sql: str) -> set[str]:
     """Return the indexes, constraints and programs that the SQL creates, alters or drops."""
-    return _find_names(DEFINED, remove_comments_and_strings(sql))
+    return find_names(DEFINED, remove_comments_and_strings(sql))
 
 
 @cache
 def list_words(sql: str) -> set[str]:
     """Return all names and keywords of the SQL, outside comments and strings."""
-    return _find_names(re.compile(NAME), remove_comments_and_strings(sql))
+    return find_names(re.compile(NAME), remove_comments_and_strings(sql))
 
 
 @cache
@@ -85,11 +85,13 @@ def _list_read_tables(sql: str) -> set[str]:
 
 
 @cache
-def _has_dynamic_sql(sql: str) -> bool:
+def has_dynamic_sql(sql: str) -> bool:
+    """Tell whether the SQL may write to tables that its text does not show."""
     return bool(DYNAMIC_SQL.search(remove_comments_and_strings(sql)))
 
 
-def _find_names(pattern: re.Pattern[str], code: str) -> set[str]:
+def find_names(pattern: re.Pattern[str], code: str) -> set[str]:
+    """Return the names that the pattern captures, as the data dictionary spells them."""
     return set(map(normalize_name, pattern.findall(code)))
 
 
@@ -124,7 +126,7 @@ class SchemaReferences:
             elif statement.verb == "DROP":
                 definitions.pop(statement.subject, None)
             if statement.verb in ("CREATE", "ALTER"):
-                for parent in _find_names(CASCADE, statement.sql):
+                for parent in find_names(CASCADE, statement.sql):
                     children = list_altered_tables(statement.sql) or {statement.subject[1]}
                     self._cascades[parent] += [f'DELETE "{child}"' for child in children]
         for (kind, name), sql in definitions.items():
@@ -158,6 +160,6 @@ class SchemaReferences:
                 reached.written.add(table)
                 further.update(self._run_on_write.get(table, ()), self._cascades.get(table, ()) if cascades else ())
             reached.texts += sorted(further.difference(reached.texts))
-            if _has_dynamic_sql(text):
+            if has_dynamic_sql(text):
                 reached.is_complete = False
         return reached

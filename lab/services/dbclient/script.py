@@ -1,10 +1,11 @@
-"""Splitting an SQL script into statements, as SQL*Plus does, and finding its strings and comments."""
+"""Splitting an SQL script into statements, as SQL*Plus does, and finding its names, strings and comments."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
 
+NAME = r'(?:"[^"]+"|[\w$#]+)'
 STORED_CODE = re.compile(
     r"(CREATE\s+(OR\s+REPLACE\s+)?((NON)?EDITIONABLE\s+)?(FUNCTION|PROCEDURE|TRIGGER|PACKAGE|TYPE)|DECLARE|BEGIN)\b",
     re.IGNORECASE,
@@ -25,6 +26,11 @@ COMMENT_OR_STRING = (
 )
 REMARK = re.compile(rf'{COMMENT_OR_STRING}|(?P<name>"[^"]*")')
 TOKEN = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;|{SLASH.pattern})', re.MULTILINE)
+
+
+def normalize_name(name: str) -> str:
+    """Return an SQL identifier as the data dictionary stores it."""
+    return name.strip('"') if name.startswith('"') else name.upper()
 
 
 def remove_comments(sql: str) -> str:

@@ -13,13 +13,12 @@ from contextlib import contextmanager
 
 import oracledb
 
-from lab.services.dbclient.script import COMMENT_OR_STRING
+from lab.services.dbclient.script import COMMENT_OR_STRING, NAME, normalize_name
 from lab.services.emergency.business import MergeResult, UnresolvedMergeConflict
 from lab.services.emergency.own import HospitalEmergencySql
 
 MERGE_SCRIPT = "emergency/merge.sql"
 STAGING = "LAB_STAGING_"
-NAME = r'(?:"[^"]+"|[\w$#]+)'
 LINKED_TABLE = re.compile(rf"{COMMENT_OR_STRING}|(?:{NAME}\.)?(?P<table>{NAME})\s*@\s*{NAME}(?:\.{NAME})*|{NAME}")
 # A staging table cannot stand in for these: a write, a sequence, and a link in dynamic SQL.
 UNSUPPORTED_LINK = re.compile(
@@ -77,7 +76,7 @@ def _count_rows_of_named_tables(cursor: oracledb.Cursor, script: Sequence[str]) 
 
 
 def _quote(name: str) -> str:
-    return name if name.startswith('"') else f'"{name.upper()}"'
+    return f'"{normalize_name(name)}"'
 
 
 @contextmanager
