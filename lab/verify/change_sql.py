@@ -13,7 +13,12 @@ from lab.core.text import _
 from lab.replica.site.export_order import CONNECTED_ACCOUNT, expand_calls, find_script, read_called_name
 from lab.replica.site.export_reader import FLAGS, ExportedStatement, read_export, remap_owner
 from lab.replica.site.operation import refuse_sqlplus_commands
+from lab.replica.site.references import has_dynamic_sql, list_words
 from lab.replica.site.site import Site
+from lab.services.dbclient.script import NAME, REMARK, normalize_name
+
+USER = re.compile(rf"\w+\s+USER\s+({NAME})", FLAGS)
+DROP_TABLESPACE = re.compile(rf"DROP\s+TABLESPACE\s+({NAME})", FLAGS)
 
 
 def read_change_script(script: Path, site: Site) -> list[ExportedStatement]:
@@ -24,15 +29,14 @@ def read_change_script(script: Path, site: Site) -> list[ExportedStatement]:
     """
     read = partial(read_export, character_set=site.character_set)
     accounts = {site.owner.upper(), site.exported} - {""}
-    # To pass these over would hide what they do to the hospital's own sessions.
-    affects_owner = rf'ALTER\s+(PROFILE|TABLESPACE)\b|\w+\s+USER\s+"?({"|".join(map(re.escape, accounts))})\b'
     statements = []
-    for statement in expand_calls(script, read, partial(find_called_script, script.parent)):
+    for statement in expand_calls(script, read, partial(_find_only_script, script)):
         try:
             _require_runnable(statement, accounts)
+            _refuse_exported_account_in_strings(statement, site)
         except BadInput as error:
             raise BadInput(error.what, where=statement.place, todo=error.todo) from None
-        must_run = bool(re.match(affects_owner, statement.sql, FLAGS))
+        must_run = _affects_owner(statement, site)
         statements.append(replace(statement, is_foreign=statement.owner not in {"", *accounts}, must_run=must_run))
     if not statements:
         raise BadInput(_("the file has no statement"), where=str(script))
@@ -45,6 +49,36 @@ def find_called_script(folder: Path, call: ExportedStatement) -> Path | None:
     exact = {os.path.normpath(parent / name.as_posix()).lower() for parent in call.path.parents}
     paths = (path for path in folder.rglob("*") if name.anchor or str(path).lower() in exact)
     return find_script(call, (path for path in paths if path.resolve().is_relative_to(folder.resolve())))
+
+
+def _find_only_script(first: Path, call: ExportedStatement) -> Path | None:
+    """Return None if the file depends on where SQL*Plus was started: only `@@` looks beside the calling script."""
+    called = find_called_script(first.parent, call)
+    beside_first = find_called_script(first.parent, replace(call, path=first))
+    return called if call.sql.startswith("@@") or beside_first in (None, called) else None
+
+
+def _affects_owner(statement: ExportedStatement, site: Site) -> bool:
+    """Tell whether to pass the statement over could hide what it does to the hospital's own sessions or data."""
+    if user := USER.match(statement.code):
+        return normalize_name(user[1]) in (site.owner.upper(), site.exported)
+    if tablespace := DROP_TABLESPACE.match(statement.code):
+        name = normalize_name(tablespace[1])
+        definitions = (item.sql for item in site.schema_statements if item.verb != "INSERT")
+        return name == "USERS" or any({"TABLESPACE", name} <= list_words(sql) for sql in definitions)
+    return bool(re.match(r"(ALTER\s+(PROFILE|TABLESPACE)|BEGIN|DECLARE)\b", statement.code, FLAGS))
+
+
+def _refuse_exported_account_in_strings(statement: ExportedStatement, site: Site) -> None:
+    """Strings are not remapped. A block that looks first, or that ignores errors, would do nothing on the replica."""
+    is_dynamic_block = statement.verb in ("BEGIN", "DECLARE") and has_dynamic_sql(statement.sql)
+    if not is_dynamic_block or site.exported in ("", site.owner.upper()):
+        return
+    account = re.escape(site.exported)
+    for token in REMARK.finditer(statement.code):
+        if re.search(rf"""\b{account}"?\.|^'{account}'$""", token[0], FLAGS):
+            what = _("dynamic SQL names the account {}, which the lab cannot replace in a string").format(site.exported)
+            raise BadInput(what, todo=_("Remove the name, or make that account the `owner` in site.yml"))
 
 
 def _require_runnable(statement: ExportedStatement, accounts: set[str]) -> None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence, Set
+from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass
 
 from lab.core.text import COLON, SEMICOLON, _
@@ -75,13 +75,23 @@ def refuse_what_does_not_load(report: ChangeVerificationReport, old: LoadedSchem
             failures.append(item)
     failures.sort(key=lambda item: not item.error.startswith(COLUMN_TOO_NARROW_ERRORS))
     problems: list[str] = [_("the new version fails at {}").format(item.describe()) for item in failures]
-    problems += [COLON.join((item.place, item.ambiguity)) for item in added if item.ambiguity]
+    problems += _find_new_ambiguities(old.statements, new.statements)
     if not problems:  # a new ALTER that failed is left out itself
         problems += find_altered_incomplete_tables((item.sql for item in added), set(), new.load.left_out)
     problems += find_hidden_effects(old.names - new.names, new.load.left_out, new.statements)
     if len(problems) > MAX_ERRORS_SHOWN:
         problems[MAX_ERRORS_SHOWN:] = [_("and {} more").format(len(problems) - MAX_ERRORS_SHOWN)]
     report.refused = SEMICOLON.join(problems)
+
+
+def _find_new_ambiguities(old: Sequence[ExportedStatement], new: Sequence[ExportedStatement]) -> Iterator[str]:
+    """Count them, because a new migration may repeat the text of an old statement."""
+    known = Counter(item.sql for item in old if item.ambiguity)
+    for item in new:
+        if item.ambiguity:
+            known[item.sql] -= 1
+            if known[item.sql] < 0:
+                yield COLON.join((item.place, item.ambiguity))
 
 
 def _note_gaps(report: ChangeVerificationReport, load: SchemaLoad) -> None:

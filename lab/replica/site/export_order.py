@@ -5,11 +5,13 @@ from __future__ import annotations
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
 from itertools import chain
 from pathlib import Path, PureWindowsPath
 
 from lab.core.text import _, escaped, labelled
-from lab.replica.site.export_reader import CALL, ExportedStatement
+from lab.replica.site.export_reader import CALL, EARLY_EXIT, RUNS_TWICE, ExportedStatement
+from lab.replica.site.operation import DML
 
 # Source: Flyway's manual, "Migrations". V is versioned, B a baseline, U an undo, and R repeatable.
 MIGRATION = re.compile(r"(?:V|[BU](?=.*__))(?P<version>\d+(?:[._]\d+)*)(?:__.*)?")
@@ -129,13 +131,25 @@ def expand_calls(
     read: Callable[[Path], Iterable[ExportedStatement]],
     find: Callable[[ExportedStatement], Path | None],
     *callers: Path,
-) -> Iterator[ExportedStatement]:
-    """Yield a script's statements with each `@file` written out. A call stays if it finds no file, or a caller."""
+) -> list[ExportedStatement]:
+    """Return a script's statements with each `@file` written out. A call stays if it finds no file, or a caller."""
+    statements: list[ExportedStatement] = []
     for statement in read(path):
+        if statements and statements[-1].exits:
+            statements[-1] = replace(statements[-1], ambiguity=EARLY_EXIT)
         if statement.is_call and (called := find(statement)) and called not in (path, *callers):
-            yield from expand_calls(called, read, find, path, *callers)
+            statements += expand_calls(called, read, find, path, *callers)
+            if statements:
+                statements[-1] = _add_end_of_call(statements[-1], statement)
         else:
-            yield statement
+            statements.append(statement)
+    return statements
+
+
+def _add_end_of_call(last: ExportedStatement, call: ExportedStatement) -> ExportedStatement:
+    """A `/` or an EXIT after a call follows the last called statement. A program may need that `/`."""
+    ambiguity = "" if call.ambiguity == RUNS_TWICE and not DML.match(last.sql) else call.ambiguity
+    return replace(last, ambiguity=last.ambiguity or ambiguity, exits=last.exits or call.exits)
 
 
 def read_called_name(call: ExportedStatement) -> PureWindowsPath:

@@ -16,6 +16,7 @@ from lab.core.privacy import mask_secrets
 from lab.core.text import COMMA, _
 from lab.replica.site.operation import read_text_file
 from lab.services.dbclient.script import (
+    ACTION,
     BETWEEN,
     COMMAND,
     COMMENT_OR_STRING,
@@ -23,6 +24,7 @@ from lab.services.dbclient.script import (
     STORED_CODE,
     normalize_name,
     remove_comments,
+    remove_comments_and_strings,
     split_statements,
 )
 
@@ -56,7 +58,7 @@ CALL = re.compile(r"@+|START\s", FLAGS)
 ON_COMMIT = re.compile(r"\bON\s+COMMIT\s+\w+\s+ROWS\b", FLAGS)
 ONLY_USING_INDEX = re.compile(r"\s*USING\s+INDEX\b(?!.*\b(DISABLE|NOVALIDATE|DEFERRABLE|DEFERRED)\b)", FLAGS)
 PRIVATE_VALUES = re.compile(r"\bIDENTIFIED\s+BY\b|\bIMPDP_STATS\b|\bDBMS_STATS\.SET_COLUMN_STATS\b", FLAGS)
-CURRENT_SCHEMA = re.compile(rf"ALTER\s+SESSION\s+SET\s+CURRENT_SCHEMA\s*=\s*(?P<owner>{NAME})$", FLAGS)
+CURRENT_SCHEMA = re.compile(rf"ALTER\s+SESSION\s+SET\s+CURRENT_SCHEMA\s*=\s*(?P<owner>{NAME})\s*$", FLAGS)
 QUALIFIED_NAME = re.compile(rf"{COMMENT_OR_STRING}|(?P<owner>{NAME})(?:\s*\.\s*(?P<name>{NAME}))?", FLAGS)
 # PL/SQL cannot contain DDL, so DDL after a semicolon shows that a `/` line is missing.
 DDL_AFTER_PROGRAM = re.compile(
@@ -78,7 +80,7 @@ NEVER_RUN = {
     ),
     _("all statements run as `owner`"): re.compile(r"CONN(ECT)?\b", FLAGS),
     _("a link would lead out of the replica"): re.compile(
-        rf"(CREATE|ALTER|DROP)\s+((SHARED|PUBLIC)\s+)*DATABASE\s+LINK\s+{NAME}", FLAGS
+        rf"(CREATE|ALTER|DROP)\s+((SHARED|PUBLIC)\s+)*DATABASE\s+LINK\b\s*{NAME}", FLAGS
     ),
     _("Oracle's own index of a LOB, or an object in the recycle bin"): re.compile(
         rf'(\w+\s+){{2,5}}({NAME}\.)?"(SYS_IL\w+\$\$|BIN\$[^"]+==\$\d+)"', FLAGS
@@ -105,8 +107,13 @@ ACCENTED_LETTERS = re.compile(
 TYPE_OID = re.compile(r"^\s*OID\s+'[0-9A-F]{32}'", FLAGS)
 PLACEHOLDER = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>\$\{{[\w.:-]+}})", FLAGS)
 # What follows a statement: its terminator, comments, and perhaps a `/`, on which SQL*Plus runs it again.
-TAIL = re.compile(rf"(?:; END;)?\s*(?P<end>;|/(?!\*))?{BETWEEN.pattern}(?P<slash>/)?", FLAGS)
+TAIL = re.compile(rf"(?:; END;)?\s*(?P<end>;+|/(?!\*))?{BETWEEN.pattern}(?P<slash>/)?", FLAGS)
 CHANGES_ROWS = re.compile(r"(INSERT|UPDATE|DELETE|MERGE|BEGIN|DECLARE|CALL)\b", FLAGS)
+# The database may never see these statements as a whole, so it cannot report that their semicolon is missing.
+GRANT_OR_COMPILE = re.compile(r"(GRANT|REVOKE)\b.*?\b(TO|FROM)\b|ALTER\s+\w+\s+\S+\s+COMPILE\b", FLAGS)
+NEXT_STATEMENT = re.compile(rf"[\n;]\s*{ACTION}(?!\s+(DATAFILE|TEMPFILE|TO|BACKUP)\b)", FLAGS)
+EARLY_EXIT = _("SQL*Plus stops at the EXIT after this statement. Remove the EXIT, or all that follows it")
+RUNS_TWICE = _("the `/` after this statement makes SQL*Plus run it twice, and other tools once. Remove that `/`")
 SCHEMA_NOTE = _("note: schema/{}: {}: {}")
 PASSED_OVER = _("passed over ({})")
 NAMES_IN_NOTE = 5
@@ -120,6 +127,7 @@ class ExportedStatement:
         is_foreign: Whether it works in another account than the owner.
         guessed_encoding: The encoding in which its text was read, if that may be wrong.
         ambiguity: Why SQL*Plus and other tools would run it differently, or "".
+        exits: Whether an EXIT follows it, which also ends the calling scripts.
         must_run: Whether it is sent to the database even if it is not part of a schema.
     """
 
@@ -129,6 +137,7 @@ class ExportedStatement:
     is_foreign: bool = False
     guessed_encoding: str = ""
     ambiguity: str = ""
+    exits: bool = False
     must_run: bool = False
 
     @property
@@ -142,6 +151,11 @@ class ExportedStatement:
     def place_and_start(self) -> str:
         """The place and the first words, without passwords, for an error message."""
         return f"{self.place}: {' '.join(mask_secrets(self.sql).split())[:60]}"
+
+    @cached_property
+    def code(self) -> str:
+        """The statement without its comments."""
+        return remove_comments(self.sql) if "--" in self.sql or "/*" in self.sql else self.sql
 
     @cached_property
     def verb(self) -> str:
@@ -211,7 +225,7 @@ class ExportedStatement:
     @property
     def owner(self) -> str:
         """The account in whose schema the statement works, or "" if it names none."""
-        head = HEAD.match(self.sql) or CURRENT_SCHEMA.match(self.sql)
+        head = HEAD.match(self.sql) or CURRENT_SCHEMA.match(self.code)
         return normalize_name(head["owner"]) if head and head["owner"] else ""
 
     @property
@@ -221,7 +235,7 @@ class ExportedStatement:
             return ""
         if self.is_foreign and self.kind == "SYNONYM":
             return _("not part of a schema")
-        return next((reason for reason, pattern in NEVER_RUN.items() if pattern.match(self.sql)), "")
+        return next((reason for reason, pattern in NEVER_RUN.items() if pattern.match(self.code)), "")
 
 
 def read_export(path: Path, character_set: str) -> list[ExportedStatement]:
@@ -289,16 +303,26 @@ def _read_statements(path: Path, text: str) -> list[ExportedStatement]:
             tail = TAIL.match(text, begin + len(written))
         ambiguity = _describe_ambiguity(sql, tail) if tail else ""
         statements += [ExportedStatement(path, part, line, ambiguity=ambiguity) for part in _adapt_statement(sql)]
+        if tail and tail["after_exit"] is not None:
+            statements[-1] = replace(statements[-1], exits=True)
     return statements
 
 
 def _describe_ambiguity(sql: str, tail: re.Match[str]) -> str:
-    if tail["slash"] and CHANGES_ROWS.match(sql):
-        return _("the `/` after this statement makes SQL*Plus run it twice, and other tools once. Remove that `/`")
-    is_last = tail.end() == len(tail.string)
     is_exec = sql not in tail.string[max(0, tail.start() - len(sql)) : tail.end()]  # it has been rewritten
+    needs_no_end = is_exec or CALL.match(sql)
+    if (tail["slash"] and CHANGES_ROWS.match(sql)) or (needs_no_end and "/" in (tail["end"], tail["slash"])):
+        return RUNS_TWICE
+    is_last = tail.end() == len(tail.string)
     if STORED_CODE.match(sql) and not (tail["end"] or is_last or is_exec):
         return _("SQL*Plus reads the next statement as a part of this program. End the program with a `/` line")
+    if any(split_statements(tail["after_exit"] or "")):
+        return EARLY_EXIT
+    if STORED_CODE.match(sql):
+        return ""
+    for pattern in (*NEVER_RUN.values(), GRANT_OR_COMPILE):
+        if (head := pattern.match(sql)) and NEXT_STATEMENT.search(remove_comments_and_strings(sql[head.end() :])):
+            return _("this statement runs into the next one. End it with a semicolon and a new line")
     return ""
 
 
@@ -376,12 +400,12 @@ def remap_owner(
         is_object = normalize_name(token["name"]) in objects or not is_ambiguous(token.string)
         return f"{owner}.{token['name']}" if is_object else token[0]
 
-    def remap_sql(sql: str) -> str:
-        if CURRENT_SCHEMA.match(sql):
+    def remap_sql(statement: ExportedStatement) -> str:
+        if CURRENT_SCHEMA.match(statement.code):
             return f"ALTER SESSION SET CURRENT_SCHEMA = {owner}"
-        return QUALIFIED_NAME.sub(remap_name, sql)
+        return QUALIFIED_NAME.sub(remap_name, statement.sql)
 
-    return [replace(statement, sql=remap_sql(statement.sql)) for statement in statements]
+    return [replace(statement, sql=remap_sql(statement)) for statement in statements]
 
 
 def find_owner_in_code(

@@ -10,10 +10,13 @@ STORED_CODE = re.compile(
     r"(CREATE\s+(OR\s+REPLACE\s+)?((NON)?EDITIONABLE\s+)?(FUNCTION|PROCEDURE|TRIGGER|PACKAGE|TYPE)|DECLARE|BEGIN)\b",
     re.IGNORECASE,
 )
+ACTION = r"(?:@|(?:CREATE|ALTER|DROP|TRUNCATE|RENAME|INSERT|UPDATE|DELETE|MERGE|BEGIN|DECLARE|CALL|EXEC|EXECUTE)\b)"
 # Between statements: blanks, a byte order mark, comments, and the commands that only concern SQL*Plus's own screen.
 BETWEEN = re.compile(
-    r"([\s\ufeff]+|--[^\n]*|/\*.*?\*/|(REM(ARK)?|PRO(MPT)?|SPO(OL)?|SHOW?|WHENEVER|COL(UMN)?|CLEAR|PAUSE"
-    r"|SET(?!\s+(TRANSACTION|ROLE|CONSTRAINTS?)\b))\b[^\n]*|(EXIT|QUIT)\b.*)*",
+    r"([\s\ufeff]+|--[^\n]*|/\*.*?\*/|(REM(ARK)?|PRO(MPT)?|PAUSE)\b[^\n]*"
+    r"|(SPO(OL)?|SHOW?|WHENEVER|COL(UMN)?|CLEAR|SET(?!\s+(TRANSACTION|ROLE|CONSTRAINTS?)\b))\b"
+    rf"(?!((?!--)[^\n])*;[ \t]*{ACTION})[^\n]*"  # a statement on the same line must not vanish with the command
+    r"|(EXIT|QUIT)\b[^\n;]*(?P<after_exit>.*))*",
     re.IGNORECASE | re.DOTALL,
 )
 EXECUTE = re.compile(r"EXEC(?:UTE)?[ \t]+([^\n]*?)[ \t\r;]*$", re.IGNORECASE | re.MULTILINE)

@@ -13,7 +13,12 @@ from lab.verify.change import PlannedProductionChange
 from lab.verify.deployment import apply_change_to_replica, require_valid_sql_and_playbooks, roll_back
 from lab.verify.grantees import temporary_grantees
 from lab.verify.hidden_effects import read_names
-from lab.verify.schema_versions import refuse_if_change_needs_left_out
+from lab.verify.schema_versions import (
+    LoadedSchema,
+    read_loaded_schema,
+    refuse_if_change_needs_left_out,
+    refuse_what_does_not_load,
+)
 
 from .test_exports import MakeSite, count, make_site
 
@@ -182,6 +187,26 @@ def test_a_repaired_trigger_is_left_out_again_by_its_rollback(make_site: MakeSit
     assert count(database, "user_triggers") == 1
     roll_back(Mock(hospital=database), change, {})
     assert count(database, "user_triggers") == 0
+
+
+@pytest.mark.thorough
+def test_against_refuses_a_new_ambiguous_slash_and_a_new_alter_of_an_incomplete_table(make_site: MakeSite) -> None:
+    twice = "\nUPDATE wards SET id = id + 1;\n/\n"
+
+    def load_version(migration: str) -> LoadedSchema:
+        database = make_site({"V1.sql": WARDS + SCANS + twice, "V2.sql": migration}, "accept_missing: [SCANS]")
+        database.ensure_schema(recreate_outdated=True)
+        return read_loaded_schema(database)
+
+    old = load_version("")
+    for migration, refusal in {
+        "ALTER TABLE wards ADD scans NUMBER;": "",
+        "DELETE wards;\n/": "V2.sql:1: the `/`",
+        twice: "V2.sql:2: the `/`",
+        "ALTER TABLE scans ADD taken DATE;": "alters SCANS, which was loaded without ALTER TABLE SCANS",
+    }.items():
+        refuse_what_does_not_load(report := Mock(objections=[], unexercised=[]), old, load_version(migration))
+        assert refusal in report.refused and bool(refusal) == bool(report.refused), migration
 
 
 def test_an_alter_of_an_incomplete_table_is_refused(make_site: MakeSite) -> None:
