@@ -1,18 +1,22 @@
-"""Splitting an SQL script into statements, as SQL*Plus does, and finding its strings and comments."""
+"""Splitting an SQL script into statements, as SQL*Plus does, and finding its names, strings and comments."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
 
+NAME = r'(?:"[^"]+"|[\w$#]+)'
 STORED_CODE = re.compile(
     r"(CREATE\s+(OR\s+REPLACE\s+)?((NON)?EDITIONABLE\s+)?(FUNCTION|PROCEDURE|TRIGGER|PACKAGE|TYPE)|DECLARE|BEGIN)\b",
     re.IGNORECASE,
 )
+ACTION = r"(?:@|(?:CREATE|ALTER|DROP|TRUNCATE|RENAME|INSERT|UPDATE|DELETE|MERGE|BEGIN|DECLARE|CALL|EXEC|EXECUTE)\b)"
 # Between statements: blanks, a byte order mark, comments, and the commands that only concern SQL*Plus's own screen.
 BETWEEN = re.compile(
-    r"([\s\ufeff]+|--[^\n]*|/\*.*?\*/|(REM(ARK)?|PRO(MPT)?|SPO(OL)?|SHOW?|WHENEVER|COL(UMN)?|CLEAR|PAUSE"
-    r"|SET(?!\s+(TRANSACTION|ROLE|CONSTRAINTS?)\b))\b[^\n]*|(EXIT|QUIT)\b.*)*",
+    r"([\s\ufeff]+|--[^\n]*|/\*.*?\*/|(REM(ARK)?|PRO(MPT)?|PAUSE)\b[^\n]*"
+    r"|(SPO(OL)?|SHOW?|WHENEVER|COL(UMN)?|CLEAR|SET(?!\s+(TRANSACTION|ROLE|CONSTRAINTS?)\b))\b"
+    rf"(?!((?!--)[^\n])*;[ \t]*{ACTION})[^\n]*"  # a statement on the same line must not vanish with the command
+    r"|(EXIT|QUIT)\b[^\n;]*(?P<after_exit>.*))*",
     re.IGNORECASE | re.DOTALL,
 )
 EXECUTE = re.compile(r"EXEC(?:UTE)?[ \t]+([^\n]*?)[ \t\r;]*$", re.IGNORECASE | re.MULTILINE)
@@ -25,6 +29,11 @@ COMMENT_OR_STRING = (
 )
 REMARK = re.compile(rf'{COMMENT_OR_STRING}|(?P<name>"[^"]*")')
 TOKEN = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;|{SLASH.pattern})', re.MULTILINE)
+
+
+def normalize_name(name: str) -> str:
+    """Return an SQL identifier as the data dictionary stores it."""
+    return name.strip('"') if name.startswith('"') else name.upper()
 
 
 def remove_comments(sql: str) -> str:
