@@ -76,7 +76,7 @@ class _SteadyStateProbe:
             clear_cluster_failures(self.lab)
         self.errors = [*filterfalse(self.ignore, _run_quick_health_checks(self.lab))]
         if self.power_on and self.errors:
-            registry.finish_healing_standby_faults(self.lab)
+            registry.finish_healing(self.lab)
         if self.power_on and any(error.code is Code.ARRAY_DISK for error in self.errors):
             with suppress(StepFailed):  # the disk may still be starting
                 rebuild_failed_disks(self.lab.topology)
@@ -109,8 +109,7 @@ def wait_for_steady_state(
         timeout_s: The time-out.
         stay_healthy_s: How many seconds the replica must stay healthy, because a cluster notices faults late.
             After an error has appeared and gone, two good results in a row are enough.
-        power_on: Whether to power on stopped servers, rebuild failed disks and finish healing the standby while
-            waiting.
+        power_on: Whether to power on stopped servers, rebuild failed disks and finish healing while waiting.
         quick: Whether the quick health checks are enough.
         ignore: A function that selects errors which do not count.
         on_status: A function that receives the result whenever all health checks have run.

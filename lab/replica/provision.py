@@ -269,9 +269,10 @@ class Lab:
         self._remove_second_site_servers()
 
     def wait_for_boot(self, *hosts: str) -> None:
-        """Wait for the servers to boot, and start their enabled services. Raises TimedOut."""
+        """Wait for the servers to boot, start their enabled services, and finish healing them. Raises TimedOut."""
         containers = (self.topology.host(host).container for host in hosts)
         wait_for_boot_and_start_services(containers, get_engine(self.settings.engine).default_timeouts["start"])
+        registry.finish_healing(self)
 
     def _finish_startup_and_prepare_schema(
         self, monitor: ReplicaStartupMonitor, started_containers: Sequence[str], *, new_data: bool = True

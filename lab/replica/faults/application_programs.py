@@ -9,16 +9,11 @@ from dataclasses import dataclass
 from lab.core.text import _
 from lab.replica.faults import processes
 from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
-from lab.replica.faults.processes import (
-    PROC,
-    file_exists_on_server,
-    is_running,
-    read_process_command_line,
-)
+from lab.replica.faults.processes import PROC, is_running, read_process_command_line
+from lab.replica.faults.shell import ShellFault
 
 PROGRAMS = ("CE00", "CE01")
 HTTP_SERVER = "haproxy.service"
-MASK = f"/run/systemd/system/{HTTP_SERVER}"
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -78,26 +73,6 @@ class KillHttpServer(Fault):
     def heal(self, lab: LabAccessForFaults, host: str) -> None:
         """Run `systemctl reset-failed` for the HAProxy service."""
         _reset_failed_unit(lab, host, HTTP_SERVER)
-
-
-class KillAndMaskHttpServer(KillHttpServer):
-    """A crash of the HttpServer with its unit masked, so that systemd cannot restart it."""
-
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
-        """Mask HAProxy's unit and kill its processes."""
-        lab.exec(host, ["systemctl", "mask", "--runtime", HTTP_SERVER], timeout=30)
-        gone, masked = super().inject(lab, host), self.describe_if_present(lab, host)
-        return f"{gone}, {masked}" if gone and masked else ""
-
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
-        """Unmask and start HAProxy's unit."""
-        if self.describe_if_present(lab, host):
-            lab.exec(host, ["systemctl", "unmask", "--runtime", HTTP_SERVER], timeout=30)
-            lab.exec(host, ["systemctl", "start", HTTP_SERVER], timeout=30)
-
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
-        """Return a message if HAProxy is disabled with `systemctl mask`, or an empty string otherwise."""
-        return _("{} is masked").format(HTTP_SERVER) if file_exists_on_server(lab, host, MASK) else ""
 
 
 def get_systemd_unit_name(program: str) -> str:
@@ -161,11 +136,15 @@ FAULTS = (
         fits=("appserver",),
         mended_by=RepairerRole.SYSTEM,
     ),
-    KillAndMaskHttpServer(
+    ShellFault(
         name="httpserver-dead",
         description=_("the HttpServer crashes and cannot be restarted"),
         symptom="commit-fails",
         fits=("appserver",),
         clauses=("3.1.2-trigger-server",),
+        survives_reboot=True,
+        inject=f"systemctl mask {HTTP_SERVER}; pkill -KILL -x haproxy",
+        heal=f"systemctl unmask {HTTP_SERVER}; systemctl start {HTTP_SERVER}",
+        shows=f"! pgrep -x haproxy && [ $(systemctl is-enabled {HTTP_SERVER}) = masked ] && echo haproxy is masked",
     ),
 )

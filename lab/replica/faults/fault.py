@@ -69,6 +69,7 @@ class Fault(ABC):
         clauses: The ids of the plan clauses that the fault triggers or disturbs.
         sample_only: Whether the fault needs the sample hospital's programs or tables.
         needs_work: Whether the fault has an effect only while clients send requests.
+        survives_reboot: Whether only a running server can be healed. If it is off, the lab heals it after its boot.
         symptom: The problem that `lab status` should report for this fault, such as `unit-stopped:haproxy.*`.
         needs_second_site: Whether the fault needs the standby database. Only a subclass can set it.
     """
@@ -80,6 +81,7 @@ class Fault(ABC):
     clauses: tuple[str, ...] = ()
     sample_only: bool = False
     needs_work: bool = False
+    survives_reboot: bool = False
     symptom: str = ""
     needs_second_site: ClassVar[bool] = False
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import shlex
+
 from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.docker.containers import SCRATCH
@@ -16,6 +18,7 @@ FAULT = ShellFault(
     symptom="disk-full",
     fits=("appserver",),
     inject=FILL.command(FILLER, *SCRATCH),
+    restore=shlex.join(["echo", FILL.command(FILLER, *SCRATCH)]),
     heal=f"rm -f {FILLERS}",
-    shows=f"df --output=target,pcent {FILLERS} | grep ^/",
+    shows=f"find {FILLERS} -size +1 -exec df --output=target,pcent {{}} + | grep ^/",
 )

@@ -45,7 +45,7 @@ FAULTS = (
         fits=("dbserver",),
         inject=f"mountpoint {ORADATA} && fallocate -l $(df -B1 --output=avail {ORADATA} | tail -n 1) {FILLER}",
         heal=f"mountpoint {ORADATA} && rm -f {FILLER}",
-        shows=f"df --output=target,pcent {FILLER} | grep ^/",
+        shows=f"find {FILLER} -size +1 -exec df --output=target,pcent {{}} + | grep ^/",
         cluster=True,
     ),
     ShellFault(

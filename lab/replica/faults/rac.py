@@ -109,6 +109,7 @@ FAULTS = (
         f"{OUTPUT} ip daddr $passive_vip",
         setup_script=f"passive_vip=$({SCRIPT.command('passive_vip')})",
         fits="appserver",
+        restore="""printf 'nft %q' "$(nft list table inet whitelist)" """,
         name="vip-blocked",
         description=_("a firewall keeps the server from reaching the passive node's VIP: it fails after a failover"),
         symptom="vip-unreachable",

@@ -148,17 +148,18 @@ def heal_all(lab: LabAccessForFaults, *, find_unrecorded: bool = True) -> list[s
     return healed
 
 
-def finish_healing_standby_faults(lab: LabAccessForFaults) -> None:
-    """Retry removing the standby database's faults that remained because a server was off or unreachable.
+def finish_healing(lab: LabAccessForFaults) -> None:
+    """Retry removing the faults that remained because a server was off or unreachable.
 
     Errors are ignored, because the servers may still be starting. Call it repeatedly.
     """
     unhealed = read_unhealed_faults_file(lab)
-    for name, fault in load_fault_definitions(lab.settings.site).items():
-        with suppress(LabError):
-            for host in fault.leftovers(lab) if fault.needs_second_site else ():
-                if (name, host) not in unhealed:
-                    heal(lab, name, host)
+    with cache_container_states():
+        for name, fault in load_fault_definitions(lab.settings.site).items():
+            with suppress(LabError):
+                for host in fault.leftovers(lab) if fault.needs_second_site or fault.survives_reboot else ():
+                    if (name, host) not in unhealed:
+                        heal(lab, name, host)
 
 
 def describe_detected_faults(lab: LabAccessForFaults) -> list[str]:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import shlex
 import zlib
 from typing import Any
 
 from lab.core.errors import LabError, StepFailed
+from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.core.topology import LAN
 from lab.replica.docker.execution import CompletedCommand
@@ -14,6 +16,7 @@ from lab.replica.faults.processes import file_exists_on_server, is_running
 
 MARKER_DIRECTORY = "/var/lib/misc"
 TIMEOUT_S = 60.0  # for one script
+AFTER_REBOOT = ShellScript(__file__, "after_reboot.sh")
 
 
 class ShellFault(Fault):
@@ -32,10 +35,19 @@ class ShellFault(Fault):
         heal: The script that removes the fault. It must also succeed if the fault is already gone.
         shows: The script that detects and describes the fault. It must fail if the fault is absent.
         cluster: True if the fault can be detected and healed from either database node.
+        restore: For a fault in memory that a real server would keep on disk: a script that runs after `inject`,
+            and prints the command that causes the fault again. That command runs at each boot, until the repair.
         **fields: Further arguments for the base class `Fault`.
     """
 
-    def __init__(self, *, inject: str, heal: str, shows: str, cluster: bool = False, **fields: Any) -> None:
+    def __init__(
+        self, *, inject: str, heal: str, shows: str, cluster: bool = False, restore: str = "", **fields: Any
+    ) -> None:
+        if restore:
+            unit = f"local-{zlib.crc32(fields['name'].encode()):08x}"  # does not reveal the fault
+            inject += f'\n{AFTER_REBOOT.command("install", unit)} "$({restore})" {shlex.quote(shows)}'
+            heal = f"{AFTER_REBOOT.command('remove', unit)}\n{heal}"
+            fields["survives_reboot"] = True
         super().__init__(**fields)
         self._inject, self._heal, self._shows, self._cluster = inject, heal, shows, cluster
 

@@ -19,7 +19,7 @@ from lab.replica.faults.fault import LabAccessForFaults
 from lab.replica.faults.processes import file_exists_on_server
 
 PATCHES = Path(__file__).parent / "patches"
-HOTFIX_DIR = "/run/his-hotfix"  # as an administrator in a hurry would do it; nothing on a server names a fault
+HOTFIX_DIR = "/opt/his-hotfix"  # as an administrator in a hurry would do it; nothing on a server names a fault
 SCRIPT = ShellScript(__file__, "broken_program.sh")
 
 
@@ -34,6 +34,7 @@ class FaultyApplicationPatch(ApplicationInstanceFault):
     ends: bool
     sample_only: bool = True
     needs_work: bool = True
+    survives_reboot: bool = True
 
     def inject(self, lab: LabAccessForFaults, host: str) -> None:
         """Install the faulty patch in one application program, then restart both programs (CE00 and CE01)."""

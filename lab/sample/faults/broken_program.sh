@@ -3,7 +3,7 @@
 set -eu
 unit=$2
 folder=$3
-drop_in=/run/systemd/system/$unit.d/hotfix.conf
+drop_in=/etc/systemd/system/$unit.d/hotfix.conf
 if [ "$1" = inject ]; then
   path=$(systemctl show -p Environment "$unit" | tr ' ' '\n' | sed -n 's/^\(Environment=\)\?PYTHONPATH=//p')
   mkdir -p "$folder" "${drop_in%/*}"
@@ -17,6 +17,7 @@ if [ "$1" = inject ]; then
   touch "$folder/now"
 else
   rm -rf "$folder" "$drop_in" "$4"
+  rmdir "${folder%/*}" "${drop_in%/*}" 2>/dev/null || true # they may hold other files
   systemctl daemon-reload
   /opt/his/release restart "$unit"
 fi

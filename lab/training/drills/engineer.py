@@ -14,6 +14,7 @@ from lab.replica.docker.array import rebuild_failed_disks
 from lab.replica.docker.containers import SWITCHED_OFF
 from lab.replica.faults.fault import RepairerRole
 from lab.replica.faults.power_loss import cut_power
+from lab.replica.faults.processes import get_container_init_pid
 from lab.replica.faults.registry import get_fault_by_name
 from lab.training.drills.drill import Drill
 from lab.training.drills.spare_parts import PARTS, spare_part_for_fault
@@ -39,6 +40,7 @@ class SimulatedEngineer:
     over: threading.Event
     faults_without_damage: list[tuple[str, str]] = field(default_factory=list)
     visits: list[tuple[str, str]] = field(default_factory=list)
+    _init_pids: dict[tuple[str, str], int] = field(default_factory=dict)  # a new one shows a reboot
     _busy: threading.Lock = field(default_factory=threading.Lock)
 
     def parts_needed_by_fault(self, host: str) -> dict[str, str]:
@@ -112,6 +114,17 @@ class SimulatedEngineer:
             return _("{} does not start: {}.").format(host, PARTS[parts[0]].lamp)
         container.start()
         return _("{} is starting.").format(host)
+
+    def keep_broken_cables_unplugged(self) -> None:
+        """Pull a broken cable again after its server's reboot, which gives a container new cables."""
+        lab = self.context.lab
+        for fault, host in list(self.context.active_faults):
+            if self.parts_needed_by_fault(host).get(fault) == "cable":
+                pid = get_container_init_pid(lab, host)
+                with suppress(LabError):  # it is starting or stopping; the next call tries again
+                    if pid != self._init_pids.get((fault, host)):
+                        get_fault_by_name(fault, lab.settings.site).inject(lab, host)
+                        self._init_pids[fault, host] = pid
 
     def rebuild_mirror_if_disks_repaired(self) -> None:
         """Start rebuilding the storage array's disk mirror, unless a disk still needs to be replaced."""

@@ -8,12 +8,10 @@ ticket:
 trouble: httpserver-dead on appserver-1
 par: 6
 hints:
-  - en: "What listens on port 80 of appserver-1? `systemctl status haproxy`."
-    zh: "appserver-1 的 80 端口谁在监听？`systemctl status haproxy`。"
-  - en: "\"masked\" means that it may not be started. `systemctl unmask --runtime haproxy`, then start it."
-    zh: "masked 表示禁止启动。先 `systemctl unmask --runtime haproxy`，再启动它。"
+  - en: "HAProxy's unit is masked: it may not be started, even after a reboot. `systemctl unmask haproxy`, then start it."
+    zh: "HAProxy 的服务单元被屏蔽（masked），重启服务器也无法启动。先 `systemctl unmask haproxy`，再启动它。"
 solution:
-  - {at: appserver-1, do: systemctl unmask --runtime haproxy; systemctl start haproxy}
+  - {at: appserver-1, do: systemctl unmask haproxy; systemctl start haproxy}
 wrong:
   - {at: appserver-1, do: systemctl restart ce@00 ce@01}
 lesson:

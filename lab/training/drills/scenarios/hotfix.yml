@@ -18,7 +18,7 @@ hints:
   - en: "Remove the hotfix: its file in ce@00.service.d and its folder; then `systemctl daemon-reload` and restart ce@00."
     zh: "删掉那个热修复：ce@00.service.d 里的文件和它的目录；再 `systemctl daemon-reload` 并重启 ce@00。"
 solution:
-  - {at: appserver-1, do: "rm -r /run/systemd/system/ce@00.service.d/hotfix.conf /run/his-hotfix; systemctl daemon-reload; systemctl restart ce@00"}
+  - {at: appserver-1, do: "rm -r /etc/systemd/system/ce@00.service.d/hotfix.conf /opt/his-hotfix; systemctl daemon-reload; systemctl restart ce@00"}
 wrong:
   - {at: appserver-1, do: systemctl restart ce@00}
 lesson:

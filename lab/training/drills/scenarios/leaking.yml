@@ -12,7 +12,7 @@ hints:
   - en: "`systemctl cat ce@01`: a colleague has changed how it is started."
     zh: "`systemctl cat ce@01`：有人改过它的启动方式。"
 solution:
-  - {at: appserver-1, do: "rm -r /run/systemd/system/ce@01.service.d/hotfix.conf /run/his-hotfix; systemctl daemon-reload; systemctl restart ce@01"}
+  - {at: appserver-1, do: "rm -r /etc/systemd/system/ce@01.service.d/hotfix.conf /opt/his-hotfix; systemctl daemon-reload; systemctl restart ce@01"}
 wrong:
   - {at: appserver-1, do: systemctl restart ce@01}
 lesson:

@@ -55,5 +55,6 @@ def test_only_a_fault_that_was_healed_before_is_healed_again(monkeypatch: pytest
     monkeypatch.setattr(ShellFault, "leftovers", lambda fault, _: ["standby-server"] * (fault.name in present))
     monkeypatch.setattr(registry, "read_unhealed_faults_file", lambda _: [("archive-gap", "standby-server")])
     monkeypatch.setattr(registry, "heal", lambda _lab, name, _host: healed.append(name))
-    registry.finish_healing_standby_faults(lab)
+    monkeypatch.setattr("lab.replica.faults.processes.get_container_init_pid", lambda *_: 0)
+    registry.finish_healing(lab)
     assert healed == ["standby-apply-stopped"]
