@@ -11,7 +11,7 @@ from importlib.util import find_spec
 from pathlib import Path
 
 from lab.core.errors import BadInput, MachineNotReady
-from lab.core.privileges import ON_OTHER_SYSTEMS
+from lab.core.privileges import ON_OTHER_SYSTEMS, point_to_samples
 from lab.core.settings import DISTRIBUTION, IS_INSTALLED, RESOURCES
 from lab.core.text import _
 
@@ -50,7 +50,9 @@ def is_unix() -> bool:
 def require_linux(command: str) -> None:
     """Raise MachineNotReady on Windows, where this command would fail at its first import."""
     if not is_unix():
-        todo = _("{}. {}").format(_("Here, only `lab measure` and its `lab report` work"), ON_OTHER_SYSTEMS)
+        todo = _("{}. {}").format(
+            _("Here, only `lab measure` and its `lab report` work"), point_to_samples(ON_OTHER_SYSTEMS)
+        )
         raise MachineNotReady(_("`lab {}` needs Linux").format(command), todo=todo)
 
 
