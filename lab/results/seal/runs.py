@@ -127,15 +127,17 @@ def write_signed_drill_record(path: Path, record: Mapping[str, Any], key: Key) -
     write_file_and_signature(path / DRILL, json.dumps(values, ensure_ascii=False, indent=1).encode(), key)
 
 
-def save_signed_drill_result_in_run(result_json: str) -> None:
+def save_signed_drill_result_in_run(result_json: str) -> bool:
     """Save a drill's result as a signed file in the folder of its run.
 
-    `result_json` is JSON whose key `run` names the folder. Do nothing if the run is unsigned or signing fails.
+    `result_json` is JSON whose key `run` names the folder. Return False if the run is unsigned or signing fails.
     """
     record = json.loads(result_json)
     with suppress(BadInput, OSError):
         if record.get("run") and verified_signer_fingerprint(Path(record["run"], SEAL)):
             write_signed_drill_record(Path(record["run"]), record, signing_key())
+            return True
+    return False
 
 
 def verify_run_signature(path: Path, *, quick: bool = False) -> RunSignatureCheckResult:

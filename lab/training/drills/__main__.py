@@ -19,7 +19,7 @@ REGISTER_FIELDS = ("who", *register.PERSONAL_FIELDS, "drill", "began", "zone", "
 
 def main() -> int:
     """Run the drill and store its result. Return the exit status: 0 finished, 2 error."""
-    settings, file = load_lab_settings(sys.argv[1]), register.drill_results_file_path()
+    settings = load_lab_settings(sys.argv[1])
     drill_state = DrillState.for_lab(settings)
     # apart from rehearsals, whose times are compared
     os.environ["LAB_RUNS"] = str(ensure_private_runs_folder() / "drills")
@@ -29,8 +29,9 @@ def main() -> int:
     except LabError as error:
         drill_state.update_drill_json(problem=error.format_one_line())
         return error.exit_status
-    if (facts := drill_state.read_drill_json())["who"]:  # a selftest has no trainee
-        register.store_drill_result({**{name: facts[name] for name in REGISTER_FIELDS}, **result}, file)
+    facts = drill_state.read_drill_json()
+    if facts["who"] and not result["void"]:  # a selftest has no trainee
+        result["recorded"] = register.store_drill_result({**{name: facts[name] for name in REGISTER_FIELDS}, **result})
     drill_state.update_drill_json(result=result)
     return 0
 

@@ -1,48 +1,47 @@
-"""The training register: one JSON line per finished drill, stored with the runs."""
+"""The training register: the results of finished drills. Each is signed, and kept only in the drill's sealed run."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from pathlib import Path
 from typing import Any
 
-from lab.core.errors import BadInput
-from lab.core.ownership import open_folder, without_links
 from lab.core.settings import runs_root_folder
-from lab.core.text import _
-from lab.results.seal.runs import save_signed_drill_result_in_run
+from lab.core.text import Say, _
+from lab.results.seal.runs import DRILL, save_signed_drill_result_in_run, verify_run_signature
 from lab.training.drills.state import from_bilingual_json, to_bilingual_json
 
 PERSONAL_FIELDS = ("staff_number", "department", "instructor")
+OLD_REGISTER = "register.jsonl"  # of version 2.3 and earlier; any user could add a line
+LEFT_OUT = _("warning: left out of the training record: {} ({})")
 
 
-def drill_results_file_path() -> Path:
-    """Return the path of the training register, the file that stores the result of each finished drill."""
-    return runs_root_folder() / "drills" / "register.jsonl"
+def store_drill_result(drill_result: Mapping[str, Any]) -> bool:
+    """Sign a drill's result, and store it in the folder that its key `run` names. Return whether that worked."""
+    return save_signed_drill_result_in_run(to_bilingual_json(drill_result))
 
 
-def store_drill_result(drill_result: Mapping[str, Any], file: Path) -> None:
-    """Append a drill's result to the training register `file`, and store a signed copy with the run."""
-    with open_folder(file.parent, create=True) as folder:
-        folder.chmod(0o700)
-    with open(file, "a", encoding="utf-8", opener=without_links) as lines:
-        lines.write(to_bilingual_json(drill_result) + "\n")
-    save_signed_drill_result_in_run(to_bilingual_json(drill_result))
+def read_drill_results(
+    trainee_name: str = "", staff_number: str = "", warn: Say = lambda text: None
+) -> list[dict[str, Any]]:
+    """Return the drill results of the trainee `trainee_name`, or of all trainees, oldest first.
 
-
-def read_drill_results(trainee_name: str = "", staff_number: str = "") -> list[dict[str, Any]]:
-    """Return the stored drill results of the trainee `trainee_name`, or of all trainees, oldest first.
-
-    If `staff_number` is given, skip results that have a different, non-empty staff number. Raise
-    BadInput if a line of the results file is invalid.
+    If `staff_number` is given, skip results that have a different, non-empty staff number.
+    A run that was changed, or has no trusted seal, is left out, and `warn` gets the reason.
     """
-    lines = drill_results_file_path().read_bytes().splitlines() if drill_results_file_path().exists() else []
-    named = [
-        entry
-        for number, line in enumerate(lines, 1)
-        if line and trainee_name in ("", (entry := _parse_entry(line, number))["who"])
-    ]
-    return [entry for entry in named if not staff_number or entry["staff_number"] in ("", staff_number)]
+    folder = runs_root_folder() / "drills"
+    if (folder / OLD_REGISTER).exists():
+        warn(LEFT_OUT.format(folder / OLD_REGISTER, _("only sealed runs count")))
+    entries = {}  # by the seal's hash, so that a copy of a run is no further attempt
+    for run in sorted({file.parent for file in folder.glob(f"*/2*/{DRILL}*")}):
+        seal = verify_run_signature(run, quick=True)
+        if not seal.is_trusted():
+            warn(LEFT_OUT.format(run, seal.status_line()))
+            continue
+        entry = dict.fromkeys((*PERSONAL_FIELDS, "zone"), "") | from_bilingual_json((run / DRILL).read_bytes())
+        is_other_person = staff_number and entry["staff_number"] not in ("", staff_number)
+        if trainee_name in ("", entry["who"]) and not is_other_person:
+            entries[entry["seal"]] = entry
+    return sorted(entries.values(), key=lambda entry: entry["at"])
 
 
 def best_scores_of_passed_drills(trainee_name: str, staff_number: str = "") -> dict[str, int]:
@@ -58,14 +57,3 @@ def complete_trainee_details(who: str, **known_details: str) -> dict[str, str]:
     """
     last = (read_drill_results(who, known_details.get("staff_number", "")) or [{}])[-1]
     return {"who": who, **{name: known_details.get(name) or last.get(name, "") for name in PERSONAL_FIELDS}}
-
-
-def _parse_entry(line: bytes, line_number: int) -> dict[str, Any]:
-    try:
-        entry = from_bilingual_json(line)
-        return {**dict.fromkeys((*PERSONAL_FIELDS, "zone"), ""), **entry, "passed": entry["passed"]}
-    except (ValueError, KeyError, TypeError):
-        todo = _("Correct or delete that line")
-        raise BadInput(
-            _("The register is damaged"), where=f"{drill_results_file_path()}:{line_number}", todo=todo
-        ) from None

@@ -20,7 +20,6 @@ from lab.results import store
 from lab.results.metadata import RunMetadata
 from lab.results.report.page import write_report
 from lab.training.dossier.writer import new_dossier_folder
-from lab.training.drills.register import drill_results_file_path, store_drill_result
 from tests.unit.results.checkers.stored_run import rehearsed
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
@@ -84,10 +83,6 @@ def write_index() -> None:
     store.write_suite_file("index.html", "overwritten")
 
 
-def register_drill() -> None:
-    store_drill_result({"who": "Li"}, drill_results_file_path())
-
-
 def write_dossier() -> None:
     with new_dossier_folder(store.ensure_private_runs_folder() / "evidence" / "today") as folder:
         (folder / "figures.csv").touch()
@@ -96,7 +91,7 @@ def write_dossier() -> None:
 @pytest.mark.parametrize("link", [os.symlink, os.link])
 @pytest.mark.parametrize(
     ("name", "write"),
-    [("index.html", write_index), (".index.html.{}.part", write_index), ("drills/register.jsonl", register_drill)],
+    [("index.html", write_index), (".index.html.{}.part", write_index)],
 )
 def test_a_linked_file_is_not_changed(runs: Path, secret: Path, name: str, write: Callable, link: Callable) -> None:
     path = runs / name.format(os.getpid())
@@ -111,7 +106,7 @@ def test_a_linked_file_is_not_changed(runs: Path, secret: Path, name: str, write
 
 @pytest.mark.parametrize(
     ("name", "write"),
-    [(".", write_index), ("3.1-one-node", rehearse), ("drills", register_drill), ("evidence", write_dossier)],
+    [(".", write_index), ("3.1-one-node", rehearse), ("evidence", write_dossier)],
 )
 def test_a_linked_folder_is_refused(runs: Path, secret: Path, name: str, write: Callable) -> None:
     if name == ".":

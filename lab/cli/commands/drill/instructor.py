@@ -62,7 +62,7 @@ def change_faults_and_show_events(options: Options, add: tuple[str, str] | None,
 @add_common_options("lang", "json")
 def print_trainee_results_table(options: Options, who: str, out: Path | None, hospital: str, force: bool) -> None:
     """Print a table of the trainees' drill results, or write it to the PDF file `out`."""
-    entries = register.read_drill_results(who)
+    entries = register.read_drill_results(who, warn=lambda text: echo(text, err=True))
     if not entries and (who or out):
         todo = _("`lab drill register` lists all trainees")
         raise BadInput(_("No drill is on record"), where=who, todo=todo)

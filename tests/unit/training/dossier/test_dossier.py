@@ -220,7 +220,7 @@ def test_a_drill_has_its_trainee_and_commands_without_passwords(tmp_path: Path) 
     events = [[at, "typed", "dbserver-a", "\x1b sqlplus his/tiger@db"]] * 70  # more than a page in one cell
     mark = {"solved": True, "passed": False, "points": 55, "hints": 2, "missed": ["3.1-one-A"], "early": []}
     entry = {"who": "Ann Lee", "drill": "asleep", "run": str(run), "events": events, "standstill_s": 9, **mark}
-    register.store_drill_result(entry, register.drill_results_file_path())
+    register.store_drill_result(entry)
     folder = written(tmp_path / "dossier")
     assert "Ann Lee" in form(folder, "06") and "Ann Lee did not pass" in form(folder, "11")
     in_the_script = form(folder, "05").count("sqlplus")
