@@ -8,6 +8,7 @@ from lab.core.yamlfile import Count, StrictYamlModel
 
 EngineStep = Literal["export", "import", "standby switchover", "standby failover", "standby reinstate"]
 StatedLimit = Literal["", "night_s", "export_s", "copy_s", "import_s"]
+AllowedStop = Literal["application", "shutdown", "node-switchover", "site-switchover", "any"]
 
 
 class Traits(StrictYamlModel):
@@ -17,6 +18,9 @@ class Traits(StrictYamlModel):
     starts_in_planned_stop: Count = Field(1, description="How often it starts the database in one planned stop.")
     application_fails: bool = Field(False, description="The application fails, while the database keeps serving.")
     cluster_reacts: bool = Field(False, description="A drill's self-test waits for the cluster after a wrong action.")
+    planned_stops: tuple[AllowedStop, ...] = Field(
+        ("application", "node-switchover"), description="The stops in its runbook, which its drills allow by default."
+    )
     needs_standby: bool = Field(False, description="Its drills and health checks need the second site.")
     drill_needs: Literal["", "application", "departments"] = Field("", description="What a site needs for its drills.")
     engine_steps: tuple[EngineStep, ...] = Field((), description="It is not rehearsed if one of these has failed.")

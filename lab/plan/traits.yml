@@ -2,11 +2,12 @@
 # For each trait, the last match wins. No Data Pump job runs in a planned stop: the backups come before it.
 3.1-one-node: {cluster_reacts: true} # the database starts in the failover, and in step H
 3.1-one-F: {waits_for_backlog: true}  # in place of the night
-3.1-both-nodes: {cluster_reacts: true, starts_in_planned_stop: 0}
+3.1-both-nodes: {cluster_reacts: true, starts_in_planned_stop: 0, planned_stops: [application]}
+3.1.1-array: {planned_stops: [application, shutdown]}
 3.1.2-*: {application_fails: true}
-3.1.2-appservers: {starts_in_outage: 0, starts_in_planned_stop: 0, drill_needs: application}
+3.1.2-appservers: {starts_in_outage: 0, starts_in_planned_stop: 0, drill_needs: application, planned_stops: []}
 3.2.1-*: {engine_steps: [export, import]}
-3.2.1-nightly-copy: {starts_in_outage: 0, starts_in_planned_stop: 0}
+3.2.1-nightly-copy: {starts_in_outage: 0, starts_in_planned_stop: 0, planned_stops: []}
 3.2.1-emergency-server: {starts_in_planned_stop: 0, drill_needs: departments}
 3.2.1-A-time: {states_limit: export_s}
 3.2.1-B-time: {states_limit: copy_s}
@@ -19,9 +20,9 @@
 4.2-departments: {drill_needs: departments}
 4.2.10-2: {inpatients_wait: offline}
 # A switchover mounts the standby with the primary's control files, and then starts it. A failover ends with a switchover.
-dr-*: {engine_steps: [standby switchover]}
+dr-*: {engine_steps: [standby switchover], planned_stops: []}
 dr-failover*: {engine_steps: [standby switchover, standby failover]}
 dr-reinstate*: {engine_steps: [standby switchover, standby reinstate]}
-dr-switchover: {needs_standby: true, drill_needs: departments, starts_in_outage: 2, starts_in_planned_stop: 2}
+dr-switchover: {needs_standby: true, drill_needs: departments, starts_in_outage: 2, starts_in_planned_stop: 2, planned_stops: [site-switchover]}
 dr-failover: {needs_standby: true, drill_needs: departments, starts_in_planned_stop: 2}
 dr-reinstate: {needs_standby: true, drill_needs: departments}

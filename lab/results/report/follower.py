@@ -17,6 +17,7 @@ from lab.results.store import RUNNING
 
 WINDOW_S = 90  # seconds of the past
 OUTAGE_AFTER_S = 6.0  # seconds without an answer that count as an outage
+PAUSE_AFTER_S = 3.0  # seconds without an answer that a user notices
 STALE_AFTER_S = 20.0  # seconds without a new record, after which a run counts as dead
 
 
@@ -45,26 +46,36 @@ class ClientGroupStats:
         served: Acknowledged operations.
         waited_s: Total seconds spent waiting for answers.
         now: The time of the ledger's last record.
+        answered_at: The time of the last acknowledged operation.
+        unanswered_since: The time of the first request after that, if any.
     """
 
     served: int = 0
     waited_s: float = 0.0
     now: float = 0.0
-    _unanswered_since: float | None = None
-    _past_outages_s: float = 0.0
+    answered_at: float = 0.0
+    unanswered_since: float | None = None
+    _past_pauses: list[tuple[float, float]] = field(default_factory=list)
     _pending: dict[str, float] = field(default_factory=dict)  # operation's key -> its last record
     _answers: Counter[int] = field(default_factory=Counter)
 
     @property
+    def pauses(self) -> list[tuple[float, float]]:
+        """The start and end of each noticeable time without an answer. The current one ends now."""
+        if self.unanswered_since is None or self.now - self.unanswered_since <= PAUSE_AFTER_S:
+            return self._past_pauses
+        return [*self._past_pauses, (self.unanswered_since, self.now)]
+
+    @property
     def current_outage_s(self) -> float:
         """The length of the current outage in seconds; 0 if there is none."""
-        seconds = 0.0 if self._unanswered_since is None else self.now - self._unanswered_since
+        seconds = 0.0 if self.unanswered_since is None else self.now - self.unanswered_since
         return seconds if seconds > OUTAGE_AFTER_S else 0.0
 
     @property
     def total_outage_s(self) -> float:
         """The total length of all outages in seconds, including the current one."""
-        return self._past_outages_s + self.current_outage_s
+        return sum(end - start for start, end in self.pauses if end - start > OUTAGE_AFTER_S)
 
     @property
     def unanswered_count_in_current_outage(self) -> int:
@@ -83,13 +94,15 @@ class ClientGroupStats:
         self.now = record.time
         self.waited_s += record.time - self._pending.pop(record.key, record.time)
         if record.phase is ClientRequestState.OK:
-            self._past_outages_s, self._unanswered_since = self.total_outage_s, None
+            self._past_pauses = self.pauses
+            self.answered_at = record.time
+            self.unanswered_since = None
             self.served += 1
             self._answers[int(record.time)] += 1
             return
         self._pending[record.key] = record.time
-        if self._unanswered_since is None:
-            self._unanswered_since = record.time
+        if self.unanswered_since is None:
+            self.unanswered_since = record.time
 
 
 class LiveClientRequestStats:

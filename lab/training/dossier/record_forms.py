@@ -221,7 +221,7 @@ def _format_event_log(summary: RunSummary, *, include_steps: bool) -> list[str]:
     marks = [mark for mark in marks if include_steps or mark.kind not in ("typed", "reported", "phase")]
     lines = [(summary.to_server_time(mark.time), describe_timeline_entry(summary, mark)) for mark in marks]
     for event in summary.events:
-        if event.kind != "fault" and (include_steps or event.kind not in ("typed", "hint", "looked")):
+        if event.kind not in ("fault", "added") and (include_steps or event.kind not in ("typed", "hint", "looked")):
             typed = WORDING["mark.typed"].format(
                 host=display_name("host", event.where), said=event.what[:MAX_COMMAND_CHARS]
             )

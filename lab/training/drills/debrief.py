@@ -18,7 +18,9 @@ from lab.training.drills.lesson import PostDrillExplanation, QuizQuestion, load_
 from lab.training.drills.score import PASS_SCORE
 from lab.training.drills.state import DrillTimelineEvent
 from lab.training.drills.steps import replace_host_aliases, split_and_resolve_aliases
+from lab.training.drills.stops import MAX_STOP_S, Stop, StopCause
 from lab.training.drills.words import (
+    AREAS,
     LINES,
     format_drill_heading,
     format_event_with_elapsed_time,
@@ -40,6 +42,19 @@ PENALTY_LABELS = {
     "late": _("over time"),
 }
 UNSOLVED = _("It was not solved: the drill was stopped, or ran out, before `lab drill done` confirmed the repair.")
+VOID = _("The training machine was overloaded, so this attempt cannot be judged, and does not count. Repeat it.")
+NOT_RECORDED = _("This attempt is not in the training record, because its run could not be sealed. See `lab doctor`.")
+STOPPED_DESKS = _("Failed: you stopped working desks for {:.1f} seconds ({}). The limit is {:g} seconds.")
+STOP_LINE = _("{area}: working desks stopped at {at} for {seconds:.1f} seconds{cause}")
+STOP_CAUSES = {
+    StopCause.TRAINEE: "",
+    StopCause.ALLOWED: _(" (this drill allows it)"),
+    StopCause.INSTRUCTOR: _(" (after the instructor's fault)"),
+    StopCause.OVERLOAD: _(" (not counted: the training machine was overloaded)"),
+}
+NOTICE_AFTER_STOP = _(
+    "The system stopped during our work. Check whether your last entry was saved before you repeat it."
+)
 STEPS = {
     "missed": _("  Left out: {} {}"),
     "early": _("  Out of order: {} {}"),
@@ -56,15 +71,37 @@ def build_debriefing_text(drill: Drill, drill_result: Mapping[str, Any]) -> Text
         for event in drill_result["events"]
     ]
     on_oracle = [line for name in drill.on_oracle for line in read_oracle_notes()[name].format_lines()]
+    stops = [Stop(**stop) for stop in drill_result.get("stops", ())]
+    lesson = drill.lesson
+    if lesson and stops and not any(step.done == "stopped" for step in drill.steps):  # its notice expects no stop
+        lesson = lesson.model_copy(update={"notice": NOTICE_AFTER_STOP})
     sections: list[Sequence[str]] = [
+        list(_format_first_lines(drill_result, stops)),
         [format_drill_heading(drill), *_format_score_and_penalties(drill, drill_result)],
+        [_format_stop(stop, drill_result["began"]) for stop in stops],
         [_("What happened:"), *timeline],
-        list(_format_drill_explanation(drill.lesson)) if drill.lesson else [],
+        list(_format_drill_explanation(lesson)) if lesson else [],
         [_("Model answer:"), *("  " + line for line in solution_as_commands(drill, drill_result["names"]))],
         [COLON.join([HEADING, NOT_RUN]), *on_oracle] if on_oracle else [],
         list(_format_quiz(quiz_questions(drill))),
     ]
     return (LINES + LINES).join(LINES.join(lines) for lines in sections if lines)
+
+
+def _format_first_lines(drill_result: Mapping[str, Any], stops: Sequence[Stop]) -> Iterator[Text]:
+    """Yield what matters more than the score."""
+    if harmful := [stop for stop in stops if stop.fails_drill]:
+        areas = COMMA.join(dict.fromkeys(AREAS[stop.area] for stop in harmful))
+        yield STOPPED_DESKS.format(max(stop.seconds for stop in harmful), areas, MAX_STOP_S)
+    if drill_result.get("void"):
+        yield VOID
+    if drill_result.get("recorded") is False:
+        yield NOT_RECORDED
+
+
+def _format_stop(stop: Stop, began: float) -> Text:
+    at = format_minutes_seconds(stop.at - began)
+    return STOP_LINE.format(area=AREAS[stop.area], at=at, seconds=stop.seconds, cause=STOP_CAUSES[stop.cause])
 
 
 def _format_score_and_penalties(drill: Drill, drill_result: Mapping[str, Any]) -> Iterator[Text]:
@@ -74,6 +111,8 @@ def _format_score_and_penalties(drill: Drill, drill_result: Mapping[str, Any]) -
     )
     if not drill_result["solved"]:
         yield "  " + (SEMICOLON.join(drill_result["harm"]) or UNSOLVED)
+        return
+    if drill_result["points"] < drill_result["waiting"] + drill_result["handling"]:  # the first line says why
         return
     took = _("took {} ({} allowed)").format(
         format_minutes_seconds(drill_result["seconds"]), format_minutes_seconds(60 * drill.par)

@@ -16,6 +16,7 @@ from lab.core.text import Text, _
 from lab.core.yamlfile import BilingualText, StrictYamlModel, read_and_validate_yaml
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.oracle_notes import read_oracle_notes
+from lab.plan.traits import AllowedStop
 from lab.rehearsal.targets import FaultAndTarget, Target
 from lab.replica.faults.registry import get_fault_by_name
 from lab.training.drills.lesson import PostDrillExplanation, load_teaching_principles
@@ -91,6 +92,10 @@ class Drill(StrictYamlModel):
         trouble: The faults to inject, written as `FAULT on TARGET then …`.
         par: The minutes that the trainee may take without losing points.
         standstill: The minutes that the outage may last before the trainee loses points.
+        allowed_stops: The ways in which the trainee may stop working desks; by default, those of the runbook.
+            `application`: all its programs stop on every server, or restart, while the database stays open.
+            `shutdown`: anything after that stop. `node-switchover`, `site-switchover`: the database moves.
+            `any`: no stop fails the drill.
         repair: Whether the simulated engineer switches a repaired server on or leaves it off.
             `not-needed` means that no hardware is damaged.
         guide: Step-by-step instructions. Unlike hints, they do not reduce the score.
@@ -108,6 +113,7 @@ class Drill(StrictYamlModel):
     trouble: str
     par: float = Field(gt=0)
     standstill: float | None = Field(default=None, gt=0)
+    allowed_stops: list[AllowedStop] | None = None
     repair: Literal["switches-on", "leaves-off", "not-needed"] = "switches-on"
     guide: list[BilingualText] = []
     hints: list[BilingualText]
@@ -142,6 +148,13 @@ class Drill(StrictYamlModel):
         The default is half of the time allowed for the drill, but at most five minutes.
         """
         return 60 * (self.standstill or min(self.par / 2, 5))
+
+    @property
+    def allowed_stop_kinds(self) -> Sequence[AllowedStop]:
+        """The kinds of stop that do not fail the drill: those of its file, or else those of its runbook."""
+        if self.allowed_stops is None:
+            return read_emergency_plan().traits(self.procedure).planned_stops
+        return self.allowed_stops
 
     @property
     def required_steps(self) -> list[GradedRunbookStep]:

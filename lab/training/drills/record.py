@@ -11,6 +11,7 @@ from lab.plan.engine_note import NO_RAC
 from lab.training.drills.debrief import VERDICTS
 from lab.training.drills.drill import Drill, read_drills
 from lab.training.drills.score import PASS_SCORE
+from lab.training.drills.stops import MAX_STOP_S
 from lab.training.drills.words import unix_time_to_server_datetime
 
 TITLE = _("Training record: IT emergency plan")
@@ -31,7 +32,8 @@ COLUMNS = {
 CAUSE_VIEWED_NOTE = _("* The instructor's view of the cause was opened during this attempt.")
 RULES = _(
     "Practised on a replica (database engine: {}). Each line is the best attempt. Half of the score is the patients' "
-    "waiting and half the handling; {} of 100 pass, and any loss of data fails."
+    "waiting and half the handling; {} of 100 pass, and any loss of data fails. "
+    "So does a needless stop of working desks for more than {:g} seconds."
 )
 SIGNERS = (_("Instructor's signature"), _("Head of department's signature"), _("Date and stamp"))
 Entry = Mapping[str, Any]
@@ -86,7 +88,7 @@ def render_training_record_pdf(drill_results: Sequence[Entry], hospital: str, la
     lines = [[*row.values(), ""] for row in best_attempt_rows(drill_results)]
     sheet.add_table([[*heads, _("Signature")], *lines], [*widths, 24], padding=6)
     sheet.add_paragraph(
-        RULES.format(COMMA.join(sorted({entry.get("engine", "?") for entry in drill_results})), PASS_SCORE)
+        RULES.format(COMMA.join(sorted({entry.get("engine", "?") for entry in drill_results})), PASS_SCORE, MAX_STOP_S)
     )
     sheet.add_paragraph(NO_RAC)
     if any(entry.get("looked") for entry in drill_results):

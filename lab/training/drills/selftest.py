@@ -61,7 +61,8 @@ def try_wrong_actions_then_solution(lab: Lab, drill: Drill, say: Say, *more_dril
         return [*problems, error.format_one_line()]
     result = wait_for_drill_result(drill_state)
     if result["points"] < FULL_SCORE:
-        why = result["harm"] or result["missed"] + result["early"] or result["costs"] or f"{result['standstill_s']} s"
+        why = result["harm"] or result["missed"] + result["early"] or result["costs"]
+        why = why or result["stops"] or f"{result['standstill_s']} s"
         problems.append(_("the solution gets {} points: {}").format(result["points"], why))
     return problems
 

@@ -10,9 +10,11 @@ import time
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from functools import partial
+from math import inf
 from typing import Any
 
-from lab.core.errors import BadInput, LabError
+from lab.core.errors import BadInput, LabError, TimedOut
 from lab.core.text import Say, Text, _
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
@@ -31,7 +33,8 @@ from lab.replica.provision import Lab
 from lab.replica.site.site import Site
 from lab.results.checkers.checker import DRILL
 from lab.results.checkers.overload import OVERLOAD_CPU_PRESSURE
-from lab.results.report.follower import LiveClientRequestStats
+from lab.results.report.follower import ClientGroupStats, LiveClientRequestStats
+from lab.results.run_data import load_run_data
 from lab.training.drills import steps, words
 from lab.training.drills.course import site_supports_drill
 from lab.training.drills.drill import Drill, require_known_name
@@ -43,6 +46,7 @@ from lab.training.drills.shells import log_shell_history
 from lab.training.drills.spare_parts import PARTS
 from lab.training.drills.state import DrillState, to_bilingual_json
 from lab.training.drills.status_lights import status_light_of
+from lab.training.drills.stops import Stop, find_cause, observe_application
 
 TIMEOUT_S = 4 * 3600.0  # seconds until an abandoned drill ends
 FAULT_VISIBLE_S = 15.0  # seconds until every client notices the fault
@@ -77,6 +81,7 @@ class DrillSession:
         fallback: The system that replaces the failed main system, if the drill uses one.
         areas_without_service: The hospital areas, such as outpatients, whose clients have no service now.
         trouble: The faults injected at the start of the drill, as (fault, host) pairs.
+        handed_over_s: The second of the run at which the trainee got the ticket. Earlier outages are the fault's.
     """
 
     lab: Lab
@@ -88,6 +93,7 @@ class DrillSession:
     trouble: list[tuple[str, str]] = field(default_factory=list)
     over: threading.Event = field(default_factory=threading.Event)
     timeout: float = TIMEOUT_S
+    handed_over_s: float = inf
     context: RunContext = field(init=False)
     engineer: SimulatedEngineer = field(init=False)
 
@@ -98,7 +104,12 @@ class DrillSession:
         )
         if rehearsed.error and not self.work.began:
             raise rehearsed.error
-        return score_drill_attempt(self.drill, self.work, self.drill_state.events(), rehearsed)
+        events = self.drill_state.events()
+        if self.work.stops:
+            run_data = load_run_data(rehearsed.path)
+            for stop in self.work.stops.values():
+                stop.cause = find_cause(stop, self.drill.allowed_stop_kinds, events, run_data)
+        return score_drill_attempt(self.drill, self.work, events, rehearsed)
 
     def _run_session(self, hospital: Hospital) -> None:
         with prepare_fallback_system(self.drill.procedure, hospital.context) as self.fallback:
@@ -109,6 +120,7 @@ class DrillSession:
             elif self.drill.procedure == REINSTATE:  # the trainee comes after simulated staff have failed over
                 hospital.standby.fail_over()
                 self.work.began = self.work.ended = time.time()
+            self._wait_until_clients_meet_fault()
             with ManualStepResponder(self.drill_state.requests_folder, self.handle_request):
                 self.drill_state.update_drill_json(
                     began=self.work.began, names=steps.build_host_aliases(self.trouble, self.lab)
@@ -132,6 +144,26 @@ class DrillSession:
         self.engineer.faults_without_damage = self.trouble if self.drill.repair == "not-needed" else []
         self.work.began = self.work.ended = time.time()
 
+    def _wait_until_clients_meet_fault(self) -> None:
+        """Wait until each group has sent a request since the fault, so that the fault's own outage has begun."""
+        record = self.context.record
+        ledger = LiveClientRequestStats(record.folder.path)
+        injected_s = record.now()
+
+        def have_all_tried() -> bool:
+            groups = self._read_client_groups(ledger).values()
+            return all(group.unanswered_since is not None or group.answered_at > injected_s for group in groups)
+
+        with suppress(TimedOut):  # a group may have no patient for that long
+            wait_until(have_all_tried, FAULT_VISIBLE_S, _("the fault to show"), interval=0.2)
+        self.handed_over_s = record.now()
+
+    def _read_client_groups(self, ledger: LiveClientRequestStats) -> dict[str, ClientGroupStats]:
+        """Return the statistics of the main system's clients, by their usual application server."""
+        return {
+            home: group for home, group in ledger.refresh_from_ledger().items() if home in self.context.clients.used
+        }
+
     def _monitor_until_drill_ends(self, active_node: str | None) -> None:
         """Poll and log events until the drill ends. `active_node` is the active node before the fault."""
         ledger, ended = LiveClientRequestStats(self.context.record.folder.path), False
@@ -144,6 +176,7 @@ class DrillSession:
             if self.areas_without_service - idle and self._is_cpu_overload_suspected(pressure):
                 self.drill_state.log_event("busy")
             log_shell_history(self.lab, self.drill_state, self.work.began)
+            self.engineer.keep_broken_cables_unplugged()
             self.engineer.rebuild_mirror_if_disks_repaired()
         self.over.set()
         self.drill_state.update_drill_json(ended=self.work.ended)
@@ -163,17 +196,38 @@ class DrillSession:
 
         The first outage of an announced drill is not logged, because the incident report describes it.
         """
-        clients, self.work.ended = self.context.clients, time.time()
-        groups = {name: group for name, group in client_stats.refresh_from_ledger().items() if name in clients.used}
-        idle = {clients.config.client_group(name) for name, group in groups.items() if group.current_outage_s}
-        in_the_ticket = (
-            self.drill_state.read_drill_json()["announced"] and time.time() < self.work.began + FAULT_VISIBLE_S
-        )
-        for area in sorted(self.areas_without_service - idle if in_the_ticket else idle ^ self.areas_without_service):
+        self.work.ended = time.time()
+        groups = self._read_client_groups(client_stats)
+        is_announced = self.drill_state.read_drill_json()["announced"]
+        idle = set[str]()
+        in_the_ticket = set[str]()
+        for home, group in groups.items():
+            if group.current_outage_s:
+                area = self.context.clients.config.client_group(home)
+                idle.add(area)
+                if is_announced and group.now - group.current_outage_s <= self.handed_over_s:
+                    in_the_ticket.add(area)
+        for area in sorted((idle ^ self.areas_without_service) - in_the_ticket):
             self.drill_state.log_event("idle" if area in idle else "served", area)
         self.areas_without_service = idle
+        for home, group in client_stats.refresh_from_ledger().items():
+            if home in self.lab.topology.hosts:  # also the emergency server, once its desks have opened
+                self._track_stops(home, group)
         self.work.standstill = max((group.total_outage_s for group in groups.values()), default=0.0)
         self.work.waited_s = sum(group.waited_s for group in groups.values())
+
+    def _track_stops(self, home: str, group: ClientGroupStats) -> None:
+        """Record the stops of a client group that have begun since the trainee got the ticket."""
+        clients = self.context.clients
+        for start, end in group.pauses:
+            if start > self.handed_over_s:
+                at = time.time() - self.context.record.now() + start
+                stop = self.work.stops.setdefault(
+                    (home, start), Stop(clients.config.client_group(home), start, end, at)
+                )
+                stop.end = end
+                if start == group.unanswered_since and home in clients.used:
+                    observe_application(self.lab, stop, clients.used[home], list(clients.used.values()))
 
     def _remove_faults_and_start_servers(self) -> None:
         """Heal all faults and start all servers after an unsolved drill."""
@@ -195,7 +249,7 @@ class DrillSession:
             "tell": self._handle_tell_command,
             "done": self._finish_if_solved,
             "stop": self.over.set,
-            "add": self._inject_fault,
+            "add": partial(self._inject_fault, event_kind="added"),
             "heal": self._remove_faults_for_instructor,
         }
         try:
@@ -304,7 +358,7 @@ class DrillSession:
 
     # ---- for the instructor
 
-    def _inject_fault(self, fault: str, target: str) -> list[tuple[str, str]]:
+    def _inject_fault(self, fault: str, target: str, event_kind: str = "fault") -> list[tuple[str, str]]:
         definition, hosts = (
             registry.get_fault_by_name(fault, self.lab.settings.site),
             self.context.resolve_target_hosts(target),
@@ -312,6 +366,7 @@ class DrillSession:
         for host in hosts:
             require_known_name(host, definition.applicable_hosts(self.lab.topology), _("target"), where=fault)
         before = len(self.context.active_faults)
+        began = time.time()
         try:
             self.context.inject(fault, target, hosts)
         except LabError:  # undo a failed injection, so that the trainee need not repair it
@@ -320,7 +375,7 @@ class DrillSession:
                 registry.heal(self.lab, fault, host)
             raise
         for host in hosts:
-            self.drill_state.log_event("fault", host, fault)
+            self.drill_state.log_event(event_kind, host, fault, began)
         return [(fault, host) for host in hosts]
 
     def _remove_faults_for_instructor(self, fault: str = "", host: str = "") -> list[tuple[str, str]]:

@@ -25,7 +25,7 @@ REPLY_TIMEOUT_S = 600.0
 MODULE, EXERCISE_MODULE = "lab.training.drills", "lab.training.exercises"  # an exercise has a drill in it
 REPLY = _("an answer of the drill")
 NOTIFICATION_KINDS = ("idle", "busy", "served", "repaired", "wasted", "hint")  # events of which the trainee is told
-SECRET_EVENT_KINDS = ("fault", "healed", "rescued")  # events that reveal the fault
+SECRET_EVENT_KINDS = ("fault", "added", "healed", "rescued")  # events that reveal the fault
 _WRITE_LOCK = threading.Lock()
 
 

@@ -14,6 +14,7 @@ from lab.training.drills.score import NEEDLESS_VISIT_S, PENALTIES
 from lab.training.drills.spare_parts import PARTS
 from lab.training.drills.state import SECRET_EVENT_KINDS, DrillTimelineEvent
 from lab.training.drills.status_lights import AMBER
+from lab.training.drills.stops import MAX_STOP_S
 
 LINES = Text("\n", "\n")
 DIFFICULTY = {1: _("beginner"), 2: _("intermediate"), 3: _("advanced")}
@@ -26,6 +27,9 @@ COMMAND_HELP = _("""The clock is running. Half of your score is how long the pat
 GUIDED = _("This drill is guided, and the hospital is a simulation: nothing real can break. Type the commands in turn.")
 ON_DUTY = _("You are on duty. This drill is unannounced.")
 LIMITS = _("For the full score: done within {par:g} minutes, and desks down for {down:g} at most.")
+DO_NO_HARM = _("You fail if you stop working desks for more than {:g} seconds, except as the runbook says.").format(
+    MAX_STOP_S
+)
 STEPS = _("Required steps of the runbook, in this order: {}.")
 NO_STEPS = _("No step of the runbook is required here: repair the fault. In a real incident, follow the whole runbook.")
 LEAVES_OFF = _("Today the engineer only repairs: you switch on.")
@@ -66,6 +70,7 @@ EVENTS = {
     "busy": _("(The training machine is overloaded, which can cause this.)"),
     "opened": _("The database starts on {where}"),
     "fault": _("Fault on {where}: {what}"),
+    "added": _("Fault on {where}: {what}"),
     "healed": _("The instructor healed {where}: {what}"),
     "rescued": _("The instructor solved it on {where}: {what}"),
     "typed": Text("{where}# {what}", "{where}# {what}"),
@@ -97,7 +102,9 @@ def format_drill_start_message(drill: Drill, drill_json: Mapping[str, Any]) -> T
     """
     began = f"{unix_time_to_server_datetime(drill_json['began'], drill_json['zone']):%H:%M}  "
     if not drill_json["announced"]:
-        return LINES.join([began + ON_DUTY, "", COMMAND_HELP.format(runbook=_("`lab plan runbook PROCEDURE`"))])
+        return LINES.join(
+            [began + ON_DUTY, DO_NO_HARM, "", COMMAND_HELP.format(runbook=_("`lab plan runbook PROCEDURE`"))]
+        )
     lines = [format_drill_heading(drill), began + drill.ticket, *drill.without.values(), ""]
     if drill.guide:
         return LINES.join([*lines, GUIDED, *(f"  {number}. " + step for number, step in enumerate(drill.guide, 1))])
@@ -106,7 +113,9 @@ def format_drill_start_message(drill: Drill, drill_json: Mapping[str, Any]) -> T
     ]
     lines += [LEAVES_OFF] if drill.repair == "leaves-off" else []
     limits = LIMITS.format(par=drill.par, down=drill.allowed_outage_s / 60)
-    return LINES.join([*lines, limits, COMMAND_HELP.format(runbook=f"`lab plan runbook {drill.procedure}`")])
+    return LINES.join(
+        [*lines, limits, DO_NO_HARM, COMMAND_HELP.format(runbook=f"`lab plan runbook {drill.procedure}`")]
+    )
 
 
 def format_drill_heading(drill: Drill) -> Text:

@@ -21,11 +21,7 @@ guide:
     zh: "等几秒，确认病区已能办理业务：`lab drill check`。"
   - en: "Get your mark and the explanation: `lab drill done`."
     zh: "查看得分和讲解：`lab drill done`。"
-hints:
-  - en: "What runs on appserver-2, and what should? `systemctl status haproxy ce@00 ce@01`."
-    zh: "appserver-2 上该运行的都在运行吗？`systemctl status haproxy ce@00 ce@01`。"
-  - en: "Start all three."
-    zh: "把三个都启动。"
+hints: []  # the guide says it all
 solution:
   - {at: appserver-2, do: systemctl start ce@00 ce@01 haproxy}
 wrong:

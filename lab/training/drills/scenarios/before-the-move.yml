@@ -1,5 +1,6 @@
 procedure: dr-switchover
 difficulty: 2
+course: 11
 title: {en: "Before the move", zh: "切换之前"}
 ticket:
   en: >-
@@ -8,6 +9,7 @@ ticket:
   zh: 没有人来电。今晚要把数据库切换到容灾中心，同事刚在那边做完维护。请确认备库已具备条件，现在先不要切换。
 trouble: standby-apply-stopped on standby
 par: 6
+allowed_stops: []  # the switchover is for tonight
 hints:
   - en: >-
       How far behind is it? In `sqlplus / as sysdba` on standby-server: `SELECT name, value FROM v$dataguard_stats;`

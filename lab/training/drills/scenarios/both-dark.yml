@@ -9,8 +9,6 @@ trouble: power-loss on pair
 par: 8
 repair: not-needed
 hints:
-  - en: "The plan's order: DBServerA first, then DBServerB, then give them time."
-    zh: "预案的顺序：先开 DBServerA，再开 DBServerB，然后留出时间。"
   - en: "A single server waits for the other one, so that they never both open the database."
     zh: "只开一台时它会等另一台，以免两边同时打开数据库。"
 solution:

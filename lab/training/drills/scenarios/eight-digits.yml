@@ -1,6 +1,6 @@
 procedure: 3.3.1-desktop
 difficulty: 3
-course: 12
+course: 13
 title: {en: "Eight digits", zh: "八位数字"}
 ticket:
   en: >-
@@ -10,10 +10,8 @@ ticket:
 trouble: cut-lan on everything
 par: 8
 hints:
-  - en: "Step A: the centre approves the price list on every PC. `lab drill check` tells what each has on its screen. Are they all the same?"
-    zh: "步骤 A：由信息中心批准每台电脑的价表。`lab drill check` 会列出各台屏幕上的版本。都一样吗？"
-  - en: "`lab drill tell PC… prices` has a PC load the newest price list."
-    zh: "`lab drill tell PC… prices` 让该电脑装入最新价表。"
+  - en: "The PCs do not all have the same price list. `lab drill tell PC… prices` has a PC load the newest one."
+    zh: "各台电脑的价表并不相同。`lab drill tell PC… prices` 可让一台电脑载入最新价表。"
   - en: "`python -m lab.sample.cashier code --approval-file .lab/hospital/desktop/secret
       --pc … --version …` makes the code; `lab drill tell PC… CODE` reads it out."
     zh: "`python -m lab.sample.cashier code --approval-file .lab/hospital/desktop/secret --pc … --version …` 算出批准码，`lab drill tell PC… 批准码` 念给收费员。"

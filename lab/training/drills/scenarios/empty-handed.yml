@@ -7,10 +7,8 @@ ticket:
 trouble: cut-lan on emergency-server
 par: 4
 hints:
-  - en: "Without its network it gets no copy tonight. `lab status` shows the cable."
-    zh: "没有网络，今晚就拷不到数据。`lab status` 会显示网线。"
-  - en: "Send the engineer to emergency-server."
-    zh: "请工程师去 emergency-server。"
+  - en: "Without its network it gets no copy tonight. Its programs are sound, and a reboot does not help: it needs a new cable."
+    zh: "没有网络，今晚就拷不到数据。它的程序没有问题，重启也无济于事：需要换网线。"
 solution:
   - call: struck cable
 wrong:

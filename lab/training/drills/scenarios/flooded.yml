@@ -1,6 +1,6 @@
 procedure: dr-failover
 difficulty: 3
-course: 15
+course: 16
 title: {en: "Water in the computer room", zh: "机房进水"}
 ticket:
   en: >-
@@ -10,8 +10,6 @@ ticket:
 trouble: power-loss on main-room
 par: 10
 hints:
-  - en: "The emergency server cannot serve the wards. See `lab plan runbook dr-failover`."
-    zh: "应急服务器不能办理住院业务。请看 `lab plan runbook dr-failover --lang zh`。"
   - en: "On standby-server: `lab-standby failover --to dr --fenced`, `lab-failover raise-sequences`, and only then `lab-standby open`."
     zh: "在 standby-server 上：`lab-standby failover --to dr --fenced`、`lab-failover raise-sequences`，最后才是 `lab-standby open`。"
   - en: "Run `/opt/his/programs restart` on standby-appserver. Then `lab drill tell appserver-1 standby-appserver`, and the same for appserver-2."

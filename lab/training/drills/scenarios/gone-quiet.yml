@@ -7,12 +7,8 @@ ticket:
 trouble: power-loss
 par: 6
 hints:
-  - en: "`lab status` names the server that is missing, and who has the database now."
-    zh: "`lab status` 会列出缺了哪台服务器、数据库现在在哪台上。"
-  - en: "The plan wants a logical backup first: step A of the runbook."
-    zh: "预案要求先做逻辑备份：见手册步骤 A。"
-  - en: "Send the engineer to the server that is off."
-    zh: "请工程师去关着的那台服务器。"
+  - en: "The surviving server now has the only open database. Take the backup there, before the engineer touches anything."
+    zh: "现在只有幸存的那台服务器开着数据库。请在工程师动手之前，先在那台上做备份。"
 solution:
   - run: ansible-playbook -i .lab/hospital/inventory ansible/procedures/3.1-one-node.yml -e failed_server={struck} --tags A
   - call: struck power-supply

@@ -2,13 +2,11 @@ procedure: 3.1-one-node
 difficulty: 2
 title: {en: "All lamps are green", zh: "指示灯全是绿的"}
 ticket:
-  en: "No calls. A colleague has updated the standby database server last night, and says that all went well."
+  en: "No calls. A colleague has updated the passive database server last night, and says that all went well."
   zh: 没有人来电。同事昨晚给备用数据库服务器打了补丁，说一切顺利。
 trouble: cluster-stopped on passive
 par: 5
 hints:
-  - en: "What would happen if the other server failed now? `lab status`."
-    zh: "如果现在另一台坏了会怎样？看 `lab status`。"
   - en: "Is the cluster running there? `systemctl status corosync pacemaker`."
     zh: "那台上的集群在运行吗？`systemctl status corosync pacemaker`。"
 solution:
@@ -18,7 +16,7 @@ wrong:
 on_oracle: [node-down]
 lesson:
   cause:
-    en: "The cluster software was not started again after the standby's update."
+    en: "The cluster software was not started again after the passive node's update."
     zh: "备节点打完补丁后，没有再启动集群软件。"
   signs:
     en: "The server is on, but `crm_mon -1` on its partner calls it OFFLINE."

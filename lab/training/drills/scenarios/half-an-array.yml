@@ -7,8 +7,8 @@ ticket:
 trouble: power-loss on array-owner
 par: 5
 hints:
-  - en: "Look at the array's controllers in `lab status`."
-    zh: "看 `lab status` 里阵列的控制器。"
+  - en: "The other controller has taken over, and serves alone. Leave it on: the failed one can be replaced while the array runs."
+    zh: "另一个控制器已接管，正独自工作。不要关它：故障的控制器可以在阵列运行时更换。"
 solution:
   - call: struck controller
 wrong:

@@ -1,6 +1,6 @@
 procedure: dr-switchover
 difficulty: 3
-course: 14
+course: 15
 title: {en: "Half-way", zh: "切到一半"}
 ticket:
   en: >-

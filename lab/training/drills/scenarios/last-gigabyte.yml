@@ -6,6 +6,7 @@ ticket:
   zh: 全院窗口都停了。两台数据库服务器都开着机，数据库在哪一台上都打不开。
 trouble: storage-full on active
 par: 8
+allowed_stops: [any]  # the fault itself stops the database again and again
 hints:
   - en: "It fails on both, so look at what they share: `df -h /opt/oracle/oradata` on the server that has the storage."
     zh: "两台上都失败，就查它们共用的东西：在挂着存储的那台上执行 `df -h /opt/oracle/oradata`。"

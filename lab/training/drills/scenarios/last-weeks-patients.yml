@@ -8,8 +8,6 @@ ticket:
 trouble: stale-copy on emergency-server
 par: 5
 hints:
-  - en: "How old is what it has? `lab status`, or there: `lab-emergency status`."
-    zh: "它上面的数据有多旧？看 `lab status`，或在该机执行 `lab-emergency status`。"
   - en: "If it were needed now, it would lack days. Do not wait for the night: `systemctl start emergency-nightly.service`."
     zh: "若现在就要启用它，会缺好几天的数据。不要等到夜里：`systemctl start emergency-nightly.service`。"
 solution:

@@ -1,6 +1,6 @@
 procedure: 3.1.1-array
 difficulty: 3
-course: 13
+course: 14
 title: {en: "The night shift", zh: "夜间检修"}
 ticket:
   en: "A lamp on the disk array is red. The vendor has the spare parts, and the agreed maintenance window begins now. Replace the part as the plan says."
@@ -9,11 +9,10 @@ trouble: power-loss on array-disk
 par: 20
 standstill: 8
 repair: leaves-off
+allowed_stops: [any]  # the maintenance window has begun
 hints:
   - en: "Back up first, on the active node. Then stop from the top down: applications, database servers, `lab drill power array off`."
     zh: "先在主节点上备份，再自上而下停：应用程序、数据库服务器、`lab drill power array off`。"
-  - en: "Call the engineer only when the array is off. When `lab drill` says that the part is replaced, start from the bottom up."
-    zh: "阵列关闭后再请工程师。`lab drill` 显示部件已更换后，自下而上开机。"
 solution:
   - run: ansible-playbook -i .lab/hospital/inventory ansible/procedures/3.1.1-array.yml --tags C
   - {at: &both appserver-1 appserver-2, do: systemctl stop haproxy ce@00 ce@01}

@@ -7,8 +7,6 @@ ticket:
 trouble: disk-full on appserver-1
 par: 5
 hints:
-  - en: "`lab shell appserver-1 df -h`."
-    zh: "`lab shell appserver-1 df -h`。"
   - en: "Which file is so large? `du -xah /tmp /var/log | sort -h | tail`. It is a crashed program's memory, and can go."
     zh: "哪个文件这么大？`du -xah /tmp /var/log | sort -h | tail`。那是崩溃程序的内存转储，可以删除。"
 solution:

@@ -8,10 +8,8 @@ ticket:
 trouble: power-loss on passive
 par: 8
 hints:
-  - en: "The patients are well served. What would happen if one more server failed now?"
-    zh: "患者都能正常办理。可如果现在再坏一台会怎样？"
-  - en: "`lab status` shows which server is off."
-    zh: "`lab status` 可看出哪台关着。"
+  - en: "Leave the working server alone: it has no partner now. The dark one needs a new power supply, and then rejoins by itself."
+    zh: "不要动正在工作的那台：它现在没有后备。熄灯的那台需要换电源，之后会自行加入集群。"
 solution:
   - call: struck power-supply
 wrong:
@@ -19,7 +17,7 @@ wrong:
 on_oracle: [node-down]
 lesson:
   cause:
-    en: "The standby database server's power supply failed."
+    en: "The passive database server's power supply failed."
     zh: "数据库备节点的电源坏了。"
   signs:
     en: "No calls, and one server without any light."

@@ -1,6 +1,6 @@
 procedure: 3.2.1-emergency-server
 difficulty: 3
-course: 11
+course: 12
 title: {en: "Not before tomorrow", zh: "最快也要明天"}
 ticket:
   en: "Every desk in the hospital is down. The disk array has lost its disks, and the vendor says: not before tomorrow. The outpatients' hall is full."
@@ -8,8 +8,6 @@ ticket:
 trouble: storage-lost on pair
 par: 10
 hints:
-  - en: "This cannot be mended today. What does the plan have for the outpatients? `lab plan runbook 3.2.1-emergency-server`."
-    zh: "今天修不好了。预案给门诊准备了什么？`lab plan runbook 3.2.1-emergency-server --lang zh`。"
   - en: "On emergency-server: `lab-emergency declare --by NAME`, `lab-emergency open`, and then `systemctl start ce@00 ce@01 haproxy`."
     zh: "在 emergency-server 上：`lab-emergency declare --by 姓名`、`lab-emergency open`，再 `systemctl start ce@00 ce@01 haproxy`。"
   - en: "The desks do not know of it yet: `lab drill tell appserver-1 emergency-server`."

@@ -7,10 +7,8 @@ ticket:
 trouble: cut-lan
 par: 5
 hints:
-  - en: "The database has moved to the other server. Why? `lab status` shows what is missing."
-    zh: "数据库换到了另一台服务器上。为什么？`lab status` 会显示缺了什么。"
-  - en: "Send the engineer to that server."
-    zh: "请工程师去那台服务器。"
+  - en: "The cluster moved the database because its server lost the hospital's network. Only the cable is broken; do not move the database back."
+    zh: "原来那台服务器与医院网络断开，所以集群迁走了数据库。坏的只是网线，不必把数据库迁回。"
 solution:
   - call: struck cable
 wrong:

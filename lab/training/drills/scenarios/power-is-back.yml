@@ -10,10 +10,10 @@ trouble: power-loss on pair
 par: 12
 repair: not-needed
 hints:
-  - en: "Switch both servers on, and watch `lab-standby status` on standby-server. The old primary must stay closed."
-    zh: "开启两台服务器，在 standby-server 上观察 `lab-standby status`。原主库必须保持关闭。"
-  - en: "It may hold payments that the standby never got. Save them before you copy over it: `lab plan runbook dr-reinstate`."
-    zh: "原主库里可能有备库从未收到的收费记录，覆盖之前要先保存：`lab plan runbook dr-reinstate --lang zh`。"
+  - en: "The old primary must stay closed. To read it, run `lab-standby edit --read-only on` on standby-server, once both servers have booted."
+    zh: "原主库必须保持关闭。要读取它，请等两台服务器启动后，在 standby-server 上执行 `lab-standby edit --read-only on`。"
+  - en: "It may hold payments that the standby never got. Save them before you copy over it: `lab-failover save-extra-rows`."
+    zh: "它可能存有备库没收到的收费。覆盖之前先保存：`lab-failover save-extra-rows`。"
 solution:
   - power: dbserver-a dbserver-b on
   - {at: standby-server, until: lab-standby edit --read-only on}

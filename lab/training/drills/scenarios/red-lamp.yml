@@ -8,10 +8,8 @@ ticket:
 trouble: power-loss on array-disk
 par: 8
 hints:
-  - en: "`lab status` says which part of the array has failed."
-    zh: "`lab status` 会说明阵列的哪个部件坏了。"
-  - en: "The vendor brings the spare part; then the mirror is rebuilt by itself."
-    zh: "厂商带备件来；换上后镜像会自行重建。"
+  - en: "The other disk has the only copy now, so leave it on. The failed one can be replaced while the array runs; the mirror then rebuilds itself."
+    zh: "现在只有另一块盘存有数据，不要关它。故障盘可以在阵列运行时更换，之后镜像会自行重建。"
 solution:
   - call: struck disk
 wrong:

@@ -7,8 +7,6 @@ ticket:
 trouble: port-taken on passive then power-loss on active
 par: 8
 hints:
-  - en: "Ask the sound server what is in the way: `lab-engine ready`."
-    zh: "问问好的那台，是什么挡着：`lab-engine ready`。"
   - en: "Another program has port 1521: `ss -ltnp`, `systemctl status report-server`. Stop it, then `crm_resource --cleanup`."
     zh: "1521 端口被别的程序占了：`ss -ltnp`、`systemctl status report-server`。停掉它，再 `crm_resource --cleanup`。"
 solution:

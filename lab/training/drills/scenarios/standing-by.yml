@@ -8,8 +8,6 @@ ticket:
 trouble: node-standby on passive then power-loss on active
 par: 7
 hints:
-  - en: "Ask the sound server's cluster what it thinks of itself: `crm_mon -1`."
-    zh: "在好的那台上问集群怎么看自己：`crm_mon -1`。"
   - en: "Standby means: start nothing here. `crm_attribute --node HOST --name standby --delete` ends it."
     zh: "standby 的意思是：这里什么都不启动。`crm_attribute --node 主机名 --name standby --delete` 可解除。"
 solution:

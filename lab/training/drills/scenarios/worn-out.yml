@@ -7,10 +7,8 @@ ticket:
 trouble: slow-disk on array-disk
 par: 5
 hints:
-  - en: "If no processor is busy, who is being waited for? Think of what all of them share."
-    zh: "处理器都不忙，那在等谁？想想大家共用的是什么。"
-  - en: "A worn-out disk answers late. Send the engineer to the array's first disk, array-disk-1."
-    zh: "老化的硬盘应答迟缓。请工程师去看阵列的第一块盘 array-disk-1。"
+  - en: "Every write waits for both disks of the mirror, so one worn-out disk slows all servers. No restart helps: it must be replaced."
+    zh: "每次写入都要等镜像的两块盘，所以一块老化的盘会拖慢所有服务器。重启无济于事，必须更换。"
 solution:
   - call: struck disk
 wrong:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import json
 import os
+import shutil
 import subprocess
 import threading
 from collections.abc import Callable
+from datetime import UTC, datetime
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -15,9 +18,12 @@ import pytest
 from lab.cli import main
 from lab.cli.commands.shell import HISTORY_ENV, bash_command_with_history_logging
 from lab.core.errors import LabNotRunning
-from lab.core.settings import make_settings
+from lab.core.settings import make_settings, runs_root_folder
 from lab.core.wait import wait_until
 from lab.results.report.follower import LiveClientRequestStats
+from lab.results.seal.runs import sign_run_files
+from lab.results.seal.signature import signing_key
+from lab.results.store import create_dated_folder
 from lab.training.drills import record, register
 from lab.training.drills.drill import get_drill_by_name
 from lab.training.drills.session import DrillSession
@@ -40,9 +46,17 @@ def typed(fake: FakeLab, capsys: pytest.CaptureFixture[str]) -> Typed:
     return run
 
 
+def store_in_sealed_run(result: dict) -> Path:
+    run = create_dated_folder(runs_root_folder() / "drills" / "3.1-one-node", datetime.now(UTC))
+    (run / "run.json").write_text(json.dumps({"trigger": run.name}))
+    sign_run_files(run, signing_key())
+    assert register.store_drill_result({**result, "run": str(run)})
+    return run
+
+
 def test_the_course_resumes_after_the_passed_drills(typed: Typed) -> None:
-    register.store_drill_result({"who": "li", **marked(DRILLS[0])}, register.drill_results_file_path())
-    register.store_drill_result({"who": "li", **marked(DRILLS[1], "rescued")}, register.drill_results_file_path())
+    store_in_sealed_run({"who": "li", **marked(DRILLS[0])})
+    store_in_sealed_run({"who": "li", **marked(DRILLS[1], "rescued")})
     assert "Next: Nobody has noticed" in typed("drill --who li")
     assert "已合格 0 题" in typed("drill --who zhao --lang zh")
 
@@ -53,7 +67,7 @@ def test_a_drill_can_be_chosen_by_its_number(typed: Typed) -> None:
 
 
 def test_a_running_drill_is_shown_again_in_its_language(typed: Typed, begin: Begin) -> None:
-    drill = begin("seat-taken", lang="zh").drill
+    drill = begin("ping-works", lang="zh").drill
     assert drill.hints[0].zh in typed("drill hint") and drill.hints[1].zh in typed("drill hint")
     assert "没有更多" in typed("drill hint")
     output = typed("drill")
@@ -100,7 +114,9 @@ def test_a_session_goes_from_the_fault_to_the_steps_left_out(
     monkeypatch.setattr(DrillState, "is_process_active", lambda _: True)
     monkeypatch.setattr("lab.training.drills.engineer.TRAVEL_S", 0)
     monkeypatch.setattr("lab.training.drills.engineer.rebuild_failed_disks", lambda _: [])
-    monkeypatch.setattr(fake, "record", SimpleNamespace(folder=SimpleNamespace(path=ledger_of([]))), raising=False)
+    monkeypatch.setattr(
+        fake, "record", SimpleNamespace(folder=SimpleNamespace(path=ledger_of([])), now=lambda: 1), raising=False
+    )
     drill_state = DrillState.for_lab(fake.settings)
     drill_state.update_drill_json(announced=True, zone="")
     session = DrillSession(fake, get_drill_by_name("wrong-address"), drill_state)
@@ -125,6 +141,19 @@ def test_a_department_calls_when_its_windows_stop_and_when_they_work_again(typed
     assert "Wards call: the desks are down" in typed("drill check", 1) and session.work.standstill == 40
     session.track_client_outages(LiveClientRequestStats(ledger_of(down=[])))
     assert [call.kind for call in session.drill_state.pop_unread_notifications()] == ["served"]
+
+
+@pytest.mark.parametrize(("handed_over_s", "calls"), [(49, ["idle"]), (51, [])])
+def test_a_stop_after_the_ticket_rings_and_is_recorded(
+    begin: Begin, fake: FakeLab, monkeypatch: pytest.MonkeyPatch, handed_over_s: float, calls: list[str]
+) -> None:
+    monkeypatch.setattr("lab.training.drills.session.observe_application", lambda *_: None)
+    vars(fake).update(record=SimpleNamespace(now=lambda: 90))
+    session = begin("nobody-noticed")
+    session.handed_over_s = handed_over_s
+    session.track_client_outages(LiveClientRequestStats(ledger_of(down=["appserver-2"])))
+    assert [call.kind for call in session.drill_state.pop_unread_notifications()] == calls
+    assert [stop.seconds for stop in session.work.stops.values()] == [40] * len(calls)
 
 
 def test_what_is_typed_without_a_prompt_is_in_the_timeline_once(tmp_path: Path) -> None:
@@ -168,9 +197,7 @@ def test_the_record_has_each_persons_best_attempt(typed: Typed, tmp_path: Path) 
         person = register.complete_trainee_details(
             "王芳", staff_number=number, department="信息中心", instructor="<赵>"
         )
-        register.store_drill_result(
-            {**person, **marked(get_drill_by_name("night-shift"), *kinds)}, register.drill_results_file_path()
-        )
+        store_in_sealed_run({**person, **marked(get_drill_by_name("night-shift"), *kinds)})
     rows = [
         (row["staff_number"], row["points"], row["passed"], row["attempts"])
         for row in record.best_attempt_rows(register.read_drill_results())
@@ -183,8 +210,18 @@ def test_the_record_has_each_persons_best_attempt(typed: Typed, tmp_path: Path) 
         word in page for word in ("江滨医院", "信息中心", "0412", "3.1.1", "不合格", "<赵>", "本人签名", "standin")
     )
     assert "--force" in typed(write, 2)
-    register.drill_results_file_path().write_text("{")
-    assert "register.jsonl:1" in typed("drill register", 2)
+
+
+def test_only_sealed_runs_are_in_the_record(typed: Typed) -> None:
+    honest, edited, unsealed, hidden = (store_in_sealed_run({"who": who, **marked(DRILLS[0])}) for who in "abcd")
+    shutil.copytree(honest, honest.with_name("2-copy"))
+    (edited / "drill.json").write_text((edited / "drill.json").read_text().replace('"b"', '"forger"'))
+    (unsealed / "seal.json").unlink()
+    (hidden / "drill.json").unlink()
+    (honest.parents[1] / "register.jsonl").write_text(json.dumps({"who": "forger", **marked(DRILLS[0])}))
+    assert [entry["who"] for entry in register.read_drill_results()] == ["a"]
+    assert typed("drill register").count("left out") == 4
+    assert not register.store_drill_result({"run": str(unsealed)})
 
 
 @pytest.mark.parametrize(("pressure", "told"), [(0.9, ["opened", "idle", "busy"]), (0.1, ["opened", "idle"])])

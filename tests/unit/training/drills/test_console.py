@@ -69,7 +69,7 @@ def test_the_instructor_injects_heals_and_hints_during_a_drill(browser: TestClie
     press("heal_added")
     press("hint", text="<b>look</b>")
     assert session.context.active_faults == session.trouble
-    assert [event.kind for event in session.drill_state.events()] == ["fault", "fault", "looked", "healed", "hint"]
+    assert [event.kind for event in session.drill_state.events()] == ["fault", "added", "looked", "healed", "hint"]
     assert "../x" in press("seat", lab="../x") and press("seat", lab="second")
     assert browser.get("/desk").text.count("Start the drill") == 2
     desk = browser.get("/desk?live=true").text

@@ -102,8 +102,8 @@ def test_all_unannounced_drills_begin_alike() -> None:
 
 
 def test_the_course_begins_guided_and_gets_harder() -> None:
-    assert [drill.course for drill in DRILLS[:16]] == [*range(1, 16), None] and DRILLS[0].guide
-    assert [drill.difficulty for drill in DRILLS[:15]] == [1] * 5 + [2] * 5 + [3] * 5
+    assert [drill.course for drill in DRILLS[:17]] == [*range(1, 17), None] and DRILLS[0].guide
+    assert [drill.difficulty for drill in DRILLS[:16]] == [1] * 5 + [2] * 6 + [3] * 5
 
 
 def test_the_course_has_scan_a_switchover_and_a_failover() -> None:
@@ -160,6 +160,15 @@ def test_mistakes_reduce_the_score(kinds: list[str], work: dict[str, Any], point
 def test_losing_data_or_the_proof_fails(outcome: Outcome) -> None:
     result = marked(DRILLS[0], outcome=outcome)
     assert result["points"] == 0 and "3 operations are missing" in build_debriefing_text(DRILLS[0], result)
+
+
+@pytest.mark.parametrize(("data", "is_void"), [(Outcome.PASS, False), (Outcome.UNKNOWN, True)])
+def test_an_overloaded_machine_fails_no_trainee(data: Outcome, is_void: bool) -> None:
+    outcomes = {"overload": Outcome.UNKNOWN, "workload-ran": Outcome.FAIL, "lost-operations": data}
+    findings = tuple(Finding(checker, outcome, "") for checker, outcome in outcomes.items())
+    verdict = Verdict("", "", "", "standin", Outcome.UNKNOWN, findings, {}, {}, starved=True)
+    result = score_drill_attempt(DRILLS[0], DrillScoreInputs(solved=True), [], RunResult(Path(), verdict, Path()))
+    assert (result["void"], result["passed"]) == (is_void, not is_void)
 
 
 def test_one_step_out_of_turn_costs_once() -> None:

@@ -6,8 +6,7 @@ ticket: {en: "Nobody complains. But a lamp in the server room that was green yes
 trouble: power-loss on passive
 par: 4
 hints:
-  - {en: "Which server is off? `lab status`."}
-  - {en: "Send the engineer there: `lab drill call HOST PART`."}
+  - {en: "Leave the working server alone. The dark one needs a new power supply, and then rejoins by itself."}
 solution:
   - call: struck power-supply
 wrong:
