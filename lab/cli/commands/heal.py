@@ -42,6 +42,8 @@ def command(options: Options, fault: str | None, host: str | None, everything: b
             proxy.start()  # it is off after `make start`, and no BMC works without it
         healed = registry.heal_all(lab) if everything else _heal_fault(lab, str(fault), str(host))
         started = registry.start_stopped_servers(lab)
+        if fault and host in started and registry.get_fault_by_name(fault, lab.settings.site).survives_reboot:
+            lab.wait_for_boot(str(host))  # which heals it
         restored = restore_default_timing(lab) if everything else []
         clear_cluster_failures(lab)
         if everything:

@@ -3,16 +3,19 @@
 # A replica's server keeps its logs and firewall rules in memory, where a real one has them on disk.
 # So a unit runs the script RESTORE at each boot, until the script SHOWS fails: then the fault has been repaired.
 set -eu
-unit=/etc/systemd/system/$2.service
+units=/usr/local/lib/systemd/system # not in /etc, where the health checks would report a difference between the servers
+unit=$units/$2.service
+link=$units/multi-user.target.wants/$2.service
 script=/var/lib/misc/.$2
 if [ "$1" = install ]; then
+  mkdir -p "${link%/*}"
   cat >"$script" <<END
 shows() { $4; } &>/dev/null
 if [ "\$1" = restore ]; then
   shows || $3
 else
   while shows; do sleep 0.5; done
-  systemctl disable --quiet --no-reload $2
+  rm -f $link
 fi
 END
   cat >"$unit" <<END
@@ -21,11 +24,10 @@ Before=haproxy.service
 [Service]
 ExecStartPre=/bin/bash $script restore
 ExecStart=/bin/bash $script watch
-[Install]
-WantedBy=multi-user.target
 END
-  systemctl enable --quiet --no-reload --now "$2"
+  ln -sf "$unit" "$link"
+  systemctl start "$2"
 elif [ -e "$unit" ]; then
-  systemctl disable --quiet --no-reload --now "$2"
-  rm -f "$unit" "$script"
+  systemctl stop "$2"
+  rm -f "$link" "$unit" "$script"
 fi

@@ -45,7 +45,8 @@ class FaultyApplicationPatch(ApplicationInstanceFault):
 
     def heal(self, lab: LabAccessForFaults, host: str) -> None:
         """Remove the patch and restart the program."""
-        if self._is_patch_installed(lab, host):
+        drop_in = f"/etc/systemd/system/{self.unit}.d/hotfix.conf"  # a trainee may have removed only the patch
+        if self._is_patch_installed(lab, host) or file_exists_on_server(lab, host, drop_in):
             memory = f"/run/his-{self.instance[2:]}/ends"
             lab.exec(host, SCRIPT.argv("heal", self.unit, self._patch_dir, memory), timeout=60)
 
