@@ -8,7 +8,7 @@ from lab.core.yamlfile import Count, StrictYamlModel
 
 EngineStep = Literal["export", "import", "standby switchover", "standby failover", "standby reinstate"]
 StatedLimit = Literal["", "night_s", "export_s", "copy_s", "import_s"]
-AllowedStop = Literal["application", "shutdown", "node-switchover", "site-switchover", "any"]
+AllowedStop = Literal["application", "shutdown", "node-switchover", "site-switchover", "faulty-server-off", "any"]
 
 
 class Traits(StrictYamlModel):

@@ -123,4 +123,4 @@ def test_off_and_on_solves_only_what_it_really_repairs(begin: Begin, name: str) 
             trainee.do(*trainee.drill.solution)
     result, _debriefing = trainee.finish()
     assert result["solved"]
-    assert result["passed"] or name in ("no-room", "hotfix")  # there, the server had been serving
+    assert result["passed"] or name == "no-room"  # there, the server had been serving

@@ -73,7 +73,7 @@ def build_debriefing_text(drill: Drill, drill_result: Mapping[str, Any]) -> Text
     on_oracle = [line for name in drill.on_oracle for line in read_oracle_notes()[name].format_lines()]
     stops = [Stop(**stop) for stop in drill_result.get("stops", ())]
     lesson = drill.lesson
-    if lesson and stops and not any(step.done == "stopped" for step in drill.steps):  # its notice expects no stop
+    if lesson and stops and lesson.notice.en.startswith("Nothing"):  # now there is something to tell
         lesson = lesson.model_copy(update={"notice": NOTICE_AFTER_STOP})
     sections: list[Sequence[str]] = [
         list(_format_first_lines(drill_result, stops)),

@@ -95,7 +95,7 @@ class Drill(StrictYamlModel):
         allowed_stops: The ways in which the trainee may stop working desks; by default, those of the runbook.
             `application`: all its programs stop on every server, or restart, while the database stays open.
             `shutdown`: anything after that stop. `node-switchover`, `site-switchover`: the database moves.
-            `any`: no stop fails the drill.
+            `faulty-server-off`: the server with the fault is switched off. `any`: no stop fails the drill.
         repair: Whether the simulated engineer switches a repaired server on or leaves it off.
             `not-needed` means that no hardware is damaged.
         guide: Step-by-step instructions. Unlike hints, they do not reduce the score.

@@ -390,6 +390,8 @@ class DrillSession:
         for name, at in chosen:
             self.context.heal_faults(name, host=at)
             self.engineer.switch_on(at)
+            if registry.get_fault_by_name(name, self.lab.settings.site).survives_reboot:
+                self.lab.wait_for_boot(at)  # which heals it, if the server was off
             self.drill_state.log_event("rescued" if (name, at) in self.trouble else "healed", at, name)
         if chosen:
             clear_cluster_failures(self.lab)

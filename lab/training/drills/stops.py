@@ -25,8 +25,7 @@ from lab.training.drills.state import DrillTimelineEvent
 MAX_STOP_S = 15.0
 MAX_RESTART_S = 60.0  # a restart that takes longer has gone wrong
 REACTION_S = 10.0  # from an action to the first request that meets it, at most
-FAULT_EFFECT_S = 30.0  # from an instructor's fault to its outage, as a rule
-DIRECT_ACTIONS = ("power-off", "power-on", "told")  # kinds of events whose effect is known
+UNDER_WAY_S = 1.0  # that request may also have been sent just before the action
 SHOW_PROGRAMS = f"systemctl show --timestamp=unix -p ActiveState,ActiveExitTimestamp {PROGRAMS}"
 
 
@@ -49,6 +48,7 @@ class Stop:
         at: The same moment as Unix time.
         is_application_stopped: Whether it began at the group's server, and all programs were stopped on every server.
         is_application_restarted: Whether all programs of the group's server were restarted at its beginning.
+        left_stopped_s: For how long a program that had been stopped at its beginning was not started again.
     """
 
     area: str
@@ -57,6 +57,7 @@ class Stop:
     at: float
     is_application_stopped: bool = False
     is_application_restarted: bool = False
+    left_stopped_s: float = 0.0
     cause: StopCause = StopCause.TRAINEE
 
     @property
@@ -75,16 +76,16 @@ def observe_application(lab: Lab, stop: Stop, server: str, all_servers: Collecti
 
     `server` is the application server of the stopped clients. Its journal would not survive a reboot.
     """
-    if stop.is_application_stopped:
-        return
     with suppress(LabError):  # a server that is off or frozen was not stopped in order
         programs = _read_programs(lab, server)
         exits = [float(program["ActiveExitTimestamp"].lstrip("@") or 0) for program in programs]
         is_recent = [abs(moment - stop.at) <= REACTION_S for moment in exits]
+        is_left_stopped = any(program["ActiveState"] in ("inactive", "failed") for program in programs)
+        if is_left_stopped and any(is_recent):
+            stop.left_stopped_s = stop.seconds
         if stop.seconds <= MAX_STOP_S:
-            is_left_stopped = any(program["ActiveState"] in ("inactive", "failed") for program in programs)
             stop.is_application_restarted = bool(programs) and all(is_recent) and not is_left_stopped
-        if any(is_recent):
+        if any(is_recent) and not stop.is_application_stopped:
             for other in set(all_servers) - {server}:
                 programs += _read_programs(lab, other)
             stop.is_application_stopped = all(program["ActiveState"] != "active" for program in programs)
@@ -106,7 +107,7 @@ def find_cause(
     """Return why working desks stopped. `allowed` names the kinds of stop that the drill allows."""
     if _follows_instructors_fault(stop, events):
         return StopCause.INSTRUCTOR
-    if _list_matching_kinds(stop, run_data).intersection(allowed):
+    if _list_matching_kinds(stop, events, run_data).intersection(allowed):
         return StopCause.ALLOWED
     if stop.seconds <= MAX_STOP_S or _seconds_held_by_trainee(stop, events) > MAX_STOP_S:
         return StopCause.TRAINEE
@@ -115,33 +116,44 @@ def find_cause(
 
 
 def _follows_instructors_fault(stop: Stop, events: Sequence[DrillTimelineEvent]) -> bool:
-    """Tell whether a fault was added shortly before the stop, or after the trainee's last recorded action."""
-    earlier = [event for event in events if event.at <= stop.at + 1]  # its first request may have been under way
-    added_at = max((event.at for event in earlier if event.kind == "added"), default=0.0)
-    acted_at = max((event.at for event in earlier if event.kind in ("typed", *DIRECT_ACTIONS)), default=0.0)
-    return added_at > min(acted_at, stop.at - FAULT_EFFECT_S)
+    """Tell whether a fault that the instructor added was present, and the trainee had not just cut power or called."""
+    added = set()
+    for event in events:
+        if event.kind == "added" and event.at <= stop.at + UNDER_WAY_S:
+            added.add((event.where, event.what))
+        elif event.kind == "healed" and event.at < stop.at:
+            added.discard((event.where, event.what))
+    return bool(added) and not _find_actions_at_start(stop, events, "power-off", "told")
 
 
-def _list_matching_kinds(stop: Stop, run_data: RunData) -> set[AllowedStop]:
+def _find_actions_at_start(stop: Stop, events: Sequence[DrillTimelineEvent], *kinds: str) -> set[str]:
+    """Return the servers on which the trainee took an action of these kinds just before the stop."""
+    return {event.where for event in events if event.kind in kinds and -UNDER_WAY_S <= stop.at - event.at <= REACTION_S}
+
+
+def _list_matching_kinds(stop: Stop, events: Sequence[DrillTimelineEvent], run_data: RunData) -> set[AllowedStop]:
     """Return each kind of allowed stop that this stop is."""
     samples = [sample for sample in run_data.samples if stop.start - REACTION_S <= sample.time <= stop.end]
     closed_s = sum(later.time - sample.time for sample, later in pairwise(samples) if not sample.open)
     before = samples[0].open if samples else ()
     after = samples[-1].open if samples else ()
     is_restart = stop.is_application_restarted and stop.seconds <= MAX_RESTART_S
+    switched_off = _find_actions_at_start(stop, events, "power-off")
+    faulty = {event.where for event in events if event.kind == "fault"}
     kinds: dict[AllowedStop, bool] = {
         "any": True,
         "application": (stop.is_application_stopped or is_restart) and closed_s <= MAX_STOP_S,
         "shutdown": stop.is_application_stopped,
-        "node-switchover": bool(before and after) and before != after and closed_s <= MAX_STOP_S,
+        "node-switchover": bool(before and after) and before != after and closed_s <= MAX_STOP_S and not switched_off,
+        "faulty-server-off": bool(switched_off) and switched_off <= faulty,
         "site-switchover": bool(before) != bool(after),
     }
     return {kind for kind, matches in kinds.items() if matches}
 
 
 def _seconds_held_by_trainee(stop: Stop, events: Sequence[DrillTimelineEvent]) -> float:
-    """Return how long a stop that began with a power cut or a call waited for the trainee. No load explains that."""
-    actions = [event for event in events if event.kind in DIRECT_ACTIONS]
-    causes = [event for event in actions if event.kind != "power-on" and -1 <= stop.at - event.at <= REACTION_S]
-    later = [event.at - stop.at for event in actions if event.at <= stop.at + stop.seconds]
-    return max(later) if causes else 0.0
+    """Return how long a stop was seen to wait for the trainee to undo it. No load explains that time."""
+    waits = [stop.left_stopped_s]
+    if _find_actions_at_start(stop, events, "power-off", "told"):
+        waits += [event.at - stop.at for event in events if event.kind in ("power-on", "told")]
+    return max(seconds for seconds in waits if seconds <= stop.seconds)

@@ -10,6 +10,7 @@ without:
   tell:
     en: "The departments stay where they are today: appserver-2 is busy with the month's accounts."
     zh: 今天不能让科室换服务器：appserver-2 正忙于月末结账。
+allowed_stops: [faulty-server-off]  # step A, for programs that stop again
 hints:
   - en: "Which of the two programs reports the errors? `lab shell appserver-1 journalctl -u ce@00 -n 50`, and the same for ce@01."
     zh: "两个程序里哪个在报错？`lab shell appserver-1 journalctl -u ce@00 -n 50`，ce@01 同理。"

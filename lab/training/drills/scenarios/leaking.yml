@@ -6,6 +6,7 @@ ticket:
   zh: 门诊程序隔一会儿卡一下又恢复。服务器的内存曲线像锯齿。
 trouble: leak-ce01 on appserver-1
 par: 10
+allowed_stops: [faulty-server-off]  # step A, for programs that stop again
 hints:
   - en: "Which program restarts again and again? `systemctl show -p NRestarts ce@00 ce@01`."
     zh: "哪个程序反复重启？`systemctl show -p NRestarts ce@00 ce@01`。"

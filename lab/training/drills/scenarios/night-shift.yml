@@ -9,7 +9,6 @@ trouble: power-loss on array-disk
 par: 20
 standstill: 8
 repair: leaves-off
-allowed_stops: [any]  # the maintenance window has begun
 hints:
   - en: "Back up first, on the active node. Then stop from the top down: applications, database servers, `lab drill power array off`."
     zh: "先在主节点上备份，再自上而下停：应用程序、数据库服务器、`lab drill power array off`。"

@@ -48,7 +48,7 @@ def cause_of(stop: Stop, drill: str = "nobody-noticed", nodes: str = "aaa", cpu=
         (STOP, "half-way", "a  ", True),
         (STOP, "half-way", "   ", False),
         (STOP, "before-the-move", "a  ", False),
-        (STOP, "night-shift", "a a", True),
+        (STOP, "last-gigabyte", "a a", True),
     ],
 )
 def test_only_the_drills_own_stops_are_allowed(stop: Stop, drill: str, nodes: str, is_allowed: bool) -> None:
@@ -56,7 +56,8 @@ def test_only_the_drills_own_stops_are_allowed(stop: Stop, drill: str, nodes: st
 
 
 def test_an_instructors_fault_fails_no_trainee() -> None:
-    assert cause_of(STOP, added=-5, typed=-2) is cause_of(STOP, added=-200) is StopCause.INSTRUCTOR
+    assert cause_of(STOP, added=-200, typed=-2) is StopCause.INSTRUCTOR
+    assert cause_of(STOP, added=-200, healed=-100) is StopCause.TRAINEE
     assert cause_of(STOP, added=-200, power_off=-2) is cause_of(STOP, added=9) is StopCause.TRAINEE
 
 
@@ -64,6 +65,12 @@ def test_overload_excuses_a_slow_boot_but_not_a_server_left_off() -> None:
     assert cause_of(STOP, cpu=SATURATED, typed=-1) is StopCause.OVERLOAD
     assert cause_of(STOP, cpu=SATURATED, power_off=-1, power_on=1) is StopCause.OVERLOAD
     assert cause_of(STOP, cpu=SATURATED, power_off=-1, power_on=20) is StopCause.TRAINEE
+    assert cause_of(replace(STOP, left_stopped_s=20), cpu=SATURATED) is StopCause.TRAINEE
+
+
+def test_a_power_cut_is_no_switchover_but_may_be_the_runbooks_step() -> None:
+    assert cause_of(STOP, nodes="abb", power_off=-1) is StopCause.TRAINEE
+    assert cause_of(STOP, "leaking", fault=-60, power_off=-1) is StopCause.ALLOWED
 
 
 @pytest.mark.parametrize(
