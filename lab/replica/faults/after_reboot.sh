@@ -20,6 +20,7 @@ fi
 END
   cat >"$unit" <<END
 [Unit]
+ConditionPathExists=$link
 Before=haproxy.service
 [Service]
 ExecStartPre=/bin/bash $script restore
@@ -30,4 +31,5 @@ END
 elif [ -e "$unit" ]; then
   systemctl stop "$2"
   rm -f "$link" "$unit" "$script"
+  systemctl daemon-reload # or it would still be wanted, and fail at the next start of all services
 fi
