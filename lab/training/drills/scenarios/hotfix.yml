@@ -10,6 +10,7 @@ without:
   tell:
     en: "The departments stay where they are today: appserver-2 is busy with the month's accounts."
     zh: 今天不能让科室换服务器：appserver-2 正忙于月末结账。
+allowed_stops: [faulty-server-off]  # step A, for programs that stop again
 hints:
   - en: "Which of the two programs reports the errors? `lab shell appserver-1 journalctl -u ce@00 -n 50`, and the same for ce@01."
     zh: "两个程序里哪个在报错？`lab shell appserver-1 journalctl -u ce@00 -n 50`，ce@01 同理。"
@@ -18,7 +19,7 @@ hints:
   - en: "Remove the hotfix: its file in ce@00.service.d and its folder; then `systemctl daemon-reload` and restart ce@00."
     zh: "删掉那个热修复：ce@00.service.d 里的文件和它的目录；再 `systemctl daemon-reload` 并重启 ce@00。"
 solution:
-  - {at: appserver-1, do: "rm -r /run/systemd/system/ce@00.service.d/hotfix.conf /run/his-hotfix; systemctl daemon-reload; systemctl restart ce@00"}
+  - {at: appserver-1, do: "rm -r /etc/systemd/system/ce@00.service.d/hotfix.conf /opt/his-hotfix; systemctl daemon-reload; systemctl restart ce@00"}
 wrong:
   - {at: appserver-1, do: systemctl restart ce@00}
 lesson:
