@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -14,9 +15,10 @@ from lab.core.text import COLON, COMMA, SEMICOLON, _
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.judge import LEFT_OUT
 from lab.results.checkers.overload import MIN_ADDED_CORES
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change import NO_WAY_BACK, PlannedProductionChange
 from lab.verify.comparison import MIN_RUNS
 from lab.verify.fallbacks import FallbackComparison
+from lab.verify.foreign_keys import GENERATED_NAME, ForeignKey, find_keys_that_lost_their_index, find_new_keys
 from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
 from lab.verify.series import (
@@ -34,6 +36,7 @@ logger = logging.getLogger(__name__)
 GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
 APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")
 COLUMN_TOO_NARROW_ERRORS = ("ORA-01441", "ORA-12899")
+VIOLATED_KEY = re.compile(r"ORA-0229[12]: [^(]*\([^.]*\.([^)]+)\)")
 RUN_S, OVERHEAD_S = 40, 300  # on two cores: one run; building, changing and removing the replica
 MAX_LEFTOVERS_SHOWN = 10
 
@@ -81,7 +84,9 @@ class ChangeVerificationReport:
         applied: The run during which the change was applied. `taken_back` is that of the rollback.
         compared: The runs of each rehearsal of `programme`. `latency` has those without a fault.
         fallbacks: The runs of each rehearsal of a fallback system.
-        objections: Problems found outside the runs, such as a foreign key without an index.
+        objections: Problems found outside the runs, such as a foreign key that loses its index.
+        new_keys: The foreign keys that the change adds.
+        removed_for_good: The names of the rows and columns that a change without a way back removes.
         doubts: Problems found outside the runs that may not be the change's fault.
         engine_differences: Messages about differences between the stand-in and Oracle that the change touches.
         not_offered: Messages about the fallback systems that the site lacks.
@@ -106,6 +111,8 @@ class ChangeVerificationReport:
     fallbacks: list[FallbackComparison] = field(init=False)
     latency: LatencyComparison = field(default_factory=lambda: LatencyComparison(WITHOUT_FAULT))
     objections: list[str] = field(default_factory=list)
+    new_keys: list[ForeignKey] = field(default_factory=list)
+    removed_for_good: list[str] = field(default_factory=list)
     doubts: list[str] = field(default_factory=list)
     unexercised: list[str] = field(default_factory=list)
     engine_differences: list[str] = field(default_factory=list)
@@ -136,6 +143,22 @@ class ChangeVerificationReport:
         for each in (self.latency, *self.compared):
             each.times_decide = not (self.outage_without_fault or is_spoiled(self.latency.before))
 
+    def compare_foreign_keys(self, before: Set[ForeignKey], after: Set[ForeignKey]) -> None:
+        """Object to each key that loses its index, and note the new keys."""
+        self.new_keys = find_new_keys(before, after)
+        lost = map(str, find_keys_that_lost_their_index(before, after))
+        self.objections += map(_("the foreign key {} loses its index: Oracle locks the whole table").format, lost)
+
+    @property
+    def advice(self) -> list[str]:
+        """Messages about what the change board should know, whatever the decision is."""
+        unindexed = [str(key) for key in self.new_keys if not key.has_index]
+        topics = {
+            _("the change removes or renames data: {}"): self.removed_for_good,
+            _("a new foreign key has no index, so Oracle locks its table when a parent row is deleted: {}"): unindexed,
+        }
+        return [message.format(COMMA.join(names)) for message, names in topics.items() if names]
+
     @property
     def added_load(self) -> str:
         """A message if the machine had time to spare without the change, and the change uses much more, or else ""."""
@@ -153,17 +176,19 @@ class ChangeVerificationReport:
     @property
     def reasons(self) -> list[str]:
         """The messages that explain why the change is accepted, rejected or undecided, the most serious first."""
-        but = _("no problems found, but {}")
-        fine: str = but.format(self.unexercised[0]) if self.unexercised else _("no problems found")
+        no_way_back = [NO_WAY_BACK] if self.change.is_irreversible else []
+        caveats = [*self.advice, *self.unexercised]
+        fine: str = _("no problems found, but {}").format(caveats[0]) if caveats else _("no problems found")
         repairs, load = self._repairs, [self.added_load] if self.added_load else []
         if problems := self.reasons_to_reject_change or self.inconclusive_reasons:
-            return [*map(mask_secrets, problems + load)]
+            first: str = SEMICOLON.join([problems[0], *self._name_keys_behind(problems[0]), *no_way_back])
+            return [*map(mask_secrets, (first, *problems[1:], *load))]
         slowdowns = load + [operation.slowdown for operation in self.latency.operations if operation.slowdown]
         slowdowns += [item.possible_slowdown for item in self.latency.operations if item.possible_slowdown][:1]
         first = SEMICOLON.join([*repairs[:1], *slowdowns[:1]]) or next(self._describe_failed_runs(), fine)
         one_sided = _("`{}` was not compared, because the workload has it on only one side")
         remarks = [*repairs[1:], *slowdowns[1:], *map(one_sided.format, self.latency.added_or_removed_operations)]
-        return [*map(mask_secrets, (first, *remarks))]
+        return [*map(mask_secrets, (SEMICOLON.join([*no_way_back, first]), *remarks))]
 
     @property
     def untested_parts(self) -> list[str]:
@@ -201,11 +226,12 @@ class ChangeVerificationReport:
     def skipped_steps(self) -> list[str]:
         """The names of the planned steps and rehearsals that were not run. A GO has none."""
         has_steps = bool(self.applied or (self.change.description_lines and not self.change.is_site_version))
+        has_rollback = has_steps and not self.change.is_irreversible
         was_run = {
             **{step.name: step.after for step in self.fallbacks},
             APPLYING: not has_steps or (self.applied and self.applied.has_begun),
             **{step.name: step.before and step.after for step in (self.latency, *self.compared)},
-            ROLLING_BACK: not has_steps or (self.taken_back and self.taken_back.has_begun),
+            ROLLING_BACK: not has_rollback or (self.taken_back and self.taken_back.has_begun),
         }
         return [name for name, done in was_run.items() if not done]
 
@@ -219,7 +245,7 @@ class ChangeVerificationReport:
         if self.servers_left_down:  # also if the playbook then failed while it waited for them
             return [CAUSE_AND_PLACE.format(text, APPLYING) for text in (*self.servers_left_down, self.refused) if text]
         if any(code in self.refused for code in COLUMN_TOO_NARROW_ERRORS):
-            return [_("{}: a column is too narrow for the data").format(self.refused)]
+            return [_("a column is too narrow for the data: {}").format(self.refused)]
         if self.applied and not self.applied.has_begun:
             return []
         failed_actions: dict[str, str] = {APPLYING: self.refused, ROLLING_BACK: self.rollback_error}
@@ -264,7 +290,7 @@ class ChangeVerificationReport:
             "engine": self.settings.engine,
             "decision": self.decision,
             "reasons": self.reasons,
-            "remarks": self.unrelated_failure_notes,
+            "remarks": [*self.advice, *self.unrelated_failure_notes],
             "unexercised": self.untested_parts,
             "variables": {group: dict(values) for group, values in self.settings.variables.items()},
             "compared": [
@@ -301,14 +327,21 @@ class ChangeVerificationReport:
         message = _("the replica has an outage without a fault and without the change, so no time decides: {}")
         return message.format(late[0].reason) if late and not is_repaired else ""
 
+    def _name_keys_behind(self, problem: str) -> Iterator[str]:
+        """Name the table and columns of a violated new key. A copy has other generated names than its source."""
+        if violated := VIOLATED_KEY.search(problem):
+            keys = [key for key in self.new_keys if key.name == violated[1]]
+            if not keys and violated[1].startswith(GENERATED_NAME):
+                keys = [key for key in self.new_keys if key.name.startswith(GENERATED_NAME)]
+            if keys:
+                yield _("the change adds the foreign key {}").format(COMMA.join(map(str, keys)))
+
     def _describe_failed_runs(self) -> Iterator[str]:
         for step in (*self.fallbacks, *self.compared, self.latency):
             yield from (CAUSE_AND_PLACE.format(text, step.name) for text in _describe_failures(step))
 
     def _list_objections(self) -> Iterator[str]:
         yield from self.objections
-        no_rollback = _("the change's {0} has no rollback: add `back: {{{0}: …}}`")
-        yield from map(no_rollback.format, self.change.script_kinds_without_rollback)
         for name, how in list(self.left.items())[:MAX_LEFTOVERS_SHOWN]:
             yield _("rolling it back leaves {} ({})").format(name, how)
         if len(self.left) > MAX_LEFTOVERS_SHOWN:

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import errno
 import json
 import re
+import shlex
 from collections.abc import Mapping
 from pathlib import Path
+from typing import Any
 
 import oracledb
 
@@ -13,23 +16,25 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import SEMICOLON, Say, _
-from lab.core.topology import Topology, read_topology
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.engine import connect
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import pack_code_for_ansible_role
-from lab.replica.playbook import Event, PlannedTask, list_tasks_and_find_problem
+from lab.replica.playbook import Event, PlannedTask
 from lab.replica.provision import Lab
-from lab.replica.site.operation import read_sql_statements
-from lab.replica.statements import format_sql_error_location, require_nothing_newly_invalid, run_sql_file_and_commit
+from lab.replica.site.export_runner import predict_error, run_statements_strictly
+from lab.replica.site.loader import read_site
+from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.change import SITE, PlannedProductionChange
-from lab.verify.hidden_effects import find_hidden_effects, read_names
+from lab.verify.change_sql import read_change_script
+from lab.verify.hidden_effects import find_altered_incomplete_tables, find_hidden_effects, read_names
 from lab.verify.inventory import temporary_inventory
 from lab.verify.migrations import apply_migration, roll_back_last_liquibase_update
-from lab.verify.packages import fetch_package_repository, list_packages, offer_repository_to_servers
-from lab.verify.task_check import require_packages_available, require_tasks_can_work
+from lab.verify.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
+from lab.verify.playbook_check import PackageReader, check_playbooks
+from lab.verify.repairs import leave_out_old_triggers, list_repairs, require_repairs_compile
+from lab.verify.task_check import MISSING_PROGRAM, require_no_obstacles
 from lab.verify.tool_container import ensure_java_image
-from standin.api import mistake
 
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
 ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")
@@ -39,13 +44,11 @@ GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 def check_change_and_fetch_packages(change: PlannedProductionChange, settings: LabSettings, say: Say) -> None:
     """Check that a change can be made, as far as that is possible without a replica, and download its packages.
 
-    Raise StepFailed for the first problem.
+    Raise StepFailed if it cannot.
     """
-    if tasks := require_valid_sql_and_playbooks(change, settings):
-        archive = fetch_package_repository(change.packages, say)
-        application = settings.variables.get("appservers", {}).get("app_server_own", {})
-        installed = [*list_packages(archive, installed=True), *application.get("packages", ())]
-        require_packages_available(tasks, list_packages(archive), installed)
+    require_valid_sql_and_playbooks(
+        change, settings, lambda: read_package_lists(fetch_package_repository(change.packages, say))
+    )
     if change.migration:
         ensure_java_image(connect(say), say)
 
@@ -59,59 +62,50 @@ def offer_packages_of_change(lab: Lab, change: PlannedProductionChange, say: Say
         offer_repository_to_servers(lab, fetch_package_repository(change.packages, say))
 
 
-def require_valid_sql_and_playbooks(change: PlannedProductionChange, settings: LabSettings) -> list[PlannedTask]:
+def require_valid_sql_and_playbooks(
+    change: PlannedProductionChange, settings: LabSettings, read_packages: PackageReader | None = None
+) -> list[PlannedTask]:
     """Check the change's SQL scripts and Ansible playbooks for errors, without running them.
 
     The rollback scripts are checked too. SQL is checked only if the database engine supports this.
-    Return the playbooks' tasks. Raise StepFailed for the first error.
+    Return the playbooks' tasks. Raise one StepFailed for all obstacles. For `read_packages`, see `check_playbooks`.
     """
+    errors = []
     for script in filter(None, (change.sql, change.back_sql) if CAPABILITIES[settings.engine].own_grammar else ()):
-        for statement in read_sql_statements(script):
-            if error := mistake(statement):
-                raise StepFailed(error.text, where=format_sql_error_location(script, statement))
-    all_tasks, topology = [], read_topology(settings)
-    for playbook in filter(None, (change.playbook, change.back_playbook)):
-        with temporary_inventory(topology, change) as inventory:
-            tasks, unmatched, problem = list_tasks_and_find_problem(playbook, inventory)
-        if not problem or any("win_" in task.module for task in tasks):  # the guard refuses some with a vaguer reason
-            require_tasks_can_work(tasks)
-        if problem:
-            raise StepFailed(problem, where=playbook.name)
-        if unmatched:
-            raise _make_unmatched_hosts_error(unmatched, playbook, topology)
-        all_tasks += tasks
-    return all_tasks
-
-
-def _make_unmatched_hosts_error(patterns: list[str], playbook: Path, topology: Topology) -> StepFailed:
-    groups = ", ".join(dict.fromkeys(host.groups[0] for host in topology.hosts_without_cold_spares))
-    what = _("`hosts: {}` matches no running server").format(", ".join(dict.fromkeys(patterns)))
-    todo = _("The replica's groups are {}. Map production's names with `groups` or `hosts` in the change's file")
-    return StepFailed(what, where=playbook.name, todo=todo.format(groups))
+        for statement in read_change_script(script, read_site(settings.site)):
+            if error := predict_error(statement):
+                errors.append(StepFailed(error, where=statement.place_and_start))
+    tasks, obstacles = check_playbooks(change, settings, read_packages)
+    require_no_obstacles([*errors, *obstacles], tasks)
+    return tasks
 
 
 def apply_change_to_replica(
     lab: Lab, change: PlannedProductionChange, playbook_variables: Mapping[str, str] | None = None
 ) -> list[str]:
-    """Apply a planned change to a running replica, and describe the plays and tasks that ran on no server.
+    """Apply a planned change to a running replica, and describe its parts that were not run as written.
 
     Set the Ansible variables, run the playbook, the SQL script and the migrations, and install the application release,
     in this order. Raise StepFailed if a step fails, or may break an object that the replica has left out.
     """
     left_out = lab.hospital.read_schema_load().left_out if change.sql or change.migration else []
     names = read_names(lab.hospital) if left_out else set()
+    repairs = list_repairs(change, lab.hospital) if left_out else []
     if change.variables:
         _set_variables_and_rerun_roles(
             lab, merge_ansible_group_variables(lab.settings.variables, change.variables), change
         )
     not_applied = _run_playbook(lab, change, change.playbook, playbook_variables) if change.playbook else []
     if change.sql:
-        _run_sql_script_and_recompile(lab, change.sql)
+        not_applied += _run_sql_script_and_recompile(lab, change.sql)
     if change.migration:
-        apply_migration(lab, change.migration)
+        not_applied += apply_migration(lab, change.migration)
     if left_out:
-        gone = names - read_names(lab.hospital)
-        for problem in find_hidden_effects(gone, left_out, lab.hospital.site.schema_statements):
+        require_repairs_compile(repairs, lab.hospital)
+        left_out = [item for item in left_out if item not in repairs]
+        now = read_names(lab.hospital)
+        hidden = find_hidden_effects(names - now, left_out, lab.hospital.site.schema_statements)
+        for problem in (*hidden, *find_altered_incomplete_tables((), names ^ now, left_out)):
             raise StepFailed(problem)
     if change.release:
         _install_release(lab, change.release)
@@ -126,16 +120,15 @@ def roll_back(
 ) -> list[str]:
     """Undo a change in reverse order: release, migrations, SQL, playbook, then Ansible variables.
 
-    `original_variables` holds the original variables. An SQL script or playbook without a rollback script is not
-    undone. Return a message for the plays and tasks that ran on no server. Raise StepFailed if a step fails.
+    `original_variables` holds the original variables.
+    Return messages for the parts that were not run as written. Raise StepFailed if a step fails.
     """
     if change.release:
         _install_release(lab, PROJECT)
     if change.migration and change.is_rolled_back_by_liquibase:
         roll_back_last_liquibase_update(lab, change.migration)
-    if change.back_sql:
-        _run_sql_script_and_recompile(lab, change.back_sql)
-    not_applied = _run_playbook(lab, change, change.back_playbook, playbook_variables) if change.back_playbook else []
+    not_applied = _run_sql_script_and_recompile(lab, change.back_sql, is_rollback=True) if change.back_sql else []
+    not_applied += _run_playbook(lab, change, change.back_playbook, playbook_variables) if change.back_playbook else []
     if change.variables:
         _set_variables_and_rerun_roles(lab, original_variables, change)
     return not_applied
@@ -157,8 +150,16 @@ def ansible_task_error_message(event: Event) -> str:
         if error and (failed or "failed_when_result" not in result):
             return error[0]
         if failed and (result is task_result or result.get("failed")):
-            return str(result.get("stderr") or result.get("msg") or result).strip().splitlines()[-1]
+            return _describe_failed_result(result)
     return ""
+
+
+def _describe_failed_result(result: Mapping[str, Any]) -> str:
+    command = result.get("cmd")
+    # If it cannot start the program, Ansible gives the error's number as `rc`, and no name.
+    if command and result.get("rc") == errno.ENOENT and str(result.get("msg")).startswith("Error executing command"):
+        return MISSING_PROGRAM.format(shlex.split(command)[0] if isinstance(command, str) else command[0])
+    return str(result.get("stderr") or result.get("msg") or result).strip().splitlines()[-1]
 
 
 def usual_ansible_settings(playbook: Path) -> dict[str, str]:
@@ -240,13 +241,20 @@ def _install_release(lab: Lab, release: Path) -> None:
     )
 
 
-def _run_sql_script_and_recompile(lab: Lab, script: Path) -> None:
-    """Run an SQL script as the schema owner, then recompile and check the schema's objects.
+def _run_sql_script_and_recompile(lab: Lab, script: Path, *, is_rollback: bool = False) -> list[str]:
+    """Run an SQL script as the schema owner, then recompile and check the schema's objects. Return notes.
 
     Raise StepFailed if a statement or a compilation fails. Earlier statements are not undone.
     """
+    statements = read_change_script(script, lab.hospital.site)
+    if is_rollback:
+        statements = leave_out_old_triggers(statements, lab.hospital)
+    missing = lab.hospital.read_schema_load().missing_objects
     try:
-        with connect_as_schema_owner(lab) as connection, require_nothing_newly_invalid(connection, script.name):
-            run_sql_file_and_commit(connection, script)
+        with (
+            connect_as_schema_owner(lab) as connection,
+            require_nothing_newly_invalid(connection, script.name, missing),
+        ):
+            return run_statements_strictly(connection, statements)
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=script.name) from None

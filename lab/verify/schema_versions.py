@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence, Set
+from collections.abc import Iterator, Sequence, Set
 from dataclasses import dataclass
 
-from lab.core.text import SEMICOLON, _
+from lab.core.text import COLON, SEMICOLON, _
 from lab.replica.site.export_reader import PASSED_OVER, ExportedStatement, format_notes
+from lab.replica.site.export_runner import REPLICAS_LIMITS
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut, SchemaLoad, list_titles
+from lab.verify.change_sql import read_change_script
 from lab.verify.decision import COLUMN_TOO_NARROW_ERRORS, ChangeVerificationReport
-from lab.verify.foreign_keys import UNINDEXED_KEY
-from lab.verify.hidden_effects import Names, find_hidden_effects, read_names
+from lab.verify.foreign_keys import ForeignKey
+from lab.verify.hidden_effects import Names, find_altered_incomplete_tables, find_hidden_effects, read_names
+from lab.verify.repairs import list_repairs
 
 MAX_ERRORS_SHOWN = 10
-REPLICAS_LIMITS = ("ORA-01917", "ORA-01919", "ORA-03001")  # no such user or role; a clause that the stand-in lacks
 
 
 @dataclass(frozen=True)
@@ -25,13 +27,13 @@ class LoadedSchema:
     statements: Sequence[ExportedStatement]
     load: SchemaLoad
     names: Names
-    unindexed_keys: Set[str]
+    foreign_keys: Set[ForeignKey]
 
 
-def read_loaded_schema(database: HospitalDatabase, unindexed_keys: Set[str] = frozenset()) -> LoadedSchema:
+def read_loaded_schema(database: HospitalDatabase, foreign_keys: Set[ForeignKey] = frozenset()) -> LoadedSchema:
     """Read how the schema was loaded. Raises StepFailed."""
     return LoadedSchema(
-        database.site.schema_statements, database.read_schema_load(), read_names(database), unindexed_keys
+        database.site.schema_statements, database.read_schema_load(), read_names(database), foreign_keys
     )
 
 
@@ -39,15 +41,24 @@ def refuse_if_change_needs_left_out(report: ChangeVerificationReport, database: 
     """Note what the replica's schema lacks, and refuse a change that needs it. Raises StepFailed."""
     load = database.read_schema_load()
     _note_gaps(report, load)
-    scripts = {path.name: path.read_text(encoding="utf-8", errors="replace") for path in report.change.script_paths}
-    problems = database.site.find_unmet_needs(load.left_out, scripts)
+    repairs = list_repairs(report.change, database)
+    left_out = [item for item in load.left_out if item not in repairs]
+    scripts = report.change.read_scripts(database.site)
+    if back := report.change.back_sql:  # the old version of a repaired program may need what is left out
+        repaired = {(item.kind, item.name) for item in repairs}
+        statements = read_change_script(back, database.site)
+        scripts[back] = "\n;".join(statement.sql for statement in statements if statement.subject not in repaired)
+    problems = []
+    for path, text in scripts.items():
+        problems += database.site.find_unmet_needs(left_out, {path.name: text})
+    problems += find_altered_incomplete_tables(scripts.values(), set(), left_out)
     report.refused = next(iter(problems), "")
 
 
 def refuse_what_does_not_load(report: ChangeVerificationReport, old: LoadedSchema, new: LoadedSchema) -> None:
     """Refuse a site's new version if the engine rejected a statement, or left an object invalid, only there."""
     _note_gaps(report, new.load)
-    report.objections += map(UNINDEXED_KEY.format, sorted(new.unindexed_keys - old.unindexed_keys))
+    report.compare_foreign_keys(old.foreign_keys, new.foreign_keys)
     old_sql = {statement.sql for statement in old.statements}
     added = [statement for statement in new.statements if statement.sql not in old_sql]
     never_run = [(item, PASSED_OVER.format(item.reason_not_to_run)) for item in added if item.reason_not_to_run]
@@ -64,10 +75,23 @@ def refuse_what_does_not_load(report: ChangeVerificationReport, old: LoadedSchem
             failures.append(item)
     failures.sort(key=lambda item: not item.error.startswith(COLUMN_TOO_NARROW_ERRORS))
     problems: list[str] = [_("the new version fails at {}").format(item.describe()) for item in failures]
+    problems += _find_new_ambiguities(old.statements, new.statements)
+    if not problems:  # a new ALTER that failed is left out itself
+        problems += find_altered_incomplete_tables((item.sql for item in added), set(), new.load.left_out)
     problems += find_hidden_effects(old.names - new.names, new.load.left_out, new.statements)
     if len(problems) > MAX_ERRORS_SHOWN:
         problems[MAX_ERRORS_SHOWN:] = [_("and {} more").format(len(problems) - MAX_ERRORS_SHOWN)]
     report.refused = SEMICOLON.join(problems)
+
+
+def _find_new_ambiguities(old: Sequence[ExportedStatement], new: Sequence[ExportedStatement]) -> Iterator[str]:
+    """Count them, because a new migration may repeat the text of an old statement."""
+    known = Counter(item.sql for item in old if item.ambiguity)
+    for item in new:
+        if item.ambiguity:
+            known[item.sql] -= 1
+            if known[item.sql] < 0:
+                yield COLON.join((item.place, item.ambiguity))
 
 
 def _note_gaps(report: ChangeVerificationReport, load: SchemaLoad) -> None:

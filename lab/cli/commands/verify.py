@@ -12,7 +12,7 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
-from lab.cli.output import wrap_prose
+from lab.cli.output import repeat_first_line_if_scrolled_away, wrap_prose
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
 from lab.core.installation import require_checkout
@@ -209,8 +209,10 @@ class Verifier:
         figures = json.dumps(report.as_dict(), indent=1)
         page = write_decision_html(report, site.title)
         write_atomically(page.with_suffix(".json"), figures + "\n")
-        last = local(_("{}  for the change board: {}").format(report.decision, page))
-        click.echo(figures if self.options.json else wrap_prose("\n".join([*format_report_for_terminal(report), last])))
+        lines = list(format_report_for_terminal(report))
+        lines += repeat_first_line_if_scrolled_away(lines)
+        lines.append(local(_("{}  for the change board: {}").format(report.decision, page)))
+        click.echo(figures if self.options.json else wrap_prose("\n".join(lines)))
         return (
             0 if report.decision == GO else 1 if report.decision == NO_GO else 2 if report.refused else self.undecided
         )

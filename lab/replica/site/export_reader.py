@@ -1,4 +1,4 @@
-"""Reading the SQL scripts in a site's `schema/`, as the usual tools export them. All other SQL is read strictly."""
+"""Reading the SQL scripts in a site's `schema/` and in a change, as the usual tools write them."""
 
 from __future__ import annotations
 
@@ -7,13 +7,26 @@ import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from functools import cached_property, lru_cache
+from functools import cache, cached_property, lru_cache
 from itertools import pairwise
 from pathlib import Path
 
+from lab.core.errors import BadInput
+from lab.core.privacy import mask_secrets
 from lab.core.text import COMMA, _
 from lab.replica.site.operation import read_text_file
-from lab.services.dbclient.script import COMMAND, COMMENT_OR_STRING, STORED_CODE, split_statements
+from lab.services.dbclient.script import (
+    ACTION,
+    BETWEEN,
+    COMMAND,
+    COMMENT_OR_STRING,
+    NAME,
+    STORED_CODE,
+    normalize_name,
+    remove_comments,
+    remove_comments_and_strings,
+    split_statements,
+)
 
 FLAGS = re.IGNORECASE | re.DOTALL
 SCRIPT_SUFFIX = re.compile(
@@ -22,7 +35,6 @@ SCRIPT_SUFFIX = re.compile(
 BACKUP_SUFFIX = re.compile(r"\.(bak|old|orig|off|disabled|tmp|undo|rollback|\d+)|.*~.*", FLAGS)
 MAX_UNKNOWN_FILE_BYTES = 50_000_000  # a larger one is data, and is not read to find that out
 MAX_DAMAGED_SHARE = 0.05
-NAME = r'(?:"[^"]+"|[\w$#]+)'
 # The start of a statement, up to the object that it creates or changes.
 HEAD = re.compile(
     r"(?:(?:CREATE|ALTER|DROP|TRUNCATE|COMMENT\s+ON)\s+"
@@ -46,7 +58,7 @@ CALL = re.compile(r"@+|START\s", FLAGS)
 ON_COMMIT = re.compile(r"\bON\s+COMMIT\s+\w+\s+ROWS\b", FLAGS)
 ONLY_USING_INDEX = re.compile(r"\s*USING\s+INDEX\b(?!.*\b(DISABLE|NOVALIDATE|DEFERRABLE|DEFERRED)\b)", FLAGS)
 PRIVATE_VALUES = re.compile(r"\bIDENTIFIED\s+BY\b|\bIMPDP_STATS\b|\bDBMS_STATS\.SET_COLUMN_STATS\b", FLAGS)
-CURRENT_SCHEMA = re.compile(rf"ALTER\s+SESSION\s+SET\s+CURRENT_SCHEMA\s*=\s*(?P<owner>{NAME})$", FLAGS)
+CURRENT_SCHEMA = re.compile(rf"ALTER\s+SESSION\s+SET\s+CURRENT_SCHEMA\s*=\s*(?P<owner>{NAME})\s*$", FLAGS)
 QUALIFIED_NAME = re.compile(rf"{COMMENT_OR_STRING}|(?P<owner>{NAME})(?:\s*\.\s*(?P<name>{NAME}))?", FLAGS)
 # PL/SQL cannot contain DDL, so DDL after a semicolon shows that a `/` line is missing.
 DDL_AFTER_PROGRAM = re.compile(
@@ -68,7 +80,7 @@ NEVER_RUN = {
     ),
     _("all statements run as `owner`"): re.compile(r"CONN(ECT)?\b", FLAGS),
     _("a link would lead out of the replica"): re.compile(
-        rf"(CREATE|ALTER|DROP)\s+((SHARED|PUBLIC)\s+)*DATABASE\s+LINK\s+{NAME}", FLAGS
+        rf"(CREATE|ALTER|DROP)\s+((SHARED|PUBLIC)\s+)*DATABASE\s+LINK\b\s*{NAME}", FLAGS
     ),
     _("Oracle's own index of a LOB, or an object in the recycle bin"): re.compile(
         rf'(\w+\s+){{2,5}}({NAME}\.)?"(SYS_IL\w+\$\$|BIN\$[^"]+==\$\d+)"', FLAGS
@@ -94,17 +106,29 @@ ACCENTED_LETTERS = re.compile(
 )
 TYPE_OID = re.compile(r"^\s*OID\s+'[0-9A-F]{32}'", FLAGS)
 PLACEHOLDER = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>\$\{{[\w.:-]+}})", FLAGS)
+# What follows a statement: its terminator, comments, and perhaps a `/`, on which SQL*Plus runs it again.
+TAIL = re.compile(rf"(?:; END;)?\s*(?P<end>;+|/(?!\*))?{BETWEEN.pattern}(?P<slash>/)?", FLAGS)
+CHANGES_ROWS = re.compile(r"(INSERT|UPDATE|DELETE|MERGE|BEGIN|DECLARE|CALL)\b", FLAGS)
+# The database may never see these statements as a whole, so it cannot report that their semicolon is missing.
+GRANT_OR_COMPILE = re.compile(r"(GRANT|REVOKE)\b.*?\b(TO|FROM)\b|ALTER\s+\w+\s+\S+\s+COMPILE\b", FLAGS)
+NEXT_STATEMENT = re.compile(rf"[\n;]\s*{ACTION}(?!\s+(DATAFILE|TEMPFILE|TO|BACKUP)\b)", FLAGS)
+EARLY_EXIT = _("SQL*Plus stops at the EXIT after this statement. Remove the EXIT, or all that follows it")
+RUNS_TWICE = _("the `/` after this statement makes SQL*Plus run it twice, and other tools once. Remove that `/`")
+SCHEMA_NOTE = _("note: schema/{}: {}: {}")
 PASSED_OVER = _("passed over ({})")
 NAMES_IN_NOTE = 5
 
 
 @dataclass(frozen=True)
 class ExportedStatement:
-    """One statement of a script in `schema/`.
+    """One statement of a script in `schema/` or in a change.
 
     Attributes:
         is_foreign: Whether it works in another account than the owner.
         guessed_encoding: The encoding in which its text was read, if that may be wrong.
+        ambiguity: Why SQL*Plus and other tools would run it differently, or "".
+        exits: Whether an EXIT follows it, which also ends the calling scripts.
+        must_run: Whether it is sent to the database even if it is not part of a schema.
     """
 
     path: Path
@@ -112,12 +136,26 @@ class ExportedStatement:
     line: int = 0
     is_foreign: bool = False
     guessed_encoding: str = ""
+    ambiguity: str = ""
+    exits: bool = False
+    must_run: bool = False
 
     @property
     def place(self) -> str:
-        """The file below the site's folder, and the line if it is known."""
-        file = "schema/" + str(self.path).rpartition("/schema/")[2]
+        """The file, from `schema/` on if it lies there, and the line if it is known."""
+        _site, is_in_schema, name = f"/{self.path}".rpartition("/schema/")
+        file = f"schema/{name}" if is_in_schema else self.path.name
         return f"{file}:{self.line}" if self.line else file
+
+    @property
+    def place_and_start(self) -> str:
+        """The place and the first words, without passwords, for an error message."""
+        return f"{self.place}: {' '.join(mask_secrets(self.sql).split())[:60]}"
+
+    @cached_property
+    def code(self) -> str:
+        """The statement without its comments."""
+        return remove_comments(self.sql) if "--" in self.sql or "/*" in self.sql else self.sql
 
     @cached_property
     def verb(self) -> str:
@@ -187,20 +225,17 @@ class ExportedStatement:
     @property
     def owner(self) -> str:
         """The account in whose schema the statement works, or "" if it names none."""
-        head = HEAD.match(self.sql) or CURRENT_SCHEMA.match(self.sql)
+        head = HEAD.match(self.sql) or CURRENT_SCHEMA.match(self.code)
         return normalize_name(head["owner"]) if head and head["owner"] else ""
 
     @property
     def reason_not_to_run(self) -> str:
         """Why the statement is never sent to the database, or "" if it is sent."""
+        if self.must_run:
+            return ""
         if self.is_foreign and self.kind == "SYNONYM":
             return _("not part of a schema")
-        return next((reason for reason, pattern in NEVER_RUN.items() if pattern.match(self.sql)), "")
-
-
-def normalize_name(name: str) -> str:
-    """Return an SQL identifier as the data dictionary stores it."""
-    return name.strip('"') if name.startswith('"') else name.upper()
+        return next((reason for reason, pattern in NEVER_RUN.items() if pattern.match(self.code)), "")
 
 
 def read_export(path: Path, character_set: str) -> list[ExportedStatement]:
@@ -236,6 +271,18 @@ def _guess_encoding(path: Path) -> str:
     return "GBK" if is_chinese else "Windows-1252"  # a name may have a character that GB2312 lacks
 
 
+def _has_utf8_and_gbk(text: str) -> bool:
+    """Tell whether one line is clearly UTF-8 and another GBK. Read as GBK, such a file often gives no error."""
+    has_utf8 = has_gbk = False
+    for line in remove_comments(text).split("\n"):
+        is_common_gbk = _can_decode(line.encode(errors="surrogateescape"), "gb2312")
+        if UNDECODED_BYTE.search(line):
+            has_gbk |= is_common_gbk and not THREE_BYTE_CHARACTER.search(line)
+        else:
+            has_utf8 |= not is_common_gbk and len(THREE_BYTE_CHARACTER.findall(line)) > 1
+    return has_utf8 and has_gbk
+
+
 def _can_decode(content: bytes, encoding: str) -> bool:
     with suppress(UnicodeDecodeError):
         return bool(content.decode(encoding))
@@ -246,15 +293,37 @@ def _can_decode(content: bytes, encoding: str) -> bool:
 def _read_statements(path: Path, text: str) -> list[ExportedStatement]:
     statements = []
     line = 1
-    previous = end = 0
+    previous = 0
+    tail = TAIL.match(text)
     for sql in _split_export(text):
         written = sql.removeprefix("BEGIN ").removesuffix("; END;")  # an EXEC has been rewritten
-        if (begin := text.find(written, end)) >= 0:
+        if tail and (begin := text.find(written, tail.end())) >= 0:
             line += text.count("\n", previous, begin)
             previous = begin
-            end = begin + len(written)
-        statements += [ExportedStatement(path, part, line) for part in _adapt_statement(sql)]
+            tail = TAIL.match(text, begin + len(written))
+        ambiguity = _describe_ambiguity(sql, tail) if tail else ""
+        statements += [ExportedStatement(path, part, line, ambiguity=ambiguity) for part in _adapt_statement(sql)]
+        if tail and tail["after_exit"] is not None:
+            statements[-1] = replace(statements[-1], exits=True)
     return statements
+
+
+def _describe_ambiguity(sql: str, tail: re.Match[str]) -> str:
+    is_exec = sql not in tail.string[max(0, tail.start() - len(sql)) : tail.end()]  # it has been rewritten
+    needs_no_end = is_exec or CALL.match(sql)
+    if (tail["slash"] and CHANGES_ROWS.match(sql)) or (needs_no_end and "/" in (tail["end"], tail["slash"])):
+        return RUNS_TWICE
+    is_last = tail.end() == len(tail.string)
+    if STORED_CODE.match(sql) and not (tail["end"] or is_last or is_exec):
+        return _("SQL*Plus reads the next statement as a part of this program. End the program with a `/` line")
+    if any(split_statements(tail["after_exit"] or "")):
+        return EARLY_EXIT
+    if STORED_CODE.match(sql):
+        return ""
+    for pattern in (*NEVER_RUN.values(), GRANT_OR_COMPILE):
+        if (head := pattern.match(sql)) and NEXT_STATEMENT.search(remove_comments_and_strings(sql[head.end() :])):
+            return _("this statement runs into the next one. End it with a semicolon and a new line")
+    return ""
 
 
 def _adapt_statement(sql: str) -> list[str]:
@@ -276,13 +345,18 @@ def choose_encoding(path: Path, character_set: str) -> tuple[str, bool]:
     if text.startswith(UTF16_MARKS):
         return "UTF-16", False
     if UNDECODED_BYTE.search(text):  # tools write their headings in the PC's encoding, also above statements in UTF-8
-        text = "".join(_split_export(text))
+        text = "\n".join(_split_export(text))
     if text.isascii():
         return "UTF-8", False
     content = path.read_bytes()
     may_be_gbk = character_set == "ZHS16GBK" and _can_decode(content, "gb18030")
     if UNDECODED_BYTE.search(text):
-        return ("GBK", False) if may_be_gbk else (_guess_encoding(path), True)
+        encoding = "GBK" if may_be_gbk else _guess_encoding(path)
+        if _has_utf8_and_gbk(text) or (encoding, character_set) == ("Windows-1252", "ZHS16GBK"):
+            raise BadInput(
+                _("{} is neither all UTF-8 nor all GBK").format(path.name), todo=_("Save it as UTF-8 with a BOM")
+            )
+        return encoding, not may_be_gbk
     if content.startswith(codecs.BOM_UTF8):
         return "UTF-8", False
     if THREE_BYTE_CHARACTER.search(text):
@@ -307,20 +381,31 @@ def _split_at_missing_slashes(sql: str) -> Iterable[str]:
     return (part for begin, end in pairwise([0, *ends, len(sql)]) for part in split_statements(sql[begin:end]))
 
 
-def remap_owner(statements: Sequence[ExportedStatement], exported: str, owner: str) -> list[ExportedStatement]:
-    """Replace the account `exported` with `owner` before the scripts' own objects, but not in strings and comments."""
-    objects = {normalize_name(head["name"]) for statement in statements if (head := HEAD.match(statement.sql))}
+def remap_owner(
+    statements: Sequence[ExportedStatement], exported: str, owner: str, schema: Iterable[ExportedStatement] = ()
+) -> list[ExportedStatement]:
+    """Replace the account `exported` with `owner` before objects, but not in strings and comments.
+
+    Where an alias or a package has the account's name, only the objects of `statements` and `schema` count.
+    """
+    objects = {normalize_name(head["name"]) for item in (*statements, *schema) if (head := HEAD.match(item.sql))}
+
+    @cache
+    def is_ambiguous(sql: str) -> bool:
+        return exported in objects or exported in (normalize_name(token[0]) for token in QUALIFIED_NAME.finditer(sql))
 
     def remap_name(token: re.Match[str]) -> str:
-        is_object = token["name"] and normalize_name(token["name"]) in objects  # and not a column after an alias
-        return f"{owner}.{token['name']}" if is_object and normalize_name(token["owner"]) == exported else token[0]
+        if not token["name"] or normalize_name(token["owner"]) != exported:
+            return token[0]
+        is_object = normalize_name(token["name"]) in objects or not is_ambiguous(token.string)
+        return f"{owner}.{token['name']}" if is_object else token[0]
 
-    def remap_sql(sql: str) -> str:
-        if CURRENT_SCHEMA.match(sql):
+    def remap_sql(statement: ExportedStatement) -> str:
+        if CURRENT_SCHEMA.match(statement.code):
             return f"ALTER SESSION SET CURRENT_SCHEMA = {owner}"
-        return QUALIFIED_NAME.sub(remap_name, sql)
+        return QUALIFIED_NAME.sub(remap_name, statement.sql)
 
-    return [replace(statement, sql=remap_sql(statement.sql)) for statement in statements]
+    return [replace(statement, sql=remap_sql(statement)) for statement in statements]
 
 
 def find_owner_in_code(
@@ -350,7 +435,7 @@ def _list_qualified_names(sql: str) -> Iterator[tuple[str, str]]:
             yield from _list_qualified_names(token[0].replace("'", " "))
 
 
-def format_notes(notes: Iterable[tuple[ExportedStatement, str]]) -> Iterator[str]:
+def format_notes(notes: Iterable[tuple[ExportedStatement, str]], template: str = SCHEMA_NOTE) -> Iterator[str]:
     """Yield one line for each file and remark, with the first statements that the remark is about."""
     groups: dict[tuple[str, str], list[str]] = {}
     for statement, remark in notes:
@@ -358,4 +443,4 @@ def format_notes(notes: Iterable[tuple[ExportedStatement, str]]) -> Iterator[str
     for (file, remark), titles in groups.items():
         shown = [*dict.fromkeys(titles)][:NAMES_IN_NOTE]
         more = [_("{} in all").format(len(titles))] if len(titles) > len(shown) else []
-        yield _("note: schema/{}: {}: {}").format(file, remark, COMMA.join([*shown, *more]))
+        yield template.format(file, remark, COMMA.join([*shown, *more]))

@@ -1,26 +1,49 @@
-"""Splitting an SQL script into statements, as SQL*Plus does."""
+"""Splitting an SQL script into statements, as SQL*Plus does, and finding its names, strings and comments."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
 
+NAME = r'(?:"[^"]+"|[\w$#]+)'
 STORED_CODE = re.compile(
     r"(CREATE\s+(OR\s+REPLACE\s+)?((NON)?EDITIONABLE\s+)?(FUNCTION|PROCEDURE|TRIGGER|PACKAGE|TYPE)|DECLARE|BEGIN)\b",
     re.IGNORECASE,
 )
+ACTION = r"(?:@|(?:CREATE|ALTER|DROP|TRUNCATE|RENAME|INSERT|UPDATE|DELETE|MERGE|BEGIN|DECLARE|CALL|EXEC|EXECUTE)\b)"
 # Between statements: blanks, a byte order mark, comments, and the commands that only concern SQL*Plus's own screen.
 BETWEEN = re.compile(
-    r"([\s\ufeff]+|--[^\n]*|/\*.*?\*/|(REM(ARK)?|PRO(MPT)?|SPO(OL)?|SHOW?|WHENEVER|COL(UMN)?|CLEAR|PAUSE"
-    r"|SET(?!\s+(TRANSACTION|ROLE|CONSTRAINTS?)\b))\b[^\n]*|(EXIT|QUIT)\b.*)*",
+    r"([\s\ufeff]+|--[^\n]*|/\*.*?\*/|(REM(ARK)?|PRO(MPT)?|PAUSE)\b[^\n]*"
+    r"|(SPO(OL)?|SHOW?|WHENEVER|COL(UMN)?|CLEAR|SET(?!\s+(TRANSACTION|ROLE|CONSTRAINTS?)\b))\b"
+    rf"(?!((?!--)[^\n])*;[ \t]*{ACTION})[^\n]*"  # a statement on the same line must not vanish with the command
+    r"|(EXIT|QUIT)\b[^\n;]*(?P<after_exit>.*))*",
     re.IGNORECASE | re.DOTALL,
 )
 EXECUTE = re.compile(r"EXEC(?:UTE)?[ \t]+([^\n]*?)[ \t\r;]*$", re.IGNORECASE | re.MULTILINE)
 # SQL*Plus's commands that matter, and that no database takes. Each is yielded as a statement, so that it is refused.
 COMMAND = re.compile(r"(@|(START|CONN(ECT)?|(UN)?DEF(INE)?|ACC(EPT)?|VAR(IABLE)?|HOST)\b)[^\n]*", re.IGNORECASE)
 SLASH = re.compile(r"^[ \t]*/[ \t\r]*$", re.MULTILINE)
-COMMENT_OR_STRING = r"--[^\n]*|/\*.*?\*/|\bn?q'(?:\[.*?]|\{.*?}|\(.*?\)|<.*?>|(?P<quote>\S).*?(?P=quote))'|'[^']*'"
-TOKEN = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;|{SLASH.pattern})', re.DOTALL | re.MULTILINE | re.IGNORECASE)
+# The lab's one pattern for these. Put it first among the alternatives of a search, which then passes over them.
+COMMENT_OR_STRING = (
+    r"(?is:(?P<comment>--[^\n]*|/\*.*?\*/)|\bn?q'(?:\[.*?]|\{.*?}|\(.*?\)|<.*?>|(?P<quote>\S).*?(?P=quote))'|'[^']*')"
+)
+REMARK = re.compile(rf'{COMMENT_OR_STRING}|(?P<name>"[^"]*")')
+TOKEN = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;|{SLASH.pattern})', re.MULTILINE)
+
+
+def normalize_name(name: str) -> str:
+    """Return an SQL identifier as the data dictionary stores it."""
+    return name.strip('"') if name.startswith('"') else name.upper()
+
+
+def remove_comments(sql: str) -> str:
+    """Replace each comment with a blank."""
+    return REMARK.sub(lambda token: " " if token["comment"] else token[0], sql)
+
+
+def remove_comments_and_strings(sql: str) -> str:
+    """Replace each comment and each string with a blank. Quoted names stay."""
+    return REMARK.sub(lambda token: token["name"] or " ", sql)
 
 
 def split_statements(text: str) -> Iterator[str]:

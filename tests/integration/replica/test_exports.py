@@ -14,13 +14,16 @@ import pytest
 
 from lab.core.errors import BadInput, StepFailed
 from lab.replica.site.database import SiteDatabase
+from lab.replica.site.export_runner import run_statements_strictly
 from lab.replica.site.left_out import list_titles
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import LEDGER, ClientOperation
 from lab.replica.site.scaffold import create_site_folder_from_example
-from lab.replica.statements import run_sql_file_and_commit
+from lab.results.checkers.data.operations import check_operations_wrote
+from lab.results.verdict import Outcome
 from lab.services.dbclient.script import split_statements
 from lab.verify.change import PlannedProductionChange
+from lab.verify.change_sql import read_change_script
 from lab.verify.deployment import apply_change_to_replica
 from lab.verify.schema_versions import read_loaded_schema, refuse_if_change_needs_left_out, refuse_what_does_not_load
 from standin.tests.wire.server_thread import ServerThread
@@ -199,7 +202,7 @@ def test_the_usual_tools_exports_load_but_fail_as_a_change(make_site: MakeSite) 
     assert count(database, "user_tab_comments WHERE comments = '诊室'") == 1
     (change := database.site.folder / "change.sql").write_text("DROP TABLE missing;")
     with database.connect() as connection, pytest.raises(StepFailed, match="ORA-00942"):
-        run_sql_file_and_commit(connection, change)
+        run_statements_strictly(connection, read_change_script(change, database.site))
 
 
 @pytest.mark.thorough
@@ -245,14 +248,18 @@ def test_what_is_left_out_is_an_error_only_for_sql_that_needs_it(make_site: Make
     try_operation(database, "INSERT INTO orders VALUES (1); INSERT INTO bills VALUES (1)", "audited", "OF_PATIENT")
     with pytest.raises(BadInput, match="needs TABLE SCANS"):
         try_operation(database, "DELETE FROM scans", "SCANS")
-    assert "AUDITED" in database.site.find_unmet_needs(database.read_schema_load().left_out, {"application/": None})[0]
+    left_out = database.read_schema_load().left_out
+    (problem,) = database.site.find_unmet_needs(left_out, {"application/": None})
+    assert "TRIGGER AUDITED" in problem and "PROCEDURE PURGE_ALL" in problem
+    accepting = replace(database.site, accept_missing=["AUDITED", "OF_PATIENT", "T", "PURGE_ALL"])
+    assert not accepting.find_unmet_needs(left_out, {"application/": None})
 
 
 def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSite, tmp_path: Path) -> None:
     database = make_site({"export.sql": TABLE + INCOMPLETE})
     database.ensure_schema(recreate_outdated=False)
     script = tmp_path / "change.sql"
-    report = Mock(change=Mock(script_paths=[script]))
+    report = Mock(change=PlannedProductionChange(sql=script))
     for sql, name in {
         "DROP INDEX by_id": "BY_ID",
         "CREATE TABLE scans (n DATE)": "SCANS",
@@ -428,3 +435,22 @@ def test_an_operation_that_changes_no_row_is_found_although_others_write_its_tab
         "idle-update": False,
     }
     assert count(database, "t WHERE m = 3") == 1
+    assert not any(row.get("used_up") for row in effects)
+
+
+def test_an_operation_whose_work_is_used_up_is_unknown(make_site: MakeSite) -> None:
+    database = make_site({"a.sql": TABLE + "CREATE PROCEDURE settle IS BEGIN UPDATE t SET m = 0; END;"})
+    database.ensure_schema(recreate_outdated=False)
+    operation = ClientOperation("settle", 1, {}, (("BEGIN settle; END;", ()),))
+    database = replace(database, site=replace(database.site, operations=(operation,)))
+    record = f"INSERT INTO {LEDGER} (op_key, kind, answer) VALUES (:1, 'settle', '{{}}')"
+    with database.connect() as connection, connection.cursor() as cursor:
+        for outcome in (Outcome.PASS, Outcome.UNKNOWN):
+            before = database.snapshot(connection)
+            cursor.callproc("settle")
+            cursor.executemany(record, [[f"{outcome}-{number}"] for number in range(20)])
+            connection.commit()
+            rows = database.final_rows(before, database.snapshot(connection))
+            finding = check_operations_wrote(Mock(final_rows=rows.get))
+            assert finding.verdict is outcome
+    assert "`lab reset`" in finding.details[0]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path
@@ -20,8 +21,9 @@ from lab.results.run_data import load_run_data
 from lab.results.verdict import Finding, Outcome
 from lab.verify import measurement, sides, verification
 from lab.verify.decision import APPLYING, ROLLING_BACK
-from lab.verify.leftovers import ReplicaSnapshot
+from lab.verify.leftovers import DbObjectOrSettingId, ReplicaSnapshot
 from tests.unit.results.checkers.recorded import unpack
+from tests.unit.verify.test_foreign_keys import BARE
 from tests.unit.verify.test_latency import stored
 
 pytestmark = pytest.mark.thorough
@@ -46,18 +48,19 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
     hospital = MagicMock(site=read_site(None))
+    hospital.read_schema_load.return_value.left_out = []
     monkeypatch.setattr(sides, "Lab", lambda settings: MagicMock(settings=settings, hospital=hospital))
     monkeypatch.setattr(verification, "connect", MagicMock())
     monkeypatch.setattr(measurement, "is_machine_busy", lambda lab_name: False)
     monkeypatch.setattr(verification, "snapshot_replica", lambda *others: ReplicaSnapshot({}, {}))
     monkeypatch.setattr(verification, "read_schema", lambda lab: {})
     monkeypatch.setattr("lab.results.run_data.RunData.cpu_pressure", 0.3)
-    monkeypatch.setattr(verification, "query_unindexed_foreign_keys", lambda lab: set())
+    monkeypatch.setattr(verification, "query_foreign_keys", lambda lab: set())
     (tmp_path / "it.sql").write_text("COMMIT;")
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: {sql: it.sql}}")
     without_fault = stored(tmp_path / "served", 0.03)
 
-    def run_command(choose: Callable[[str, Scenario], RunResult]) -> tuple[int, str]:
+    def run_command(choose: Callable[[str, Scenario], RunResult], *, fallbacks: bool = False) -> tuple[int, str]:
         def run(lab: object, scenario: Any, *others: object) -> RunResult:
             chosen = choose(scenario.runs.name.replace("again", "before"), scenario)
             if scenario.trigger != measurement.WITHOUT_FAULT or chosen.verdict.finding_of_checker("completed"):
@@ -65,7 +68,8 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
             return replace(without_fault, verdict=replace(without_fault.verdict, findings=chosen.verdict.findings))
 
         monkeypatch.setattr(sides, "run_and_store_rehearsal", run)
-        return main(["verify", str(tmp_path / "change.yml"), "--trigger", "power-loss"]), capfd.readouterr().out
+        options = ["--trigger", "power-loss"] + ([] if fallbacks else ["--rehearse", "3.1-one-node"])
+        return main(["verify", str(tmp_path / "change.yml"), *options]), capfd.readouterr().out
 
     return run_command
 
@@ -110,7 +114,49 @@ def test_data_that_are_lost_while_the_replica_is_changed_are_a_no_go(verify, tmp
     green, lost = store_run(tmp_path / "green"), Finding("lost-operations", Outcome.FAIL, "13 lost")
     red = replace(green, verdict=replace(green.verdict, verdict=Outcome.FAIL, findings=(lost,)))
     answer = verify(lambda side, scenario: red if scenario.trigger == step else green)[1]
-    assert answer.startswith(f"NO-GO  lost-operations: 13 lost [{step}]"), answer
+    assert answer.startswith(f"NO-GO  13 lost (lost-operations) [{step}]"), answer
+
+
+def test_without_a_way_back_all_is_rehearsed_and_the_control_is_a_new_replica(
+    verify, tmp_path: Path, monkeypatch
+) -> None:
+    (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
+    run = store_run(tmp_path / "green")
+    events = []
+    build = sides.LocallyBuiltReplica.build
+
+    def note_build(replica: sides.LocallyBuiltReplica) -> None:
+        events.append("build")
+        build(replica)
+
+    def note_run(side: str, scenario: Scenario) -> RunResult:
+        events.append(f"{scenario.runs.name}: {scenario.trigger}")
+        return run
+
+    monkeypatch.setattr(sides.LocallyBuiltReplica, "build", note_build)
+    monkeypatch.setattr(verification, "query_foreign_keys", MagicMock(side_effect=[set(), {BARE}] * 2))
+    monkeypatch.setattr(verification, "apply_change_to_replica", MagicMock())
+    status, answer = verify(note_run, fallbacks=True)
+    assert status == 0 and re.match("GO  the change has no way back; .*EMPLOYEES_GRADE_FK", answer), answer
+    assert events[:4] == ["build", "after: power-loss", "after: power-loss", "build"]
+    assert events[-3:] == ["after: power-loss", "build", "again: serving without a fault"]
+    assert ROLLING_BACK not in answer
+
+
+def test_data_that_go_without_a_way_back_are_named(verify, tmp_path: Path, monkeypatch) -> None:
+    (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
+    after = {DbObjectOrSettingId("TABLE", "DRUGS"): "", DbObjectOrSettingId("ROWS", "DRUGS"): "5 a"}
+    before = after | {DbObjectOrSettingId("COLUMN", "DRUGS.FORM"): "", DbObjectOrSettingId("ROWS", "DRUGS"): "9 b"}
+    snapshots = [ReplicaSnapshot({}, before), ReplicaSnapshot({}, after)]
+    monkeypatch.setattr(verification, "read_schema", lambda lab: before)
+    monkeypatch.setattr(verification, "snapshot_replica", MagicMock(side_effect=snapshots))
+    run = store_run(tmp_path / "green")
+    assert "rows of DRUGS, COLUMN DRUGS.FORM" in verify(lambda side, scenario: run)[1].splitlines()[0]
+
+
+def test_a_harm_comes_before_the_checkers_name_and_without_its_statistics() -> None:
+    finding = Finding("copy-contents", Outcome.FAIL, "3 comparisons", details=("invoices: 9 rows differ",))
+    assert measurement.describe_harm(finding) == "invoices: 9 rows differ (copy-contents)"
 
 
 def test_the_answer_names_a_difference_of_the_standin(verify, tmp_path: Path) -> None:
