@@ -189,5 +189,6 @@ FAULTS = (
         inject=f"[ -e {COPIES}/copies.json ] || systemctl start {NIGHT}; {AGED} age {COPIES}",  # a new replica has none
         heal=f"[ ! -e {COPIES}/copies.moment ] || {AGED} restore {COPIES}",
         shows=f"{AGED} aged {COPIES}",
+        timeout_s=900,  # for that first copy
     ),
 )

@@ -37,11 +37,20 @@ class ShellFault(Fault):
         cluster: True if the fault can be detected and healed from either database node.
         restore: For a fault in memory that a real server would keep on disk: a script that runs after `inject`,
             and prints the command that causes the fault again. That command runs at each boot, until the repair.
+        timeout_s: The seconds that each script may take.
         **fields: Further arguments for the base class `Fault`.
     """
 
     def __init__(
-        self, *, inject: str, heal: str, shows: str, cluster: bool = False, restore: str = "", **fields: Any
+        self,
+        *,
+        inject: str,
+        heal: str,
+        shows: str,
+        cluster: bool = False,
+        restore: str = "",
+        timeout_s: float = TIMEOUT_S,
+        **fields: Any,
     ) -> None:
         if restore:
             unit = f"local-{zlib.crc32(fields['name'].encode()):08x}"  # does not reveal the fault
@@ -50,6 +59,7 @@ class ShellFault(Fault):
             fields["survives_reboot"] = True
         super().__init__(**fields)
         self._inject, self._heal, self._shows, self._cluster = inject, heal, shows, cluster
+        self._timeout_s = timeout_s
 
     def inject(self, lab: LabAccessForFaults, host: str) -> None:
         """Run the shell script that causes the fault, unless the fault has already been injected.
@@ -134,7 +144,7 @@ class ShellFault(Fault):
         vips, scan = " ".join(lab.topology.node_vips.values()), " ".join(lab.topology.scan_addresses)
         variables = f"node={host} address={address} vips='{vips}' scan='{scan}' pair={pair} service_address={service}"
         text = f"export {variables}; {script}"
-        result = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=TIMEOUT_S, check=False)
+        result = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=self._timeout_s, check=False)
         if error_text and result.status:
             output = result.stderr.strip() or result.stdout.strip() or _("exit status {}").format(result.status)
             raise StepFailed(_("{} {} on {}").format(self.name, error_text, server), where=output.splitlines()[-1])
