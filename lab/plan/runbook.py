@@ -26,7 +26,7 @@ from lab.plan.commands import (
 from lab.plan.letterhead import read_letterhead
 from lab.plan.limits import Limits
 from lab.plan.oracle_notes import HEADING, NOT_RUN, read_oracle_notes
-from lab.plan.paper.sheet import markdown_to_pdf
+from lab.plan.paper.runbook_pdf import markdown_to_pdf
 from lab.plan.procedure import Procedure, display_path
 from lab.plan.production import EXAMPLE, describe_replica_shape
 from lab.plan.runbook_step import RunbookStep, format_code_block
@@ -77,7 +77,7 @@ class Runbook:
         return "\n\n".join(parts) + "\n"
 
     def render_pdf(self, measured_times: str = "") -> bytes:
-        """Return the sheet for the server room. It has the replica's times only if they are given here."""
+        """Return the PDF for the server room. It has the replica's times only if they are given here."""
         text = self.render_markdown(measured_times)
         return markdown_to_pdf(text if measured_times else text.rpartition("\n## ")[0], self.language)
 

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 import io
-import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from itertools import pairwise
 from xml.sax.saxutils import escape
 
 from reportlab import platypus
@@ -33,6 +31,8 @@ class PdfBuilder:
         wide: Whether the pages are in landscape format.
         footer: The text that follows the title at the bottom of every page.
         margin: The page margin in mm.
+        footer_size: The font size of the header and the footer, in points.
+        table_size: The font size in tables, in points.
     """
 
     title: str
@@ -41,6 +41,8 @@ class PdfBuilder:
     header: str = ""
     footer: str = ""
     margin: float = 13
+    footer_size: float = 8
+    table_size: float = 8.5
     _story: list[Flowable] = field(default_factory=list)
 
     def add_paragraph(self, text: str, size: float = 9, **style: object) -> None:
@@ -48,11 +50,9 @@ class PdfBuilder:
         style = {"spaceBefore": size / 3, "spaceAfter": 1, "keepWithNext": 9 < size < 11, **style}
         self._story.append(self._build_paragraph(text, size, **style))
 
-    def command(self, text: str) -> None:
-        """Add a command line. Only its Chinese words get another font, and it breaks only at spaces."""
-        style = ParagraphStyle("", fontName="Courier", fontSize=8, leading=9, leftIndent=18, firstLineIndent=-12)
-        markup = re.sub(r"[^ -~]+", rf'<font name="{register_chinese_pdf_font()}">\g<0></font>', escape(text))
-        self._story.append(Paragraph(markup, style))
+    def add_flowables(self, flowables: Sequence[Flowable]) -> None:
+        """Add elements that draw themselves."""
+        self._story.extend(flowables)
 
     def add_table(
         self,
@@ -112,7 +112,7 @@ class PdfBuilder:
         title = local(self.title, self.language)
 
         def decorate(canvas: Canvas, _: object) -> None:
-            canvas.setFont(register_chinese_pdf_font(), 8)
+            canvas.setFont(register_chinese_pdf_font(), self.footer_size)
             canvas.drawCentredString(size[0] / 2, size[1] - 12 * mm, self.header)
             canvas.drawCentredString(size[0] / 2, 9 * mm, f"{title}    {self.footer}    {canvas.getPageNumber()}")
 
@@ -132,7 +132,9 @@ class PdfBuilder:
     def _build_table_cell(self, text: str, blank_height_mm: float) -> list[Flowable]:
         lines = local(text, self.language).split("\n")
         return (
-            [self._build_paragraph(line, 8.5) for line in lines] if text else [platypus.Spacer(1, blank_height_mm * mm)]
+            [self._build_paragraph(line, self.table_size) for line in lines]
+            if text
+            else [platypus.Spacer(1, blank_height_mm * mm)]
         )
 
     def _build_paragraph(self, text: str, size: float, **overrides: object) -> Paragraph:
@@ -147,30 +149,3 @@ class PdfBuilder:
         style = ParagraphStyle("", fontName=font, fontSize=size, leading=size * 1.25)
         vars(style).update(overrides, wordWrap="CJK" if chinese else None, rightIndent=2 * chinese)
         return Paragraph(escape(content).replace("\n", "<br/>"), style)
-
-
-def markdown_to_pdf(text: str, language: Language) -> bytes:
-    """Render a runbook's Markdown as a PDF. Blocks must be separated by empty lines."""
-    sheet = PdfBuilder(text.partition("\n")[0].lstrip("# "), language, margin=10)
-    for block, following in pairwise([*text.strip().split("\n\n"), ""]):
-        lines, marks = block.splitlines(), block.partition(" ")[0]
-        if block.startswith("```"):
-            for line in lines[1:-1]:
-                sheet.command(line)
-        elif block.startswith("**"):  # a warning, which must stand out in black and white too
-            sheet.add_paragraph(block.strip("*"), 8.5, backColor="black", textColor="white", keepWithNext=True)
-        elif marks == "|":
-            sheet.add_table([line.strip("|").split("|") for line in lines if not line.startswith("|-")])
-        else:
-            content = block.lstrip("# ").replace("`", "").replace("\\_", "_").replace("\\*", "*")
-            size = {"#": 16, "##": 10.9, "###": 9}.get(marks, 8.5)  # a runbook must fit on one sheet
-            sheet.add_paragraph(
-                content,
-                size,
-                leading=size * 1.15,
-                spaceBefore=4 if marks.startswith("#") else 2,
-                backColor=GREY if marks == "###" else None,
-                # A page must not begin with a command whose condition is on the page before.
-                keepWithNext=marks.startswith("##") or following.startswith(("```", "**")),
-            )
-    return sheet.render_pdf()

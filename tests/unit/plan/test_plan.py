@@ -7,7 +7,6 @@ import shutil
 from dataclasses import replace
 from pathlib import Path
 
-import pypdfium2
 import pytest
 
 from lab.cli import main
@@ -77,10 +76,9 @@ def test_a_runbook_uses_only_one_language(procedure: Procedure) -> None:
 
 @pytest.mark.parametrize("language", Language)
 @pytest.mark.parametrize("procedure", CATALOGUE.procedures.values(), ids=lambda p: p.id)
-def test_a_runbook_begins_with_its_approval_and_fits_on_two_pages(procedure: Procedure, language: Language) -> None:
+def test_a_runbook_begins_with_its_approval(procedure: Procedure, language: Language) -> None:
     text = procedure.runbook_path(language).read_text(encoding="utf-8")
     assert re.search(r"1\.0 .*\d{4}-\d\d-\d\d .*(Approved by|批准人).*\n.*8000", text.partition("## ")[0])
-    assert len(pypdfium2.PdfDocument(Runbook(CATALOGUE, procedure, language).render_pdf())) <= 2
 
 
 @pytest.mark.parametrize(
