@@ -15,7 +15,7 @@ from pathlib import Path
 from lab.core.digest import short_hash
 from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import selected_site_folder
-from lab.core.text import Text, _
+from lab.core.text import NEWLINE, Text, _
 from lab.core.yamlfile import load_yaml_unvalidated, read_and_validate_yaml, validate_as_type
 from lab.plan.clause import STANDBY_SECTION, Clause, Instruction, ManualCommand
 from lab.plan.departures import DeparturesFile, read_departures
@@ -243,11 +243,12 @@ def _read_procedure(path: Path, clauses: dict[str, Clause], site_plan: Path | No
         raise BadInput(
             _("`checks` or `proofs` names {!r}, which is not a clause of this procedure").format(name), where=str(path)
         )
+    first = file.first if isinstance(file.first, list) else [file.first]
     return Procedure(
         id=file.id,
         order=file.order,
         title=file.title.text,
-        first=file.first.text if file.first else EMPTY_TEXT,
+        first=(NEWLINE + NEWLINE).join(paragraph.text for paragraph in first if paragraph),
         occasion=file.occasion.text if file.occasion else EMPTY_TEXT,
         back_out=file.back_out.text if file.back_out else EMPTY_TEXT,
         clauses=procedure_clauses,

@@ -166,7 +166,9 @@ class ProcedureFile(StrictYamlModel):
     order: StrictInt = Field(description="Its place in the plan.")
     title: BilingualTextEntry
     occasion: BilingualTextEntry | None = Field(None, description="When it is used, if no failure triggers it.")
-    first: BilingualTextEntry | None = Field(None, description="What to do before the first step.")
+    first: BilingualTextEntry | list[BilingualTextEntry] | None = Field(
+        None, description="What to do before the first step: one paragraph, or a list of them."
+    )
     back_out: BilingualTextEntry | None = Field(None, description="What to do if the procedure fails.")
     limits: LimitValues | None = None
     checks: dict[str, tuple[str, ...]] = Field({}, description="For each clause, the checkers that verify it.")

@@ -20,7 +20,7 @@ RUN_PLAYBOOK_NOTE = _(
 )
 TARGET_NOTES = {
     "servers": _(
-        "The commands are for the servers of `{inventory}`. Type one line at a time: ssh and curl would read the rest "
+        "The commands are for the servers of `{inventory}`. Type each command alone: ssh and curl would read the rest "
         "of a pasted block as their input. "
         "To practise: `lab plan runbook PROCEDURE --on replica`."
     ),

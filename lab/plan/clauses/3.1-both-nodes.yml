@@ -18,8 +18,10 @@ clauses:
           en: The fault began more than {failover_s} seconds ago, and neither server commits, even at its own console.
           zh: 故障已超过 {failover_s} 秒，且两台服务器即使在本机控制台上也都不能提交事务。
         otherwise:
-          en: wait that long. If one commits, use 3.1-one-node. If both do, repair the network or the service, and use 3.3.1-desktop if that takes long.
-          zh: 等满这段时间。一台能提交，改用 3.1-one-node；两台都能提交，修复网络或服务，耗时较长则执行 3.3.1-desktop。
+          en: >-
+            wait that long. If one commits, restart the hanging application now: go to point (2) of "Service first" in 3.1-one-node. If both do,
+            repair the network or the service, restart an application that still hangs, and use 3.3.1-desktop if that takes long.
+          zh: 等满这段时间。一台能提交，立即重启卡住的应用：转到 3.1-one-node 中“先恢复业务”的第（2）点；两台都能提交，修复网络或服务，重启仍然卡住的应用，耗时较长则执行 3.3.1-desktop。
       - check:
           en: The alert logs and sessions show no full archive area and no blocking lock. A restart does not cure these.
           zh: 告警日志和会话中没有归档空间已满或锁阻塞的迹象；这些不能靠重启解决。

@@ -213,6 +213,11 @@ clauses:
         otherwise:
           en: go back to step E.
           zh: 回到步骤E。
+      - by_hand:
+          en: >-
+            Suspend the nightly copy, and let a running export finish: a move to the other node stops the database. RAC does not need this.
+          zh: 停用夜间同步，并等正在进行的导出结束：切换到另一节点会使数据库停止。RAC 无需此项。
+        page: servers
       - note:
           en: The next commands move the service to the repaired node, as a proof. Lift the ban with `--clear` even if the move fails.
           zh: 下面的命令把业务切换到修复的节点一次，作为验证。即使迁移失败，也要用 `--clear` 解除禁止约束。
@@ -229,3 +234,9 @@ clauses:
         added: true
       - {at: ["dbservers[0]"], run: crm_mon -1}
       - {planned_stop: end, page: pacemaker}
+      - by_hand:
+          en: >-
+            If a fallback system has unmerged work, leave the nightly copy to 3.2.1-Q or 3.3.1-H. If not, resume the nightly copy, and make one
+            now if a night was missed.
+          zh: 应急系统还有未并库的业务时，夜间同步留到 3.2.1-Q 或 3.3.1-H 再恢复。否则现在恢复夜间同步；若错过了一晚，立即补做一次。
+        page: servers

@@ -48,6 +48,12 @@ clauses:
       - by_hand:
           en: See that both servers are off, and cannot start when the power returns.
           zh: 确认两台服务器都已断电，且来电后不会自行启动。
+      - by_hand:
+          en: >-
+            Suspend the nightly copy (the 01:00 job) on every running server that starts a part of it, so that a reboot does not resume it.
+            A broken export must not replace the good copy.
+          zh: 在发起夜间同步（01:00 定时任务）且仍在运行的每台服务器上将其停用，并确保重启后不会恢复，以免残缺的导出覆盖完好的副本。
+        page: servers
   - id: dr-failover-C
     kind: step
     who: database-administrator
@@ -139,7 +145,7 @@ clauses:
     hand:
       - by_hand:
           en: >-
-            Back up the new primary, and make it the source of backups and of the nightly copy. Resume that copy; if a fallback system was used,
-            only by 3.2.1-Q or 3.3.1-H. Start the pair only by dr-reinstate.
-          zh: 备份新主库，并把日常备份和夜间同步改为以它为源。恢复夜间同步；若用过应急系统，只能按 3.2.1-Q 或 3.3.1-H 恢复。双机只能按 dr-reinstate 开机。
+            Back up the new primary, and make it the source of backups and of the nightly copy. Resume the nightly copy; if a fallback system
+            was used, only by 3.2.1-Q or 3.3.1-H, after its work is merged. Start the pair only by dr-reinstate.
+          zh: 备份新主库，并把日常备份和夜间同步改为以它为源。恢复夜间同步；若用过应急系统，只能在其业务并库之后按 3.2.1-Q 或 3.3.1-H 恢复。双机只能按 dr-reinstate 开机。
         page: servers

@@ -28,6 +28,12 @@ clauses:
         otherwise:
           en: do not switch over; the primary goes on serving. Correct the problem, and repeat step A.
           zh: 不要切换，主库继续提供服务。排除问题后重做步骤A。
+      - by_hand:
+          en: >-
+            Suspend the nightly copy (the 01:00 job) on every running server that starts a part of it, so that a reboot does not resume it.
+            Let a running export finish: a broken one must not replace the good copy.
+          zh: 在发起夜间同步（01:00 定时任务）且仍在运行的每台服务器上将其停用，并确保重启后不会恢复。等正在进行的导出结束，以免残缺的导出覆盖完好的副本。
+        page: servers
       - planned_stop: begin
       - {at: ["standby[0]"], run: lab-standby switchover --to dr --no-follow, only: to-dr}
       - {at: [standby_appservers], run: /opt/his/programs restart, only: to-dr}
@@ -67,4 +73,10 @@ clauses:
       - by_hand:
           en: Make the new primary the source of backups and of the nightly copy.
           zh: 把日常备份和夜间同步改为以新主库为源。
+        page: servers
+      - by_hand:
+          en: >-
+            If a fallback system has unmerged work, leave the nightly copy to 3.2.1-Q or 3.3.1-H. If not, resume the nightly copy, and make one
+            now if a night was missed.
+          zh: 应急系统还有未并库的业务时，夜间同步留到 3.2.1-Q 或 3.3.1-H 再恢复。否则现在恢复夜间同步；若错过了一晚，立即补做一次。
         page: servers

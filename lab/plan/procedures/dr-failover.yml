@@ -13,7 +13,8 @@ back_out:
   en: >-
     Read the standby's role before you repeat a step that was interrupted. Switch the pair on again only if step C has not begun.
     After that, the way back is dr-reinstate and dr-switchover. If the standby does not open, use 3.2.1 or 3.3.1.
-  zh: 步骤中断后，先查看备库的角色，再重新执行。只有步骤C尚未开始，才可重新开启双机；之后只能经 dr-reinstate 和 dr-switchover 回切。备库无法打开时，执行 3.2.1 或 3.3.1。
+    If the pair serves again without a failover, resume the nightly copy once any fallback work is merged.
+  zh: 步骤中断后，先查看备库的角色，再重新执行。只有步骤C尚未开始，才可重新开启双机；之后只能经 dr-reinstate 和 dr-switchover 回切。备库无法打开时，执行 3.2.1 或 3.3.1。未做切换而双机恢复服务的，待应急业务全部并库后恢复夜间同步。
 limits:
   rto_s: 300
   rpo_s: 60

@@ -17,7 +17,8 @@ back_out:
     Read the roles of both databases before you repeat a step. If one is the primary, start that site's application, and send the
     clients there. If neither is, Data Guard needs its manual's troubleshooting; on the replica, do steps B to E towards the old
     primary's site. Never force a database open, and do not fail over to finish a switchover.
-  zh: 重新执行任何步骤之前，先查看两个数据库的角色。哪边是主库，就启动该站点的应用，并让客户端连到那里。两边都不是时，Data Guard 须按手册排查；演练环境中则朝原主库所在站点执行步骤 B 至 E。严禁强行打开数据库，也不要用故障切换来完成计划切换。
+    When a primary serves again, resume the nightly copy from it, once any fallback work is merged.
+  zh: 重新执行任何步骤之前，先查看两个数据库的角色。哪边是主库，就启动该站点的应用，并让客户端连到那里。两边都不是时，Data Guard 须按手册排查；演练环境中则朝原主库所在站点执行步骤 B 至 E。严禁强行打开数据库，也不要用故障切换来完成计划切换。主库恢复服务且应急业务全部并库后，以它为源恢复夜间同步。
 checks:
   dr-switchover-A: [steps-in-order, lost-operations]
   dr-switchover-B: [steps-in-order, lost-operations, one-primary, copy-contents]

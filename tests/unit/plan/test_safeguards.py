@@ -74,6 +74,22 @@ def test_a_sites_own_commands_inherit_the_guarantees_and_the_warning(tmp_path: P
     assert re.search(r"(?s)### 3.2.1-G.*must guarantee.*DANGER.*Sure. Otherwise: .*wipe", page)
 
 
+@pytest.mark.parametrize("name", ["3.1-one-node", "3.1-both-nodes", "3.1.1-array", "dr-failover", "dr-switchover"])
+def test_a_procedure_that_stops_the_database_suspends_and_resumes_the_nightly_copy(name: str) -> None:
+    steps = Runbook(PLAN, PLAN.procedure(name)).render_markdown().partition("\n## Check")[0]
+    stop = "--ban|ForceOff|stop pacemaker|sbin/fail-over|sbin/switch-over"
+    assert re.search(f"(?s)Suspend the nightly copy.*({stop}).*[Rr]esume the nightly copy", steps)
+
+
+def test_a_hanging_application_is_restarted_before_the_backup() -> None:
+    before_backup = Runbook(PLAN, PLAN.procedure("3.1-one-node")).render_markdown().partition("\n### ")[0]
+    assert re.search(r"(?s)Service first.*step C.*\(2\).*restart.*step G.*3.1-both-I", before_backup)
+    assert before_backup.count("3.1-both-nodes") == before_backup.count("neither commits, use 3.1-both-nodes")
+    assert "test-commit" in print_step(EXAMPLE, "3.1-one-C")
+    assert "systemctl restart" in print_step(EXAMPLE, "3.1-one-G")
+    assert '(2) of "Service first"' in print_step(EXAMPLE, "3.1-both-A")
+
+
 def test_every_check_names_its_otherwise() -> None:
     for clause in PLAN.clauses.values():
         for check in clause.checks:
