@@ -133,6 +133,7 @@ def test_the_measurement_goes_on_when_its_terminal_hangs_up(command, main) -> No
 
 @thorough
 def test_a_run_that_could_not_be_written_is_no_pass(command, main) -> None:
+    command.environment["PYTHONDONTWRITEBYTECODE"] = "1"  # the limit would cut .pyc files, and break later imports
     command.start(main.dsn, *TABLE, "--rto=60", "--for=30m")
     size = (command.path / "history.jsonl").stat().st_size + 5000
     resource.prlimit(command.process.pid, resource.RLIMIT_FSIZE, (size, size))
