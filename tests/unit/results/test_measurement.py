@@ -94,6 +94,7 @@ OUTAGES: dict[str, tuple] = {
     "a late start": ([(1, 2, 20), (1, 24, 60, "B"), (2, 24, 60, "B")], None, "pass", 4),
     "the new site is not stable": ([(1, 0, 10), (2, 19, 21, "B"), (2, 30, 60, "B")], None, "fail", 20),
     "a short return": ([(1, 0, 10), (1, 19, 22), (1, 31, 60)], None, "fail", 21),
+    "a short return, and then none": ([(1, 0, 47), (1, 51, 53)], None, "fail", None),
     "two outages": ([(1, 0, 10), (1, 19, 30), (1, 39, 60)], None, "pass", 9),
     "only just back": ([(1, 0, 50), (1, 58, 60)], None, "unknown", 8),
     "a pause just after an outage": ([(1, 0, 10), (1, 20, 22), (1, 32, 60)], (22, 32), "unknown", 10),
@@ -212,6 +213,17 @@ def test_a_pause_beside_a_loss_may_hide_a_larger_one() -> None:
     parts = served(1, 0, 10), served(1, 30, 32), served(1, 36, 60, "B")
     run_data = make_run(*parts, lost=lambda record: 30 < record.time < 33, pause=(10, 30), limits={"rpo_s": 5})
     assert compute_run_verdict(run_data).verdict == "unknown"
+
+
+@pytest.mark.parametrize(
+    ("pause", "rpo_s", "verdict"),
+    [((20, 30), 5, "unknown"), ((20, 30), 15, "pass"), ((25, 35), 5, "pass"), ((17.3, 18), 2.5, "unknown")],
+    ids=["after it", "within the limit", "apart from it", "a short one before it"],
+)
+def test_a_pause_counts_for_a_loss_that_it_touches(pause: tuple, rpo_s: float, verdict: str) -> None:
+    parts = served(1, 0, 20), served(1, 36, 60, "B")
+    run_data = make_run(*parts, lost=lambda record: 18 < record.time < 21, pause=pause, limits={"rpo_s": rpo_s})
+    assert compute_run_verdict(run_data).verdict == verdict
 
 
 def test_an_error_after_the_end_starts_no_outage() -> None:
