@@ -19,7 +19,7 @@ import oracledb
 from filelock import FileLock, Timeout
 
 from lab.core.errors import BadInput, LabBusy
-from lab.core.ownership import make_folder, without_links
+from lab.core.ownership import make_folder, read_file, without_links
 from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.core.wait import deliberate_sleep
 from lab.measure import statements
@@ -214,7 +214,7 @@ class Watch:
             threads.append(self._start(partial(probe.keep_logging_on, recorder, partners, reader, self._start)))
         self._start(partial(keep_reading_clients, recorder, reader, self.stop))
         for url in self._urls:
-            self._start(partial(url.keep_getting, recorder, self.stop))
+            threads.append(self._start(partial(url.keep_getting, recorder, self.stop)))
         try:
             yield recorder
         finally:
@@ -260,6 +260,8 @@ class Watch:
     def _is_over(self, recorder: Recorder, now: float) -> bool:
         changes = [client.recovered for client in recorder.clients]
         changes += [client.answered for client in recorder.clients if client.answered and not client.is_served(now)]
+        # A page that keeps its client waiting may be slow or dead. Only the request's result shows which.
+        changes += [url.client.answered for url in self._urls if 0 < url.client.answered < now - STALL_S]
         stable = max(changes) + STABLE_S + STALL_S  # a logon that only waited may have ended a little later
         return now >= max(self._end_wanted, min(stable, self._end_wanted + 2 * STABLE_S))
 
@@ -286,7 +288,7 @@ class Watch:
 @contextmanager
 def lock_unfinished_run(path: Path) -> Iterator[MeasurementMetadata]:
     """Lock a measurement, and yield its run.json. Raises LabError if it still runs, is sealed, or was changed."""
-    run = parse_metadata(parse_json_object((path / "run.json").read_bytes()), str(path / "run.json"))
+    run = parse_metadata(parse_json_object(read_file(path / "run.json")), str(path / "run.json"))
     if not isinstance(run, MeasurementMetadata) or run.state != RUNNING:
         raise BadInput(
             _("Not an unfinished measurement"), where=str(path), todo=_("`lab report --list` lists the runs")

@@ -19,6 +19,7 @@ from lab.core.text import _
 from lab.results.history import LedgerRecord
 from lab.results.metadata import MEASURE, RunMetadata
 from lab.results.outages import Outage, intersect_outages, join_outages
+from lab.results.primaries import PrimaryPeriod, list_primary_periods
 from lab.results.run_data import Row, RunData
 
 SESSION, LOGON, GET = "session", "logon", "get"
@@ -26,7 +27,7 @@ KINDS = {SESSION: _("open session"), LOGON: _("new logon"), GET: "GET"}
 PERIODS_S = {SESSION: 0.1, LOGON: 1.0, GET: 0.2}
 ALIVE, END, CLIENTS, DROPPED = "(alive)", "(end)", "(clients)", "(dropped)"  # records that are no attempts
 MARK, PAUSE = "note", "not_measured"  # kinds in the timeline
-PRIMARY = "primary"  # in final.json
+PRIMARY = "primary"  # in final.json, and in the verdict's summary
 STALL_S = 1.0
 STABLE_S = 5.0  # a shorter time of service does not end an outage
 SLOW_LOGON_FACTOR = 3  # a silent address costs the whole connect time-out, or much less if a router reports it
@@ -58,7 +59,7 @@ def is_url(target: str) -> bool:
 
 def overdue_after_s(kind: str, timeout_s: float) -> float:
     """Return the time between two answers that is an outage even without an error."""
-    return PERIODS_S[kind] + (timeout_s if kind == LOGON else STALL_S)
+    return PERIODS_S[kind] + (STALL_S if kind == SESSION else timeout_s)
 
 
 class Measurement:
@@ -171,15 +172,29 @@ class Measurement:
         yield Outage(target, kind, start, end, ended=False), has_failed or was_never_served
 
     def _find_gaps(self, target: str, kind: str) -> Iterator[Outage]:
-        """Yield the waits with an error, and the hangs. A steadily slow service is no gap, unless it exceeds --rto."""
+        """Yield the waits with an error, and the hangs. A slow service is no gap, unless it exceeds --rto."""
         usual = self._find_usual_durations(target, kind)
         for wait, has_failed in self._list_waits(target, kind):
             usual_s = usual.get(wait.end if wait.ended else wait.start, 0.0)
-            limit_s = min(PERIODS_S[kind] + usual_s + max(usual_s, STALL_S), self.run.rto_s or inf)
+            limit_s = min(PERIODS_S[kind] + self._find_allowed_wait_s(wait, usual_s), self.run.rto_s or inf)
             if has_failed and wait.ended and STALL_S < usual_s < limit_s:
                 yield replace(wait, end=wait.end - usual_s)  # the service was back when it began this slow answer
             elif has_failed or self.measured_s(wait.start, wait.end) > max(limit_s, PERIODS_S[kind] + STALL_S):
                 yield wait
+
+    def _find_allowed_wait_s(self, wait: Outage, usual_s: float) -> float:
+        """Return how long a wait without an error may be, and still be no hang."""
+        steady_s = usual_s + max(usual_s, STALL_S)
+        if wait.kind != GET:
+            return steady_s
+        if wait.ended:
+            return self.run.timeout_s
+        records = self.records[wait.target, GET]
+        if not records or records[-1].error:
+            return steady_s
+        # The last request has no result. That is no outage if another took as long and succeeded.
+        slowest_s = min(max(map(self._duration_s, records)), self.run.timeout_s)
+        return max(steady_s, slowest_s)
 
     def _find_logon_gaps(self, target: str, session_gaps: list[Outage]) -> Iterator[Outage]:
         """Yield the gaps of new logons. They are a second apart, so one may begin with the open sessions' gap."""
@@ -303,6 +318,11 @@ class Measurement:
         """Sort the databases: first the one that served last, and of two, the one that began to serve later."""
         last = {key: (self.list_served_periods(key) or [(0.0, 0.0)])[-1] for key in self.databases}
         return sorted(last, key=lambda key: last[key][::-1], reverse=True)
+
+    @cached_property
+    def primary_periods(self) -> list[PrimaryPeriod]:
+        """The primaries in their order, with the final one if it was read."""
+        return list_primary_periods(self.attempts, self.primary.get("database") if self.primary else None)
 
     @cached_property
     def acknowledged(self) -> list[LedgerRecord]:

@@ -87,6 +87,7 @@ class Verdict:
         timing: The name of the cluster's timing profile.
         diagnosis: Sentences that say when a site's database and application came back, and why.
         summary: Sentences that say what `broke`, what users `noticed` and what was `lost`. Empty before version 2.1.
+            A run of `lab measure` has only `primary`, which says whether the primary moved.
     """
 
     procedure: str

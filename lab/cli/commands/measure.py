@@ -21,7 +21,7 @@ from lab.cli.bilingual import echo, option
 from lab.core.errors import BadInput, MachineNotReady
 from lab.core.privacy import mask_secrets
 from lab.core.terms import translate_status_word
-from lab.core.text import _, escaped, labelled, local
+from lab.core.text import SEMICOLON, _, escaped, labelled, local
 from lab.measure.lifecycle import Watch, finish, lock_unfinished_run
 from lab.measure.logon import Account
 from lab.measure.probes import DISCOVERY_S
@@ -193,7 +193,7 @@ def _finish_and_print(path: Path, account: Account, password_file: Path) -> int:
         _say(labelled(_("{} ({})").format(finding.checker, translate_status_word(finding.verdict)), finding.summary))
         for detail in (*finding.details[:MAX_DETAILS], *(["…"] if finding.details[MAX_DETAILS:] else [])):
             _say("  " + local(detail))
-    line = labelled(_("verdict"), translate_status_word(verdict.verdict))
+    line = labelled(_("verdict"), SEMICOLON.join((translate_status_word(verdict.verdict), *verdict.summary.values())))
     unchecked = ", ".join(finding.checker for finding in verdict.findings if finding.verdict is Outcome.NOT_CHECKED)
     _say(_("{} ({})").format(line, labelled(_("not checked"), unchecked)) if unchecked else line)
     _say(str(path / "report.html"))

@@ -8,16 +8,22 @@ from dataclasses import replace
 from itertools import chain, groupby
 from math import inf
 
-from lab.core.text import SEMICOLON, _, labelled
+from lab.core.text import SEMICOLON, Text, _, labelled
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.results.measurement import END, GET, KINDS, LOGON, MARK, SESSION, STABLE_S, Measurement
+from lab.results.measurement import END, GET, KINDS, LOGON, MARK, PRIMARY, SESSION, STABLE_S, Measurement
 from lab.results.metadata import MEASURE
 from lab.results.outages import Outage
+from lab.results.primaries import find_discarded_primary
 from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
 NO_TABLE = _("no rows were written, because --table was not given")
 INSTANCES_UNKNOWN = _("GV$INSTANCE was not read, so an instance that no logon reaches cannot be named")
+DOUBLE_WRITES = _("two databases took writes at once")
+LOSS_NOT_MEASURED = _(
+    "{}; the final primary has no row from a time in which {} served, so what that database lacked was not measured. "
+    "Measure again, and end while it is the primary"
+)
 NOTHING_TO_JUDGE = _("without --rto and --table there are figures, but no pass")
 
 
@@ -52,7 +58,24 @@ def judge_measurement(run_data: RunData) -> Verdict:
         figures,
         run.limits,
         diagnosis=notes,
+        summary={PRIMARY: _describe_primary_move(data)},
     )
+
+
+def _describe_primary_move(data: Measurement) -> str:
+    """Say whether the primary moved. By its figures alone, an abandoned switchover looks like a completed one."""
+    names = [period.database for period in data.primary_periods]
+    if not names:
+        return _("no primary was seen")
+    if any(data.find_double_writes()):
+        return DOUBLE_WRITES
+    first, *others = dict.fromkeys(names)
+    if others:
+        text = _("the primary moved from {} to {}").format(first, ", ".join(others))
+        return text if names[-1] == others[-1] else _("{}, and is {} again").format(text, names[-1])
+    if data.lost or any(outage.successor in data.databases for outage in data.outages):
+        return _("the primary may have moved, but its name was always {}").format(first)
+    return _("the primary did not move: only {} was seen").format(first)
 
 
 def _check_outages(data: Measurement) -> Finding:
@@ -163,7 +186,8 @@ def _check_loss(data: Measurement) -> Finding:
         return Finding("lost-rows", Outcome.UNKNOWN, _("no row was acknowledged"))
     doubts = [record for record in data.attempts if record.phase is ClientRequestState.INFO]
     span_s = round(data.lost_span_s, 1)
-    possible_s = round(data.longest_possible_loss_s, 1)
+    discarded = find_discarded_primary(data.primary_periods, data.kept)
+    possible_s = inf if discarded else round(data.longest_possible_loss_s, 1)
     span = (_("at least {:.1f} s") if possible_s > span_s else _("{:.1f} s")).format(span_s)
     summary = _("{} lacks {} of {} acknowledged rows; the loss spans {}; commits in doubt: {}").format(
         data.name(data.primary["target"]), len(data.lost), len(data.acknowledged), span, len(doubts)
@@ -174,23 +198,34 @@ def _check_loss(data: Measurement) -> Finding:
         )
         for record in doubts
     ]
-    figures = {"lost": len(data.lost), "lost_span_s": span_s, "in_doubt": len(doubts)}
+    lost = None if discarded and not data.lost else len(data.lost)
+    figures = {"lost": lost, "lost_span_s": span_s, "in_doubt": len(doubts)}
     if possible_s > span_s:
         figures["at_least"] = True
+    outcome, summary = _judge_loss(data, summary, span_s, possible_s, discarded)
+    return Finding("lost-rows", outcome, summary, figures, (*_describe_lost_rows(data), *details))
+
+
+def _judge_loss(
+    data: Measurement, summary: Text, span_s: float, possible_s: float, discarded: str | None
+) -> tuple[Outcome, Text]:
+    """Judge a loss of between `span_s` and `possible_s`, and add the reason to `summary`."""
     rpo_s = data.run.rpo_s
     outcome = Outcome.FAIL if data.lost and span_s >= rpo_s else Outcome.PASS  # the loss began before its first row
     if data.lost:
         summary = _("{}; the limit (--rpo) is {:g} s").format(summary, rpo_s)
-    if span_s < rpo_s <= possible_s:
+    if outcome is Outcome.PASS and possible_s > span_s and possible_s >= rpo_s:
         outcome = Outcome.UNKNOWN
-    if possible_s == inf:
+    if data.longest_possible_loss_s == inf:
         summary = _("{}; the first row is lost too, so the loss may have begun long before the start").format(summary)
+    elif discarded:
+        summary = LOSS_NOT_MEASURED.format(summary, discarded)
     elif outcome is Outcome.UNKNOWN:
         summary = _("{}, but a time in which no row was written may hide a larger loss").format(summary)
     if data.has_hole:
         outcome = Outcome.FAIL
         summary = _("{}; later rows of the same session are there, so no failover explains this").format(summary)
-    return Finding("lost-rows", outcome, summary, figures, (*_describe_lost_rows(data), *details))
+    return outcome, summary
 
 
 def _describe_lost_rows(data: Measurement) -> Iterator[str]:
@@ -210,7 +245,7 @@ def _check_double_writes(data: Measurement) -> Finding:
         _("{} and {}, from {} to {}").format(data.name(first), data.name(second), data.clock(start), data.clock(end))
         for first, second, start, end in data.find_double_writes()
     ):
-        return Finding("split-brain", Outcome.FAIL, _("two databases took writes at once"), details=details)
+        return Finding("split-brain", Outcome.FAIL, DOUBLE_WRITES, details=details)
     if not data.run.table or len(data.databases) < 2:
         return Finding("split-brain", Outcome.NOT_CHECKED, _("this needs --table, and the standby's connect string"))
     reached = {record.server for record in data.attempts if record.response or not record.error}

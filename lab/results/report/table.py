@@ -66,6 +66,7 @@ def _explain_figures(verdict: Verdict) -> list[str]:
     needs_words = {
         "noticed": figures.get("fallback_used") or figures.get("waited_for_repair"),
         "lost": figures.get("lost"),
+        "primary": True,
     }
     return [text for key, text in verdict.summary.items() if needs_words.get(key)]
 

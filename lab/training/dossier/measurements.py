@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from lab.core.terms import translate_status_word
-from lab.core.text import Say, _, labelled
+from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.results.measurement import TITLE, describe_scope
 from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.seal.signature import fingerprint, signing_key
@@ -60,7 +60,7 @@ def _build_form(run: StoredRun, signer: str, digest: str) -> Iterator[Block]:
         run.run.machine,
         LINES.join(run.run.as_measurement().describe_targets()),
         str(run.verdict.limits.get("rto_s", "-")),
-        translate_status_word(run.verdict.verdict),
+        SEMICOLON.join((translate_status_word(run.verdict.verdict), *run.verdict.summary.values())),
         signer,
         digest,
     )

@@ -6,6 +6,7 @@ import threading
 from collections.abc import Iterator
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from itertools import cycle
 
 import pytest
 
@@ -108,3 +109,27 @@ def test_a_slow_page_does_not_prolong_the_outage(command, main, urls) -> None:
     Application.site = "/main"
     deliberate_sleep(19)
     assert command.interrupt() == 0 and "slow answers" in command.output
+
+
+def test_a_return_to_the_untouched_primary_is_no_pass(command, main, other, relay) -> None:
+    command.start(relay.dsn, *TABLE, "--rto=60", "--rpo=5m")
+    for database in (other, main):
+        relay.port = database.port
+        command.wait_for_service()
+    assert command.interrupt() == 2 and "verdict: unknown; the primary may have moved" in command.output
+
+
+def test_the_verdicts_line_shows_an_abandoned_switchover(command, main, relay) -> None:
+    command.start(relay.dsn, "--rto=60")
+    relay.port = None
+    deliberate_sleep(1)
+    relay.port = main.port
+    command.wait_for_service()
+    assert command.interrupt() == 0 and "verdict: pass; the primary did not move" in command.output
+
+
+def test_a_page_with_some_slow_answers_has_no_outage(command, main, urls, monkeypatch) -> None:
+    seconds = cycle([0] * 9 + [2])
+    monkeypatch.setattr(Application, "seconds", property(lambda _self: next(seconds)))
+    assert command.measure(main.dsn, urls[0], "--rto=5", "--timeout=5", "--for=11").wait() == 0
+    assert "slow answers" in command.output and "GET: NOT SERVED for 1" not in command.output

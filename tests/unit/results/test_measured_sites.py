@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Any
 
 import pytest
@@ -11,6 +12,7 @@ from lab.cli import main
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import LedgerRecord
 from lab.results.measurement import DROPPED, GET, LOGON, SESSION
+from lab.results.report.page import write_report
 from lab.results.verdict import Finding
 
 from .test_measurement import FAIL, OK, make_run, served, store
@@ -114,12 +116,11 @@ def test_a_loss_may_have_begun_with_the_last_kept_row(rpo_s: int, verdict: str) 
 # The attempts after ten answers of 0.6 s, the verdict, the longest outage, and whether a slowdown is named.
 SLOWDOWNS: dict[str, tuple[Any, ...]] = {
     "after errors": ([-1] * 4 + [1.4] * 13 + [0.6], "pass", 4, True),
-    "after a hang": ([4] + [1.4] * 13 + [0.6], "pass", 4, True),
+    "after a hang": ([6] + [1.4] * 13 + [0.6], "pass", 6, True),
     "until the end": ([-1] * 4 + [3], "pass", 4, True),
     "before the outage": ([1.4] * 13 + [-1] * 4 + [1.4], "pass", 4, True),
     "uneven": ([0.8, 1.7] * 30, "pass", 0, True),
     "two hangs": ([9, 9, 0.6], "fail", 18, False),
-    "repeated hangs": ([4, 0.5] * 5, "fail", 22, False),
     "slower than the limit": ([16, 16, 16, 0.6], "fail", 48, False),
     "a hang at the end": ([1.4] * 30 + [99], "fail", None, True),
 }
@@ -135,3 +136,99 @@ def test_a_slowdown_is_named_and_only_a_hang_is_an_outage(kind: str, name: str) 
     else:
         outage = judge_outage(answers(1, [1], LOGON), answers(1, durations, SESSION))
     assert [outage.verdict, outage.figures["outage_s"], "slow answers" in str(outage.details)] == expected
+
+
+def test_repeated_hangs_of_a_session_are_one_outage() -> None:
+    outage = judge_outage(answers(1, [1], LOGON), answers(1, [0.6] * 10 + [4, 0.5] * 5, SESSION))
+    assert (outage.verdict, outage.figures["outage_s"]) == ("fail", 22)
+
+
+EVERY_TENTH = ([0.2] * 9 + [2]) * 20
+# A page's attempts, --timeout, the verdict, and the longest outage.
+SLOW_PAGES: dict[str, tuple[Any, ...]] = {
+    "every tenth": (EVERY_TENTH, 5, "pass", 0),
+    "the end cuts a slow answer": ([0.2] * 16 + EVERY_TENTH, 5, "pass", 0),
+    "every second": ([4.9, 0.5] * 5, 5, "pass", 0),
+    "a longer time-out": ([0.2, 9, 9, 0.2], 10, "pass", 0),
+    "beside an outage": (EVERY_TENTH[:50] + [-1] * 4 + EVERY_TENTH, 5, "pass", 4.2),
+    "over the limit": ([2, 0.2, 20, 0.2], 30, "fail", 20),
+    "a hang at the end": ([2] + [0.2] * 240 + [99], 30, "fail", None),
+}
+
+
+@pytest.mark.parametrize("name", SLOW_PAGES)
+def test_a_pages_answer_within_the_timeout_is_service(name: str) -> None:
+    durations, timeout_s, *expected = SLOW_PAGES[name]
+    outage = judge_outage(served(1, 0, 60), answers(2, durations), groups=GROUPS, timeout_s=timeout_s, **PAGES)
+    assert [outage.verdict, outage.figures["outage_s"]] == expected
+    assert "slow answers" in str(outage.details)
+
+
+@pytest.mark.parametrize(("error", "verdict"), [(None, "pass"), ("ReadTimeout", "fail")])
+def test_a_pages_answer_after_the_end_decides_its_last_wait(error: str | None, verdict: str) -> None:
+    last = LedgerRecord(62, FAIL if error else OK, "", GET, "", 1, "#2", {"sent": 57}, None, error)
+    page = answers(2, [4] + [0.5] * 106 + [99])
+    assert judge_outage(served(1, 0, 60), page, [last], groups=GROUPS, **PAGES).verdict == verdict
+
+
+def serve_in_turn(databases: str) -> list[Iterator[LedgerRecord]]:
+    """Let each database, named by one letter, serve for 8 s of its 10 s. The last one serves until the end."""
+    parts = []
+    for index, name in enumerate(databases):
+        end = 60 if index == len(databases) - 1 else index * 10 + 8
+        parts.append(served(1, index * 10, end, name))
+    return parts
+
+
+# The primaries, the period of the lost rows, --rpo, and the verdict.
+RETURNS: dict[str, tuple[Any, ...]] = {
+    "to the untouched primary": ("ABA", (9, 19), 300, "unknown"),
+    "over the limit anyway": ("ABA", (9, 19), 5, "fail"),
+    "from a copy with the same name": ("AAA", (9, 19), 300, "unknown"),
+    "after a flashback": ("ABA", (5, 19), 300, "unknown"),
+    "to a third site": ("ABC", (9, 19), 300, "unknown"),
+    "after a good switchover": ("ABABA", (29, 39), 300, "unknown"),
+    "after the end": ("AB", (9, 99), 300, "unknown"),
+    "from a copy, after the end": ("AA", (9, 99), 300, "unknown"),
+    "with the standby's rows": ("ABA", (5, 9), 300, "pass"),
+    "with the standby's first rows": ("ABA", (15, 19), 300, "pass"),
+    "with a new session during the lag": ("AABA", (5, 19), 300, "pass"),
+}
+
+
+@pytest.mark.parametrize("name", RETURNS)
+def test_the_loss_of_a_discarded_primary_is_unknown(name: str) -> None:
+    databases, (start, end), rpo_s, expected = RETURNS[name]
+    parts = serve_in_turn(databases)
+    run_data = make_run(*parts, lost=lambda record: start < record.time < end, limits={"rpo_s": rpo_s})
+    final = {**run_data.final["primary"][0], "database": "C" if "C" in databases else "A"}
+    verdict = compute_run_verdict(replace(run_data, final={"primary": (final,)}))
+    assert verdict.verdict == expected
+    assert ("was not measured" in verdict.findings[1].summary) == (expected != "pass")
+
+
+def test_the_loss_of_a_primary_that_took_no_row_is_unknown() -> None:
+    logons = (record for record in served(2, 12, 18, "B") if record.operation == LOGON)
+    verdict = compute_run_verdict(make_run(served(1, 0, 10), logons, served(1, 20, 60)))
+    assert (verdict.verdict, verdict.figures["lost"]) == ("unknown", None)
+
+
+@pytest.mark.parametrize(
+    ("periods", "text"),
+    [
+        ([(1, 0, 10), (1, 14, 60)], "the primary did not move: only A was seen"),
+        ([(1, 0, 10), (1, 14, 60, "A", "2")], "the primary did not move: only A was seen"),
+        ([(1, 0, 10), (1, 14, 60, "B")], "the primary moved from A to B"),
+        ([(1, 0, 10), (2, 14, 30, "B"), (1, 34, 60)], "the primary moved from A to B, and is A again"),
+        ([(1, 0, 10), (2, 14, 60)], "the primary may have moved"),
+        ([(1, 0, 60), (2, 30, 50, "B")], "two databases took writes at once"),
+        ([], "no primary was seen"),
+    ],
+)
+def test_the_verdict_says_whether_the_primary_moved(periods: list, text: str, tmp_path, monkeypatch, capsys) -> None:
+    for variable in ("LAB_RUNS", "LAB_STATE"):
+        monkeypatch.setenv(variable, str(tmp_path))
+    path = store(make_run(*(served(*period) for period in periods)), tmp_path)
+    main(["report", "--check", str(path)])
+    assert text in " ".join(capsys.readouterr().out.split())
+    assert text in write_report(path).read_text().partition("</header>")[0]
