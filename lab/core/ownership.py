@@ -1,4 +1,4 @@
-"""Results are private, and belong to the user who called sudo. Write them with these functions.
+"""Results are private, and belong to the user who called sudo. Read and write them with these functions.
 
 That user can put a link anywhere in `runs/` at any time. So root opens a path folder by folder, and keeps the last
 one open while it works there. Read access would not do: a confined browser opens only its user's own files.
@@ -55,6 +55,12 @@ def open_folder(folder: Path, *, create: bool = False) -> Iterator[Path]:
             raise
 
 
+def resolve_folder(folder: Path) -> Path:
+    """Return a folder's real path. Raises BadInput as `open_folder` does; `Path.resolve` would hide such a link."""
+    with open_folder(folder) as opened:
+        return opened.resolve()
+
+
 def make_folder(folder: Path) -> None:
     """Create a folder and its parents if they are missing. Raises BadInput for a link, as `open_folder` does."""
     with open_folder(folder, create=True):
@@ -83,7 +89,7 @@ def without_links(file: str | Path, flags: int, mode: int = 0o666) -> int:
 
 
 def read_file(path: Path) -> bytes:
-    """Read a file in order to copy it. Raises BadInput if root would follow a link."""
+    """Read a file of `runs/`, or of a run or dossier elsewhere. Raises BadInput if root would follow a link."""
     with open(path, "rb", opener=without_links) as file:
         return file.read()
 

@@ -18,6 +18,7 @@ import oracledb
 
 from lab.core.archives import read_text_of_files_and_archives
 from lab.core.errors import LabError
+from lab.core.ownership import read_file
 from lab.core.text import _
 from lab.core.topology import LAN
 from lab.rehearsal.context import RunContext
@@ -127,7 +128,8 @@ class ApplicationRecoveryRecorder:
             release = Path(application["release"])
             texts |= read_text_of_files_and_archives({release.name: release}, SEARCHED_SUFFIXES)
         logs = {
-            log.name: log.read_text("utf-8", "replace") for log in self._record.folder.path.glob("application/*.log")
+            log.name: read_file(log).decode(errors="replace")
+            for log in self._record.folder.path.glob("application/*.log")
         }
         names, settings = find_pool_names(logs) or find_pool_names(texts), dict.fromkeys(find_pool_settings(texts))
         pool = ConnectionPools(names=names, settings=list(settings))

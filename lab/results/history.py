@@ -20,7 +20,7 @@ from pathlib import Path
 from typing import Any, TextIO
 
 from lab.core.errors import RunDataIncomplete
-from lab.core.ownership import without_links
+from lab.core.ownership import read_file, without_links
 from lab.core.text import _
 
 END, CHAIN = "end", "chain"
@@ -148,7 +148,7 @@ class IncrementalLedgerReader:
 
         The list is empty if the file does not exist yet. Raises RunDataIncomplete if the file is damaged.
         """
-        with self._lock, suppress(FileNotFoundError), self.path.open("rb") as file:
+        with self._lock, suppress(FileNotFoundError), open(self.path, "rb", opener=without_links) as file:
             file.seek(self._read)
             text = file.read()
             complete = text[: text.rfind(b"\n") + 1]
@@ -191,7 +191,7 @@ def read_declared_record_count(path: Path) -> int | None:
 
 def _read_ledger_lines(path: Path) -> list[str]:
     try:
-        return _split_ledger_lines(path.read_bytes())
+        return _split_ledger_lines(read_file(path))
     except OSError as error:
         raise RunDataIncomplete(_("The run has no history"), where=str(error), todo=_("Rehearse again")) from None
 

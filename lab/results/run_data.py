@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, overload
 
 from lab.core.errors import RunDataIncomplete
+from lab.core.ownership import read_file
 from lab.core.text import _, restored
 from lab.plan.limits import Limits, limits_from_dict
 from lab.results.details import FaultDetail, StepDetail
@@ -214,7 +215,7 @@ def hash_run_data(directory: Path, run_json: Mapping[str, Any]) -> dict[str, str
     The digests reveal edits and mixed-up runs. They are not a signature: a forger can compute them again.
     """
     parts = {name: json.dumps(value, default=str).encode() for name, value in run_json.items() if name != "digests"}
-    parts |= {name: (directory / name).read_bytes() for name in FILES if (directory / name).exists()}
+    parts |= {name: read_file(directory / name) for name in FILES if (directory / name).exists()}
     return {name: hashlib.sha256(content).hexdigest()[:16] for name, content in parts.items()}
 
 
@@ -227,7 +228,7 @@ def _find_hash_mismatches(directory: Path, run: RunMetadata, run_json: Mapping[s
 
 def _read_json_file(path: Path) -> Any:
     try:
-        return json.loads(path.read_text(encoding="utf-8"))
+        return json.loads(read_file(path).decode())
     except FileNotFoundError:
         return None
     except (OSError, ValueError) as error:
@@ -252,7 +253,7 @@ def _read_node_samples(path: Path) -> tuple[NodeStateSample, ...]:
     """
     if not path.exists():
         return ()
-    lines = path.read_text(encoding="utf-8").splitlines()
+    lines = read_file(path).decode().splitlines()
     samples = []
     for number, line in enumerate(lines, 1):
         try:

@@ -20,7 +20,9 @@ from lab.core.ownership import (
     make_folder,
     open_folder,
     open_kept_folder,
+    read_file,
     replace_file,
+    resolve_folder,
     without_links,
 )
 from lab.core.settings import runs_root_folder
@@ -220,10 +222,9 @@ def find_run(name: str | None) -> Path:
     for path in candidates:
         if (path / "run.json").is_file():
             target = path.resolve()
-            if path.absolute().is_relative_to(root.absolute()) and not target.is_relative_to(root.resolve()):
-                with open_folder(path) as opened:  # root may not follow every link that leads out of runs/
-                    return opened.resolve()
-            return target
+            if target.is_relative_to(root.resolve()):  # such as `latest`, whichever user owns the run
+                return resolve_folder(root) / target.relative_to(root.resolve())
+            return resolve_folder(path)
     message = _("No stored run {!r}").format(name) if name else _("No stored run")
     raise BadInput(message, where=str(root), todo=_("Name a folder below runs/, or rehearse first"))
 
@@ -243,7 +244,7 @@ def read_verdict_ignoring_signature(path: Path) -> Verdict | None:
     Return None if the file does not exist. Raises RunDataIncomplete if the file is damaged.
     """
     try:
-        return verdict_from_dict(json.loads((path / "verdict.json").read_text(encoding="utf-8")))
+        return verdict_from_dict(json.loads(read_file(path / "verdict.json").decode()))
     except FileNotFoundError:
         return None
     except (ValueError, KeyError, TypeError, AttributeError) as error:
@@ -274,7 +275,7 @@ def read_stored_run(path: Path) -> StoredRun | None:
         return None
     sealed = verify_run_signature(path, quick=True)
     try:
-        values = dict(json.loads((path / "run.json").read_text(encoding="utf-8")))
+        values = dict(json.loads(read_file(path / "run.json").decode()))
         verdict = read_verdict_ignoring_signature(path)
         if sealed.changes:  # anything may stand there, and the lists must still be able to name the run
             run = parse_valid_metadata(values)
@@ -282,7 +283,7 @@ def read_stored_run(path: Path) -> StoredRun | None:
         else:
             run = parse_metadata(values)
         return StoredRun(path, run, verdict and sealed.downgrade_if_untrusted(verdict), sealed)
-    except (ValueError, TypeError, RunDataIncomplete):
+    except (ValueError, TypeError, RunDataIncomplete, BadInput):
         return StoredRun(path, RunMetadata(procedure=path.parent.name), None, sealed)
 
 

@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import StepFailed
-from lab.core.ownership import without_links
+from lab.core.ownership import read_file, without_links
 from lab.core.settings import LabSettings, state_root_folder
 from lab.core.text import COLON, Say, Text, _
 from lab.rehearsal.runner import RunResult
@@ -119,7 +119,7 @@ class ComparedGitCheckout:
                 raise StepFailed(COLON.join((self.name, Text(answer["error"], answer.get("zh", answer["error"])))))
             else:
                 return answer
-        last = (self.log.read_text(errors="replace").strip().splitlines() or [""])[-1]
+        last = (read_file(self.log).decode(errors="replace").strip().splitlines() or [""])[-1]
         what, todo = _("The rehearsals were aborted: {}"), _("See {}")
         raise StepFailed(what.format(self.name), where=last, todo=todo.format(self.log))
 

@@ -131,7 +131,7 @@ def verify_evidence_signatures(folder: Path, witnessed: tuple[str, ...], as_json
     Return the exit status: 0 if the folder is intact, otherwise 1.
     """
     with convert_os_errors_to_bad_input():
-        result = verify_signatures_and_verdicts(folder.resolve(), witnessed)
+        result = verify_signatures_and_verdicts(folder.absolute(), witnessed)
     trusted = bool(witnessed) or result.signer == local_signing_key_fingerprint()
     if as_json:
         answer = {"intact": not result.problems, "origin_confirmed": trusted and not result.problems, **vars(result)}

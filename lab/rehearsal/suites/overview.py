@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from lab.core.errors import BadInput, LabError
+from lab.core.ownership import read_file
 from lab.core.settings import runs_root_folder
 from lab.core.text import _, labelled
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
@@ -195,7 +196,9 @@ def _group_stored_runs() -> RunsByRehearsal:
     for file in runs_root_folder().glob("*/[!.]*/run.json"):
         with suppress(OSError):
             if not file.parent.is_symlink() and file.parent.name != LATEST:
-                values = parse_json_object(file.read_bytes())
+                values = {}
+                with suppress(BadInput):  # a link, which the run's row will name
+                    values = parse_json_object(read_file(file))
                 metadata = parse_valid_metadata(values) if values else _describe_unreadable_run(file.parent)
                 runs.append(StoredRun(file.parent, metadata, None))
     for run in sorted(runs, key=_start_order):

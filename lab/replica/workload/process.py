@@ -14,7 +14,7 @@ from pathlib import Path
 from types import TracebackType
 
 from lab.core.errors import StepFailed
-from lab.core.ownership import without_links
+from lab.core.ownership import read_file, without_links
 from lab.core.settings import PROJECT
 from lab.core.text import _
 from lab.replica.workload.config import (
@@ -168,7 +168,7 @@ class WorkloadProcess:
                 )
             )
         if status is not None:
-            lines = self.log.read_text(errors="replace").strip().splitlines()
+            lines = read_file(self.log).decode(errors="replace").strip().splitlines()
             raise StepFailed(
                 _("The workload stopped unexpectedly"),
                 where=lines[-1] if lines else "",

@@ -8,7 +8,8 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from lab.core.errors import RunDataIncomplete
+from lab.core.errors import BadInput, RunDataIncomplete
+from lab.core.ownership import read_file
 from lab.core.settings import runs_root_folder
 from lab.results.failovers import REENTRY_CLIENT
 from lab.results.history import ClientRequestState, IncrementalLedgerReader, LedgerRecord
@@ -32,9 +33,9 @@ def find_folder_of_run_in_progress(lab_name: str) -> Path | None:
 def _is_run_in_progress(run_folder: Path, lab_name: str) -> bool:
     try:
         written = time.time() - (run_folder / "history.jsonl").stat().st_mtime < STALE_AFTER_S
-        metadata = RunMetadata.from_json(json.loads((run_folder / "run.json").read_bytes()))
+        metadata = RunMetadata.from_json(json.loads(read_file(run_folder / "run.json")))
         return written and (metadata.state, metadata.lab) == (RUNNING, lab_name)
-    except (OSError, ValueError, RunDataIncomplete):
+    except (OSError, ValueError, RunDataIncomplete, BadInput):
         return False
 
 

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from lab.core.errors import BadInput, RunDataIncomplete
-from lab.core.ownership import copy_folder
+from lab.core.ownership import copy_folder, read_file
 from lab.core.text import _
 from lab.results.metadata import GitState
 from lab.results.report.page import write_report
@@ -60,7 +60,7 @@ def _copy_run_unless_tampered(run: StoredRun) -> StoredRun:
         return run
     destination = ensure_private_runs_folder() / run.path.parent.name / run.path.name
     number = 1
-    while destination.exists() and (destination / "run.json").read_bytes() != (run.path / "run.json").read_bytes():
+    while destination.exists() and read_file(destination / "run.json") != read_file(run.path / "run.json"):
         number += 1
         destination = destination.with_name(f"{run.path.name}-{number}")
     if not destination.exists():

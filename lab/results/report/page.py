@@ -10,6 +10,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.core.errors import RunDataIncomplete
+from lab.core.ownership import read_file
 from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
@@ -72,8 +73,8 @@ def write_report(directory: Path, run_data: RunData | None = None) -> Path:
 
 
 def translate_report(directory: Path) -> None:
-    """Write a stored run's report again, unless it is in the reader's language. Raises OSError, RunDataIncomplete."""
-    if f'<html lang="{reader_language()}">' not in (directory / "report.html").read_text(encoding="utf-8"):
+    """Write a stored run's report again, unless it is in the reader's language. Raises OSError, LabError."""
+    if f'<html lang="{reader_language()}">' not in read_file(directory / "report.html").decode():
         write_report(directory)
 
 

@@ -9,7 +9,7 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
-from lab.core.errors import RunDataIncomplete
+from lab.core.errors import BadInput, RunDataIncomplete
 from lab.core.text import _
 from lab.results.measurement import is_measurement
 from lab.results.metadata import GitState
@@ -165,7 +165,7 @@ def _build_trend_point(run: StoredRun, with_milestones: bool) -> RunResultForTre
 
 
 def _read_milestone_times(path: Path) -> dict[str, float]:
-    with suppress(RunDataIncomplete):
+    with suppress(RunDataIncomplete, BadInput):
         return {
             phase.name: round(phase.since, 2)
             for phase in list_recovery_milestones(load_run_data(path))

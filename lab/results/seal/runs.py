@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
+from lab.core.ownership import read_file
 from lab.core.text import SEMICOLON, Text, _, escaped
 from lab.results.history import find_hash_chain_break
 from lab.results.seal.outline import describe_changes_since_signing, parse_json_object, summarise_run_files
@@ -123,7 +124,7 @@ def write_signed_drill_record(path: Path, record: Mapping[str, Any], key: Key) -
 
     The file is separate because the score is known only after the run was signed. Raises OSError.
     """
-    values = {**record, "seal": sha256((path / SEAL).read_bytes())}
+    values = {**record, "seal": sha256(read_file(path / SEAL))}
     write_file_and_signature(path / DRILL, json.dumps(values, ensure_ascii=False, indent=1).encode(), key)
 
 
@@ -144,8 +145,25 @@ def verify_run_signature(path: Path, *, quick: bool = False) -> RunSignatureChec
     """Verify a run's digital signature (seal), and report any changes made after signing.
 
     A killed run has no signature. If `quick` is true and the run is signed, the hash chain of the ledger
-    is not verified.
+    is not verified. A link that root may not follow is a change, so that one such run does not stop a list of all.
     """
+    try:
+        return _compare_run_with_seal(path, quick)
+    except BadInput as error:
+        return RunSignatureCheckResult(changes=(error.format_one_line(),))
+
+
+def sha256(content: bytes) -> str:
+    """Return the SHA-256 digest in hexadecimal."""
+    return hashlib.sha256(content).hexdigest()
+
+
+def summarise_run_folder(path: Path) -> Mapping[str, Any]:
+    """Summarise a run's current files: its main results, its limits and hashes of its ledger."""
+    return summarise_run_files(_read_files_covered_by_signature(path))
+
+
+def _compare_run_with_seal(path: Path, quick: bool) -> RunSignatureCheckResult:
     files, key = _read_files_covered_by_signature(path), verified_signer_fingerprint(path / SEAL)
     run = parse_json_object(files.get("run.json", b""))
     if key and run.get("state") != "running":
@@ -163,18 +181,8 @@ def verify_run_signature(path: Path, *, quick: bool = False) -> RunSignatureChec
     return RunSignatureCheckResult(changes=(*removed, *_find_ledger_hash_chain_problems(files)))
 
 
-def sha256(content: bytes) -> str:
-    """Return the SHA-256 digest in hexadecimal."""
-    return hashlib.sha256(content).hexdigest()
-
-
-def summarise_run_folder(path: Path) -> Mapping[str, Any]:
-    """Summarise a run's current files: its main results, its limits and hashes of its ledger."""
-    return summarise_run_files(_read_files_covered_by_signature(path))
-
-
 def _find_file_changes_since_signing(path: Path, files: Mapping[str, bytes]) -> Iterator[Text]:
-    sealed, current = parse_json_object((path / SEAL).read_bytes()), _hash_files(files)
+    sealed, current = parse_json_object(read_file(path / SEAL)), _hash_files(files)
     try:
         changed = [name for name in SEALED_FILES if sealed["sha256"].get(name) != current.get(name)]
         yield from describe_changes_since_signing(sealed["outline"], summarise_run_files(files)) if changed else ()
@@ -198,16 +206,16 @@ def _find_signer_and_drill_file_problems(
         yield _("it was sealed again with another key")
     if (path / DRILL).exists() or (path / f"{DRILL}.sig").exists():
         signed = (
-            parse_json_object((path / DRILL).read_bytes())
+            parse_json_object(read_file(path / DRILL))
             if verified_signer_fingerprint(path / DRILL) == key_fingerprint
             else {}
         )
-        if signed.get("seal") != sha256((path / SEAL).read_bytes()):
+        if signed.get("seal") != sha256(read_file(path / SEAL)):
             yield _("the drill's record was changed, or is another run's")
 
 
 def _read_files_covered_by_signature(path: Path) -> dict[str, bytes]:
-    return {name: (path / name).read_bytes() for name in SEALED_FILES if (path / name).is_file()}
+    return {name: read_file(path / name) for name in SEALED_FILES if (path / name).is_file()}
 
 
 def _hash_files(files: Mapping[str, bytes]) -> dict[str, str]:

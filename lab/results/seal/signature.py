@@ -15,7 +15,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey,
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, load_ssh_private_key
 
 from lab.core.errors import BadInput
-from lab.core.ownership import replace_file
+from lab.core.ownership import read_file, replace_file
 from lab.core.settings import make_state_folder, state_root_folder
 from lab.core.text import _
 
@@ -72,9 +72,9 @@ def write_file_and_signature(path: Path, content: bytes, key: Key) -> None:
 def verified_signer_fingerprint(path: Path) -> str:
     """Return the fingerprint of the key that signed a file; empty if NAME.sig is missing or invalid."""
     with suppress(OSError, ValueError, InvalidSignature):
-        blob = base64.b64decode("".join(Path(f"{path}.sig").read_text().splitlines()[1:-1]))
+        blob = base64.b64decode(b"".join(read_file(Path(f"{path}.sig")).splitlines()[1:-1]))
         key = Ed25519PublicKey.from_public_bytes(blob[PUBLIC_KEY])
-        key.verify(blob[SIGNATURE], _build_message_to_sign(path.read_bytes()))
+        key.verify(blob[SIGNATURE], _build_message_to_sign(read_file(path)))
         return fingerprint(key) if blob == _encode_ssh_signature(blob[PUBLIC_KEY], blob[SIGNATURE]) else ""
     return ""
 

@@ -17,6 +17,7 @@ from pydantic import ValidationError
 from starlette.middleware.trustedhost import TrustedHostMiddleware
 
 from lab.core.errors import LabError
+from lab.core.ownership import read_file, resolve_folder
 from lab.core.settings import runs_root_folder
 from lab.core.text import Text, _, local
 from lab.plan.catalogue import read_emergency_plan
@@ -238,12 +239,12 @@ async def get_empty_favicon() -> None:
 
 
 @routes.get("/reports/{procedure}/{run}", dependencies=[Depends(_authenticate_and_get_role)])
-def get_run_report_page(procedure: str, run: str) -> FileResponse:
+def get_run_report_page(procedure: str, run: str) -> HTMLResponse:
     """Regenerate and serve the HTML report of a stored run.
 
     The saved report is not signed and could have been edited, so it is rebuilt from the signed files.
     """
     path = (runs_root_folder() / procedure / run / "report.html").resolve()
-    if not path.is_relative_to(runs_root_folder().resolve()) or not path.is_file():
+    if not path.is_file() or not path.is_relative_to(resolve_folder(runs_root_folder())):
         raise HTTPException(404, "There is no such report")
-    return FileResponse(write_report(path.parent), headers=REPORT_HEADERS)
+    return HTMLResponse(read_file(write_report(path.parent)), headers=REPORT_HEADERS)

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, Generic, TypeVar
 
 from lab.core.errors import LabError
+from lab.core.ownership import read_file
 from lab.core.text import COLON
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.sampler import find_nodes_running_database
@@ -121,7 +122,7 @@ class CachedLabStatusView:
                 _build_department_status(words.AREAS["own"] + f" ({name})", group, 0)
                 for name, group in sorted(site_groups.items())
             ]
-        run = RunMetadata.from_json(json.loads((run_folder / "run.json").read_bytes()))
+        run = RunMetadata.from_json(json.loads(read_file(run_folder / "run.json")))
         rate = require(run.parameters, "run.json: parameters").pace["visits_per_second"]
         return [
             _build_department_status(name, group, rate)
@@ -162,7 +163,7 @@ def _build_department_status(name: str, group: ClientGroupStats, patients_per_se
 
 def _read_timeline_events(run_folder: Path) -> list[tuple[float, str]]:
     try:
-        marks = [parse_entry(values) for values in json.loads((run_folder / "timeline.json").read_bytes())]
+        marks = [parse_entry(values) for values in json.loads(read_file(run_folder / "timeline.json"))]
     except (OSError, ValueError):
         return []
     return [

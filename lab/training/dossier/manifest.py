@@ -10,6 +10,7 @@ from pathlib import Path
 
 from cryptography.hazmat.primitives.hashes import SM3, Hash
 
+from lab.core.ownership import read_file
 from lab.core.text import Text, _
 from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import DRILL, ORIGINAL, SEALED_FILES, sha256
@@ -35,7 +36,7 @@ def verify_folder_against_manifest(folder: Path) -> Iterator[Text]:
     if not verified_signer_fingerprint(folder / MANIFEST):
         yield _("the manifest is missing, or does not match its signature")
         return
-    listed, actual = parse_json_object((folder / MANIFEST).read_bytes()), _hash_folder_files(folder)
+    listed, actual = parse_json_object(read_file(folder / MANIFEST)), _hash_folder_files(folder)
     for name in sorted(listed | actual):
         if name not in actual:
             yield _("{} is missing", context="dossier").format(name)
@@ -60,7 +61,7 @@ def _hash_without_pseudonyms(path: Path) -> str:
 
     Pseudonyms are random replacements for personal data. They differ each time that a run is exported.
     """
-    content = path.read_bytes() if path.is_file() else b"missing"
+    content = read_file(path) if path.is_file() else b"missing"
     if derived := {"run.json": "digests", DRILL: "seal"}.get(path.name):
         content = json.dumps({**parse_json_object(content), derived: None}).encode()
     return sha256(RANDOM.sub(b"~", content))
@@ -79,6 +80,6 @@ def _hash_folder_files(folder: Path) -> dict[str, dict[str, str]]:
 def _file_digests(path: Path) -> dict[str, str]:
     if path.is_symlink() or not path.is_file():
         return {}
-    content, sm3 = path.read_bytes(), Hash(SM3())
+    content, sm3 = read_file(path), Hash(SM3())
     sm3.update(content)
     return {"sha256": sha256(content), "sm3": sm3.finalize().hex()}

@@ -122,7 +122,7 @@ def write_pseudonymised_run(source: Path, destination: Path, key: Key) -> tuple[
     signature is included. Raise RunDataIncomplete if the copy's verdict differs from the original's verdict.
     """
     destination.mkdir(parents=True)
-    names, run = PersonalDataPseudonymiser(), parse_json_object((source / "run.json").read_bytes())
+    names, run = PersonalDataPseudonymiser(), parse_json_object(read_file(source / "run.json"))
     _copy_request_log_pseudonymised(
         source / "history.jsonl", destination / "history.jsonl", names, own_site=bool(run.get("site"))
     )
@@ -138,7 +138,7 @@ def write_pseudonymised_run(source: Path, destination: Path, key: Key) -> tuple[
     _require_same_verdict(source, destination)
     if (source / DRILL).exists():
         write_signed_drill_record(
-            destination, _pseudonymise_drill_record(parse_json_object((source / DRILL).read_bytes()), names), key
+            destination, _pseudonymise_drill_record(parse_json_object(read_file(source / DRILL)), names), key
         )
     return run_data, verdict
 
@@ -202,7 +202,7 @@ def _pseudonymise_drill_record(record: dict[str, Any], pseudonymiser: PersonalDa
 def _require_same_verdict(source: Path, destination: Path) -> None:
     if other := [
         *describe_changes_since_signing(
-            *(parse_json_object((destination / name).read_bytes())["outline"] for name in (ORIGINAL, SEAL))
+            *(parse_json_object(read_file(destination / name))["outline"] for name in (ORIGINAL, SEAL))
         )
     ]:
         raise RunDataIncomplete(

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
+from lab.core.ownership import read_file
 from lab.core.text import COLON, SEMICOLON, Text, _, labelled
 from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
@@ -280,7 +281,7 @@ def describe_fault_and_servers(entry: TimelineEntry[FaultDetail]) -> Text:
 def read_trainee_drill_result(run_folder: Path) -> dict[str, Any]:
     """Read the trainee's result from a run folder. Return {} if the run has no readable drill record."""
     with suppress(FileNotFoundError, ValueError):
-        return from_bilingual_json((run_folder / DRILL).read_bytes())
+        return from_bilingual_json(read_file(run_folder / DRILL))
     return {}
 
 
@@ -296,4 +297,4 @@ def read_plan_clauses_saved_with_run(run_folder: Path) -> dict[str, Any]:
 
     Return an empty dictionary if the folder has no plan.json.
     """
-    return parse_json_object((run_folder / "plan.json").read_bytes()) if (run_folder / "plan.json").exists() else {}
+    return parse_json_object(read_file(run_folder / "plan.json")) if (run_folder / "plan.json").exists() else {}

@@ -7,6 +7,7 @@ from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta, timezone
 
 from lab.core.errors import BadInput
+from lab.core.ownership import read_file
 from lab.core.settings import runs_root_folder
 from lab.core.text import _
 from lab.results.checkers.checker import CHANGE, DRILL, SOAK
@@ -37,7 +38,7 @@ def start_time(run: StoredRun) -> datetime:
 def server_time_zone(run: StoredRun) -> timezone:
     """Return the servers' time zone, or UTC if the run did not record it."""
     state = run.path / "state.json"
-    return timezone(timedelta(seconds=parse_json_object(state.read_bytes()).get("zone", 0) if state.exists() else 0))
+    return timezone(timedelta(seconds=parse_json_object(read_file(state)).get("zone", 0) if state.exists() else 0))
 
 
 def list_runs_usable_as_evidence() -> list[StoredRun]:
@@ -82,7 +83,7 @@ def select_runs_by_name(names: Sequence[str]) -> list[StoredRun]:
     paths = dict.fromkeys(map(find_run, names)) or [_list_finished_runs_or_raise()[-1].path]
     runs = []
     for path in paths:
-        metadata = parse_valid_metadata(parse_json_object((path / "run.json").read_bytes()))
+        metadata = parse_valid_metadata(parse_json_object(read_file(path / "run.json")))
         runs.append(StoredRun(path, metadata, read_verdict_checking_signature(path)))
     for run in runs:
         _require_run_usable_as_evidence(run)

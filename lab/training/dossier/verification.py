@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from lab.core.errors import BadInput, LabError
+from lab.core.ownership import read_file
 from lab.core.text import COLON, _, escaped
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.metadata import GitState
@@ -93,7 +94,7 @@ def _find_changes_since_first_signing(run_folder: Path, result: DossierVerificat
     if key := verified_signer_fingerprint(run_folder / ORIGINAL):
         result.first_signers.add(key)
         yield from describe_changes_since_signing(
-            parse_json_object((run_folder / ORIGINAL).read_bytes())["outline"], summarise_run_folder(run_folder)
+            parse_json_object(read_file(run_folder / ORIGINAL))["outline"], summarise_run_folder(run_folder)
         )
     else:
         yield _("the seal from the end of the run is missing or changed")
@@ -105,7 +106,7 @@ def _recheck_stored_verdict(run_folder: Path, result: DossierVerificationResult)
     if stored is None or _verdict_values_to_compare(stored) != _verdict_values_to_compare(verdict):
         yield VERDICT_MISMATCH.format((run_data.run.git or GitState()).commit[:10] or "?")
     if (run_folder / DRILL).exists():
-        record = parse_json_object((run_folder / DRILL).read_bytes())
+        record = parse_json_object(read_file(run_folder / DRILL))
         result.drills.append({name: record[name] for name in ("who", "points", "passed")})
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from lab.core.ownership import read_file
 from lab.core.settings import runs_root_folder
 from lab.core.text import Say, _
 from lab.results.seal.runs import DRILL, save_signed_drill_result_in_run, verify_run_signature
@@ -37,7 +38,7 @@ def read_drill_results(
         if not seal.is_trusted():
             warn(LEFT_OUT.format(run, seal.status_line()))
             continue
-        entry = dict.fromkeys((*PERSONAL_FIELDS, "zone"), "") | from_bilingual_json((run / DRILL).read_bytes())
+        entry = dict.fromkeys((*PERSONAL_FIELDS, "zone"), "") | from_bilingual_json(read_file(run / DRILL))
         is_other_person = staff_number and entry["staff_number"] not in ("", staff_number)
         if trainee_name in ("", entry["who"]) and not is_other_person:
             entries[entry["seal"]] = entry

@@ -1,13 +1,15 @@
 """Results can be opened by the user who called sudo, and by no other."""
 
+import ctypes
 import json
 import os
+import select
 import subprocess
 import sys
 import tempfile
 import zipfile
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from unittest.mock import MagicMock
 
@@ -19,12 +21,16 @@ from lab.replica.docker.bug_report import write_bug_report
 from lab.results import store
 from lab.results.metadata import RunMetadata
 from lab.results.report.page import write_report
+from lab.results.seal.runs import write_signed_drill_record
+from lab.results.seal.signature import signing_key
 from lab.training.dossier.writer import new_dossier_folder
+from lab.training.drills.register import read_drill_results
 from tests.unit.results.checkers.stored_run import rehearsed
 
 pytestmark = pytest.mark.skipif(os.geteuid() != 0, reason="needs root")
 
 CALLER, OTHER = 12001, 12002
+IN_ACCESS = 1  # inotify's event for a read
 WRITE_RUN = """
 import datetime, os, sys
 from lab.results.store import create_dated_folder, ensure_private_runs_folder
@@ -171,3 +177,100 @@ def test_a_bug_report_has_no_linked_file(runs: Path, secret: Path, link: Callabl
     write_bug_report(runs / "bug.zip", topology, "")
     with zipfile.ZipFile(runs / "bug.zip") as archive:
         assert archive.read("runs/summary.txt").startswith(b"not read")
+
+
+@contextmanager
+def assert_not_read(*files: Path) -> Iterator[None]:
+    """Fail if the kernel reports a read of one of these files, by whatever name."""
+    libc = ctypes.CDLL(None)
+    with open(libc.inotify_init(), "rb") as events:
+        for file in files:
+            assert libc.inotify_add_watch(events.fileno(), bytes(file), IN_ACCESS) > 0
+        yield
+        assert not select.select([events], [], [], 0)[0], "root has read through the link"
+
+
+def replace_with_link(path: Path, secret: Path, link: Callable = os.symlink) -> list[Path]:
+    """Move a file or a folder beside `secret`, give it to root, and leave a link. Return the moved files."""
+    moved = path.rename(secret.with_name("moved"))
+    os.chown(moved, 0, 0)
+    link(moved, path)
+    return [file for file in (moved, *moved.rglob("*")) if file.is_file()]
+
+
+def run_reading_commands(run: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    for options in (run, f"--check {run}", "--list", "--trend", "--index", f"--merge {run.parent.parent}"):
+        assert main(f"report {options}".split()) != 0, options
+    assert main(["evidence", str(run)]) == 2
+    assert "Unexpected" not in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("link", [os.symlink, os.link])
+def test_a_linked_file_does_not_get_into_the_report(runs: Path, secret: Path, link: Callable) -> None:
+    with assert_not_read(*replace_with_link(rehearse().path / "timeline.json", secret, link)):
+        assert main(["report"]) == 2
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("link", [os.symlink, os.link])
+@pytest.mark.parametrize(
+    "name",
+    ["run.json", "history.jsonl", "samples.jsonl", "final.json", "verdict.json", "seal.json", "seal.json.sig"],
+)
+def test_no_command_reads_a_linked_file(runs: Path, secret: Path, name: str, link: Callable, capsys) -> None:
+    run = rehearse().path
+    with assert_not_read(*replace_with_link(run / name, secret, link)):
+        run_reading_commands(run, capsys)
+        assert main(["due"]) == 1
+        write_report(rehearse().path)  # the next rehearsal must not suffer
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("name", [".", "3.1-one-node"])
+def test_no_command_reads_a_linked_folder(runs: Path, secret: Path, name: str, capsys) -> None:
+    run = rehearse().path
+    with assert_not_read(*replace_with_link(runs / name, secret)):
+        run_reading_commands(run, capsys)
+
+
+def test_a_linked_run_is_refused_outside_runs_too(runs: Path, secret: Path) -> None:
+    run = rehearse().path.rename(runs.with_name("copy"))
+    with assert_not_read(*replace_with_link(run, secret)):
+        assert main(["report", str(run)]) == 2
+
+
+@pytest.mark.parametrize("owner", [CALLER, 0])
+def test_latest_and_a_backup_with_hard_links_still_work(runs: Path, owner: int) -> None:
+    run = rehearse().path
+    for path in (run, *run.iterdir()):
+        os.chown(path, owner, 100)
+    os.link(run / "run.json", runs.with_name("backup"))
+    assert store.find_run(None) == store.find_run(str(run.with_name("latest"))) == run
+    assert store.stored_runs()[0].seal.is_trusted()
+
+
+@pytest.mark.thorough
+def test_the_overview_reads_no_linked_report(runs: Path, secret: Path) -> None:
+    with assert_not_read(*replace_with_link(write_report(rehearse().path), secret, os.link)):
+        assert main(["report", "--index"]) == 0
+
+
+def test_a_linked_drill_record_is_left_out_with_a_warning(runs: Path, secret: Path, monkeypatch) -> None:
+    with monkeypatch.context() as patch:
+        patch.setenv("LAB_RUNS", str(runs / "drills"))
+        run = rehearse().path
+    write_signed_drill_record(run, {"who": "Li", "at": ""}, signing_key())
+    warnings: list[str] = []
+    with assert_not_read(*replace_with_link(run / "drill.json", secret)):
+        assert read_drill_results(warn=warnings.append) == []
+    assert "does not follow this link" in warnings[0]
+
+
+@pytest.mark.parametrize(
+    ("name", "link"), [(".", os.symlink), ("manifest.json", os.symlink), ("manifest.json", os.link)]
+)
+def test_a_dossier_is_not_read_through_a_link(runs: Path, secret: Path, name: str, link: Callable) -> None:
+    write_dossier()
+    dossier = runs / "evidence" / "today"
+    with assert_not_read(*replace_with_link(dossier / name, secret, link)):
+        assert main(["evidence", "verify", str(dossier)]) == 2
