@@ -12,7 +12,7 @@ from lab.results.seal.runs import DRILL, save_signed_drill_result_in_run, verify
 from lab.training.drills.state import from_bilingual_json, to_bilingual_json
 
 PERSONAL_FIELDS = ("staff_number", "department", "instructor")
-OLD_REGISTER = "register.jsonl"  # of version 2.3 and earlier; any user could add a line
+OLD_REGISTER = "register.jsonl"  # of version 2.3 and earlier; it was not signed
 LEFT_OUT = _("warning: left out of the training record: {} ({})")
 
 
@@ -33,7 +33,8 @@ def read_drill_results(
     if (folder / OLD_REGISTER).exists():
         warn(LEFT_OUT.format(folder / OLD_REGISTER, _("only sealed runs count")))
     entries = {}  # by the seal's hash, so that a copy of a run is no further attempt
-    for run in sorted({file.parent for file in folder.glob(f"*/2*/{DRILL}*")}):
+    files = [*folder.glob(f"*/2*/{DRILL}"), *folder.glob(f"*/2*/{DRILL}.sig")]  # one of the two may have been deleted
+    for run in sorted({file.parent for file in files}):
         seal = verify_run_signature(run, quick=True)
         if not seal.is_trusted():
             warn(LEFT_OUT.format(run, seal.status_line()))
