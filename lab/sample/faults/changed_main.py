@@ -46,12 +46,15 @@ def _build_fault_from_sql(*, inject_sql: str, heal_sql: str, detection_query: st
 
     While the fault is present, the query `detection_query` must return text that begins with `seen: `.
     """
-    scripts = {
-        "inject": _build_sysdba_script(inject_sql),
-        "heal": _build_sysdba_script(heal_sql),
-        "shows": _build_sysdba_script(detection_query) + GREP_EVIDENCE,
-    }
-    return ShellFault(fits=("dbserver",), sample_only=True, cluster=True, **scripts, **fault_fields)
+    return ShellFault(
+        fits=("dbserver",),
+        sample_only=True,
+        cluster=True,
+        inject=_build_sysdba_script(inject_sql),
+        heal=_build_sysdba_script(heal_sql),
+        shows=_build_sysdba_script(detection_query) + GREP_EVIDENCE,
+        **fault_fields,
+    )
 
 
 class PasswordExpired(Fault):
