@@ -32,7 +32,7 @@ from lab.services.emergency.datapump import (
     SCN_QUERY,
     SYSDBA,
     find_error_cause,
-    find_unexplained_errors,
+    find_losses,
 )
 
 SCHEMA, DUMP = "LAB_CONTROL", "lab-control.dmp"
@@ -152,7 +152,7 @@ class ControlExperiment:
         command = [program, SYSDBA, "directory=DATA_PUMP_DIR", f"dumpfile={DUMP}", "nologfile=y", *arguments]
         with self._record_longest_time(step):
             job = self.lab.exec(node, command, timeout=DATA_PUMP_TIMEOUT_S, check=False)
-            if job.status not in COMPLETED_STATUSES or find_unexplained_errors(job.stdout + job.stderr):
+            if job.status not in COMPLETED_STATUSES or find_losses(job.stdout + job.stderr):
                 text = _("`{}` exited with status {} on {}").format(program, job.status, node)
                 raise StepFailed(text, where=find_error_cause(job.stdout + job.stderr))
 

@@ -48,7 +48,7 @@ def test_a_valid_engine_passes_every_step_and_its_warnings_are_reported(engine: 
     assert report["skipped"] == [] and report["ready"]
     assert report["standby"], report["warnings"]
     assert UNENCRYPTED_DUMPS_WARNING in report["warnings"]
-    assert str(report["warnings"]).count("ORA-39") == (2 if "DOUBLE_WARNS" in EDITIONS[engine] else 0)
+    assert str(report["warnings"]).count("ORA-39127") == (2 if "DOUBLE_WARNS" in EDITIONS[engine] else 0)
 
 
 def test_three_breakages_make_one_report(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -20,7 +20,12 @@ from lab.rehearsal.final_reads import Rows, connect_as_system
 from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_schema_copy_with_source
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.dump import DATA_PUMP_DIR, DUMP_TIMEOUT_S
-from lab.services.emergency.datapump import COMPLETED_STATUSES, build_import_arguments, find_unexplained_errors
+from lab.services.emergency.datapump import (
+    COMPLETED_STATUSES,
+    build_import_arguments,
+    find_data_errors,
+    find_unproved_objects,
+)
 
 DEFAULTS = ANSIBLE / "roles/logical_backup/defaults/main.yml"
 SCRATCH = "lab-comparison"  # a folder and a dump in DATA_PUMP_DIR
@@ -91,15 +96,20 @@ class BackupRestoreVerifier:
         with self._copy_dump_to_active_node() as node, self._create_temporary_schema(schema) as password:
             arguments = build_import_arguments(f"{SCRATCH}.dmp", lab.hospital.account[0], schema, PARFILE)
             result = lab.exec(node, ["impdp", *arguments, "nologfile=y"], timeout=DUMP_TIMEOUT_S, check=False)
-            if result.status not in COMPLETED_STATUSES or find_unexplained_errors(result.stdout + result.stderr):
-                raise UnreadableDatabaseCopy.from_program_output(result.stdout + result.stderr)
+            output = result.stdout + result.stderr
+            if result.status not in COMPLETED_STATUSES or find_data_errors(output):
+                raise UnreadableDatabaseCopy.from_program_output(output)
             connector = partial(oracledb.connect, user=schema, password=password, dsn=lab.hospital.dsn)
-            return compare_schema_copy_with_source(
+            comparison = compare_schema_copy_with_source(
                 self.before,
                 read_copied_schema(lab, connector, self.before),
                 source_after,
                 self.audit.read_row_changes_app_can_make(),
             )
+        if (unproved := find_unproved_objects(output)) and not comparison.differences:
+            self.audit.record.say(_("The backup is not proved: {}").format(unproved[0]))
+            return CopyVersusSourceResult()  # without a comparison, the verdict is "unknown"
+        return comparison
 
     @contextmanager
     def _copy_dump_to_active_node(self) -> Iterator[str]:

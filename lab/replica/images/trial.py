@@ -25,10 +25,10 @@ from lab.services.emergency.datapump import (
     COMPLETED_STATUSES,
     REPLACE,
     build_import_arguments,
-    find_error_cause,
     find_error_lines,
-    find_unexplained_errors,
+    find_losses,
     matches_dump,
+    summarise_errors,
 )
 
 REPORT = "doctor.json"  # in the lab's state folder
@@ -140,8 +140,14 @@ class EngineSmokeTest:
         answer = json.loads(
             self._run_on_server("lab-dump-source", "export", DUMP, user=self._configured_engine.os_user).stdout
         )
-        if answer["warning"]:
-            self.warnings.append(answer["warning"])
+        self._judge_completed_job("expdp", answer["warning"])
+
+    def _judge_completed_job(self, program: str, output: str) -> None:
+        """Keep Data Pump's errors as a warning. Raise StepFailed if rows or objects were lost."""
+        if errors := summarise_errors(output):
+            if find_losses(output):
+                raise StepFailed(f"{program}: {errors}")
+            self.warnings.append(f"{program}: {errors}")
 
     def _import_dump_and_verify_data(self) -> None:
         password = self._run_on_server("sed", "-n", "/^ENCRYPTION_PASSWORD=/p", "/etc/lab-dump-source.par").stdout
@@ -149,11 +155,7 @@ class EngineSmokeTest:
             "install", "-o", self._configured_engine.os_user, "-m", "0400", "/dev/stdin", PARFILE, stdin=password
         )
         result = self._run_on_server("impdp", *COPY, REPLACE, allowed=COMPLETED_STATUSES)
-        if warning := find_error_cause(result.stdout + result.stderr):
-            message = _("impdp ended with {}: {}").format(result.status, warning)
-            if find_unexplained_errors(warning):
-                raise StepFailed(message)
-            self.warnings.append(message)
+        self._judge_completed_job("impdp", result.stdout + result.stderr)
         output = self._run_on_server("lab-dumpcheck", *COPY, allowed=(0, 1)).stdout
         if failures := find_dump_import_problems(json.loads(output or "{}")):
             raise StepFailed(failures[0])

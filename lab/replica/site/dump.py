@@ -35,7 +35,8 @@ from lab.services.emergency.datapump import (
     NEW_OIDS,
     SYSDBA,
     find_error_cause,
-    find_unexplained_errors,
+    find_error_lines,
+    summarise_errors,
 )
 
 DUMP, ENCRYPTED = ".dmp", ".dmp.enc"
@@ -53,11 +54,8 @@ NOT_CREATED = re.compile(
     r"Failing sql is:\s*(.*?)(?=^ORA-|^Processing |^Job |^\. \. |\Z)",
     re.MULTILINE | re.DOTALL,
 )
-# A skipped table or a rejected row, and the lines with its causes, up to Data Pump's next own message.
-NOT_LOADED = re.compile(
-    r'^(ORA-(?:31693|0237[45])): [^"\n]*"[^"]+"\."([^"]+)".*(?:\n+ORA-(?!316|39[0-3]|0237[45]).*)*', re.MULTILINE
-)
-DEPENDENT_SKIPPED = "ORA-39112"  # it follows the error of the object on which it depends
+# A skipped table or a rejected row.
+NOT_LOADED = re.compile(r'^(ORA-(?:31693|0237[45])): [^"\n]*"[^"]+"\."([^"]+)"', re.MULTILINE)
 STANDIN_MAGIC = b"STANDIN-DUMP"
 
 
@@ -147,16 +145,12 @@ def import_dump(
 
 
 def _summarise_import(dump: Path, output: str) -> str:
-    """Say how many rows were loaded. Raises StepFailed for an error that does not show what is left out."""
-    for line in find_unexplained_errors(NOT_LOADED.sub("", NOT_CREATED.sub("", output))):
-        if not (line.startswith(DEPENDENT_SKIPPED) and NOT_CREATED.search(output)):
-            todo = _("Correct the cause, or export without that object")
-            raise StepFailed(_("{} cannot be imported").format(dump.name), where=mask_data_in_error(line), todo=todo)
+    """Say how many rows were loaded, and which errors Data Pump reported."""
     rows = Counter[str]()
     for table, loaded, _exported in IMPORTED.findall(output):
         rows[table] += int(loaded)
-    cause = find_error_cause(output)
-    warning = _("; warning: {}").format(mask_data_in_error(cause)) if cause else ""
+    errors = summarise_errors("\n".join(map(mask_data_in_error, find_error_lines(output))))
+    warning = _("; warning: {}").format(errors) if errors else ""
     return _("{} held {} rows in {} tables{}").format(dump.name, rows.total(), len(rows), warning)
 
 

@@ -20,9 +20,10 @@ from lab.services.emergency.datapump import (
     COMPLETED_STATUSES,
     REPLACE,
     build_import_arguments,
+    find_data_errors,
     find_error_cause,
-    find_unexplained_errors,
     matches_dump,
+    summarise_errors,
 )
 from lab.services.emergency.settings import EmergencySettings, MainServerSettings
 
@@ -53,7 +54,7 @@ class Deadline:
 class DataPumpDumpFile:
     """A Data Pump dump file, as reported by the main database server.
 
-    `size` is in bytes. `sha256` is empty until the file is sent. `warning` holds non-fatal export errors.
+    `size` is in bytes. `sha256` is empty until the file is sent. `warning` holds the export's error lines.
     """
 
     name: str
@@ -84,7 +85,9 @@ class MainServerDumpClient:
             self.deadline.remaining_s,
             "The export failed",
         )
-        return _parse_dump_reply(name, (output.splitlines() or [""])[-1])
+        dump = _parse_dump_reply(name, (output.splitlines() or [""])[-1])
+        require_no_data_error(dump.warning, "The export failed")
+        return dump
 
     def export_to_local_folder(
         self, name: str, tables_without_rows: Sequence[str], folder: Path, owner: str
@@ -108,6 +111,7 @@ class MainServerDumpClient:
         if result.returncode:
             raise StepFailed("The export failed", where=last_line)
         dump = _parse_dump_reply(name, last_line)
+        require_no_data_error(dump.warning, "The export failed")
         if (size := (folder / name).stat().st_size) != dump.size:
             raise StepFailed("The dump arrived truncated", where=f"{size} of {dump.size} bytes")
         return dump
@@ -166,6 +170,12 @@ class MainServerDumpClient:
         return ["ssh", *SSH, *SSH_KEEPALIVE, *options, f"{self.source.user}@{self.source.host}", *arguments]
 
 
+def require_no_data_error(output: str, failure_message: str) -> None:
+    """Raise StepFailed with this message if Data Pump's output has an error about a table or its rows."""
+    if errors := find_data_errors(output):
+        raise StepFailed(failure_message, where=summarise_errors(f"{errors[0]}\n{output}"))
+
+
 def delete_in_steps(dump: Path) -> None:
     """Delete a large file, if it exists."""
     with suppress(OSError), open(os.open(dump, os.O_WRONLY | os.O_NOFOLLOW), "wb") as file:
@@ -209,21 +219,16 @@ class LocalDatabase:
             raise StepFailed("The schema for the copy could not be created", where=error_lines[0].strip())
 
     def import_dump(self, dump: Path, schema: str) -> str:
-        """Import a dump into a schema. Raise StepFailed if the import fails.
-
-        If the import completes with errors, return the error line that gives the cause. Otherwise return "".
-        """
+        """Import a dump into a schema, and return Data Pump's output. Raise StepFailed unless the job completes."""
         arguments = ["impdp", *self._build_import_arguments(dump, schema), REPLACE]
-        return find_error_cause(
-            run_program(
-                arguments, self.deadline.remaining_s, "The import failed", allowed_exit_codes=COMPLETED_STATUSES
-            )
+        return run_program(
+            arguments, self.deadline.remaining_s, "The import failed", allowed_exit_codes=COMPLETED_STATUSES
         )
 
-    def compare_with_dump(self, dump: Path, schema: str, import_error: str = "") -> dict[str, Any]:
+    def compare_with_dump(self, dump: Path, schema: str, import_output: str = "") -> dict[str, Any]:
         """Compare the imported tables in `schema` with the dump file, and return the comparison report.
 
-        Raise StepFailed if the data differs, or if `import_error`, the error from `impdp`, is unexplained.
+        Raise StepFailed if the data differs, or if the output of `impdp` has an error about a table or its rows.
         """
         arguments = ["lab-dumpcheck", *self._build_import_arguments(dump, schema)]
         output = run_program(
@@ -235,10 +240,10 @@ class LocalDatabase:
             raise StepFailed("The copy could not be compared", where=output[-200:]) from None
         if not matches_dump(answer):
             differences = answer.get("different") or ["nothing was compared"]
+            import_error = summarise_errors(import_output)
             difference = str(differences[0]) + (f"; the import reported {import_error}" if import_error else "")
             raise StepFailed("The copy differs from its dump", where=difference)
-        if find_unexplained_errors(import_error):
-            raise StepFailed("The import reported an error", where=import_error)
+        require_no_data_error(import_output, "The import reported an error")
         return answer
 
     def _build_import_arguments(self, dump: Path, schema: str) -> list[str]:

@@ -8,9 +8,9 @@ from dataclasses import dataclass, field
 
 import oracledb
 
+from lab.services.emergency.datapump import OBJECT_KINDS
 from lab.services.emergency.settings import SCOPES
 
-KINDS = ("TABLE", "VIEW", "INDEX", "SEQUENCE", "PROCEDURE", "FUNCTION", "TRIGGER", "PACKAGE")
 OBJECTS = "SELECT object_type, COUNT(*) FROM user_objects GROUP BY object_type"
 COLUMNS = "SELECT COUNT(*) FROM user_tab_columns"
 COUNT_OPERATIONS = "SELECT COUNT(*), TO_CHAR(MAX(created_at), 'YYYY-MM-DD HH24:MI:SS.FF6') FROM {ledger}"
@@ -45,7 +45,7 @@ def read_schema_statistics(connection: oracledb.Connection, log_table: str) -> S
     """
     with connection.cursor() as cursor:
         cursor.execute(OBJECTS)
-        objects = {kind: int(count) for kind, count in cursor if kind in KINDS}
+        objects = {kind: int(count) for kind, count in cursor if kind in OBJECT_KINDS}
         cursor.execute(COUNT_OPERATIONS.format(ledger=log_table))
         operations, newest = cursor.fetchone() or (0, None)
         cursor.execute(COLUMNS)

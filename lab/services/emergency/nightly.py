@@ -35,6 +35,7 @@ from lab.services.emergency.copies import (
     write_database_copy_catalog,
     write_file_durably,
 )
+from lab.services.emergency.datapump import find_unproved_objects, summarise_errors
 from lab.services.emergency.declaration import read_last_emergency_activation
 from lab.services.emergency.facts import (
     SchemaStatistics,
@@ -127,14 +128,16 @@ class NightlyCopyJob:
                     source.fetch(dump, dump_file)
                     shutil.chown(dump_file, settings.dump_owner)
             with self._record_stage_progress_and_time("import"):
-                import_error = local_db.import_dump(dump_file, schema)
-            if warning := "; ".join(filter(None, (dump.warning, import_error))):
+                import_output = local_db.import_dump(dump_file, schema)
+            if warning := summarise_errors(f"{dump.warning}\n{import_output}"):
                 self.say(f"warning: {warning}")
             copy = DatabaseCopy(schema, moment.isoformat(), 0, 0, settings.scope, dump.size, {}, warning=warning)
             with self._mark_rejected_on_failure(copy):
                 with self._record_stage_progress_and_time("verify"):
-                    compared = local_db.compare_with_dump(dump_file, schema, import_error)
+                    compared = local_db.compare_with_dump(dump_file, schema, import_output)
                     facts = self._require_copy_statistics_match(schema, main, empty)
+                    if unproved := find_unproved_objects(import_output):
+                        raise StepFailed("The copy is not proved", where=unproved[0])
                     copy = with_current_checksums(settings, replace(copy, newest=facts.newest, table_rows=facts.rows))
                 with self._record_stage_progress_and_time("switch"):
                     deadline.remaining_s  # noqa: B018 - raises where it is too late

@@ -49,6 +49,7 @@ def backup(database: str, tmp_path: Path) -> Backup:
     sources = f"{ANSIBLE.parent}:{ANSIBLE.parent}/lab/standin/src"
     places = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "PYTHONPATH": sources, "HOME": str(tmp_path)}
     own = {"STANDIN_DSN": database, "ANSIBLE_ROLES_PATH": unguarded("logical_backup", tmp_path)}
+    own["ANSIBLE_FILTER_PLUGINS"] = str(ANSIBLE / "filter_plugins")
     command = [str(Path(sys.executable).with_name("ansible-playbook")), "-i", "localhost,", str(tmp_path / "play.yml")]
 
     def run(*words: str) -> subprocess.CompletedProcess[str]:
@@ -102,9 +103,9 @@ def test_a_failed_backup_leaves_no_copy_of_patient_data(backup: Backup, database
 
 
 @pytest.mark.thorough
-def test_an_unexplained_error_fails_a_backup_whose_rows_match(backup: Backup, tmp_path: Path) -> None:
-    program(tmp_path, "expdp", f'{sys.executable} -m standin.datapump expdp "$@"; echo ORA-39127: lost >&2; exit 5')
+def test_an_error_about_a_table_fails_a_backup_whose_rows_match(backup: Backup, tmp_path: Path) -> None:
+    program(tmp_path, "expdp", f'{sys.executable} -m standin.datapump expdp "$@"; echo ORA-31693: lost >&2; exit 5')
     done = backup()
-    assert done.returncode == 2 and "ORA-39127" in done.stdout and not (tmp_path / "kept").exists()
+    assert done.returncode == 2 and "ORA-31693" in done.stdout and not (tmp_path / "kept").exists()
     assert "flashback_scn=" in (tmp_path / "export.log").read_text()
     assert "transform=oid:n" in (tmp_path / "import.log").read_text()

@@ -150,7 +150,7 @@ def test_a_failover_is_proved_only_within_one_measured_restart(procedure: str, r
     assert "30 s allowed for a restart" in str(compute_run_verdict(run).caveats)
 
 
-def test_the_jobs_use_an_scn_and_new_oids_and_an_unexplained_error_is_a_problem(lab) -> None:
+def test_the_jobs_use_an_scn_and_new_oids_and_an_error_about_rows_is_a_problem(lab) -> None:
     lab.failing = "impdp in part"
     assert "ORA-01555" in str(prepare(lab).control.problems)
     assert "flashback_scn=42" in str(lab.exec.mock_calls) and "transform=oid:n" in str(lab.exec.mock_calls)

@@ -58,15 +58,14 @@
       changed_when: true
       failed_when: __db_restore_import.rc not in [0, 5]
 
-    - name: Check that each of Data Pump's errors is explained
+    - name: Check that Data Pump lost no rows or objects
       ansible.builtin.assert:
-        that: __unexplained | length == 0
-        fail_msg: "Data Pump reported {{ __unexplained | map('regex_search', 'ORA-[0-9]+') | unique | join(', ') }}"
-        success_msg: "Warnings: {{ __errors }}"
-        quiet: "{{ __errors | length == 0 }}"
+        that: __output | data_pump_losses | length == 0
+        fail_msg: "Data Pump reported {{ __output | data_pump_errors }}"
+        success_msg: "Warnings: {{ __output | data_pump_errors }}"
+        quiet: "{{ __output | data_pump_errors | length == 0 }}"
       vars:
-        __errors: "{{ (__db_restore_import.stdout_lines + __db_restore_import.stderr_lines) | select('search', 'ORA-[0-9]') }}"
-        __unexplained: "{{ __errors | reject('search', __db_restore_explained) }}"
+        __output: "{{ __db_restore_import.stdout }}\n{{ __db_restore_import.stderr }}"
 
     - name: Compare the import with the dump
       ansible.builtin.command: # the lab's own comparison; prints JSON

@@ -7,10 +7,13 @@ import json
 import os
 import subprocess
 from pathlib import Path
+from unittest.mock import MagicMock
 
 import pytest
 
+from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
+from lab.services.emergency.commands import MainServerDumpClient
 
 COMMAND = ANSIBLE / "roles" / "dump_source" / "files" / "lab-dump-source"
 
@@ -65,7 +68,7 @@ def test_free_space_for_the_dump_is_checked(command: Path) -> None:
     [
         (0, "", True),
         (5, 'ORA-39173: Encrypted data has been stored unencrypted in "X"\t\\', True),
-        (5, "ORA-39127: unexpected error from call", False),
+        (5, "ORA-39127: unexpected error from call", True),
         (5, "ORA-39181: Only partial table data may be exported due to fine grain access control", False),
         (5, 'ORA-31693: Table data object "HIS"."DRUGS" failed to load/unload\nORA-01555: snapshot too old', False),
         (1, "ORA-39002: invalid operation\nORA-00439: feature not enabled: Dump File Encryption", False),
@@ -73,7 +76,7 @@ def test_free_space_for_the_dump_is_checked(command: Path) -> None:
         (137, "", False),
     ],
 )
-def test_an_export_with_warnings_is_reported_and_counts_only_if_they_are_explained(
+def test_an_export_reports_its_errors_and_fails_for_lost_rows(
     command: Path, monkeypatch: pytest.MonkeyPatch, status: int, expdp_output: str, good: bool
 ) -> None:
     expdp = command.with_name("expdp")
@@ -83,9 +86,14 @@ def test_an_export_with_warnings_is_reported_and_counts_only_if_they_are_explain
     sqlplus.write_text("#!/bin/sh\necho flashback_scn=42\n")
     sqlplus.chmod(0o755)
     monkeypatch.setenv("PATH", str(expdp.parent), prepend=os.pathsep)
-    done = run(command, "export", "night.dmp")
-    assert done.returncode == (0 if good else 1)
-    reported = json.loads(done.stdout)["warning"] if good else done.stderr.decode().splitlines()[-1]
+    monkeypatch.setattr(MainServerDumpClient, "_build_ssh_command", lambda _, *words: ["bash", command, *words])
+    client = MainServerDumpClient(MagicMock(), MagicMock(remaining_s=60))
+    if good:
+        reported = client.export("night.dmp", []).warning
+    else:
+        with pytest.raises(StepFailed, match="The export failed") as failure:
+            client.export("night.dmp", [])
+        reported = failure.value.format_one_line()
     assert bool(reported) == bool(status) and all(line[:9] in reported for line in expdp_output.splitlines())
     assert "flashback_scn=42" in expdp.with_suffix(".arguments").read_text().split()
     sqlplus.write_text("#!/bin/sh\necho ORA-01034: ORACLE not available\n")

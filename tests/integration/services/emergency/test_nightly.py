@@ -171,6 +171,16 @@ def test_a_warning_is_reported_and_kept_with_the_copy(
     )
 
 
+def test_a_failed_object_that_is_not_compared_leaves_the_copy_unproved(
+    settings: EmergencySettings, world: World, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(world, "import_dump", lambda *_: "ORA-39127: a\nORA-39083: Object type SYNONYM failed")
+    with pytest.raises(StepFailed, match="not proved"):
+        run(settings)
+    copies = read_database_copy_catalog(settings.state)
+    assert copies.current == YESTERDAY and copies.rejected
+
+
 def test_successive_nights_never_overwrite_a_retained_copy(settings: EmergencySettings, world: World) -> None:
     for _ in range(5):
         kept = {copy.schema for copy in read_database_copy_catalog(settings.state).verified_copies}

@@ -11,7 +11,6 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE, PROJECT
-from lab.replica.images.engines.oracle import IMAGE_SOURCE
 from lab.services.emergency import commands, datapump
 from lab.services.emergency.commands import run_program
 from lab.services.emergency.datapump import COMPLETED_STATUSES, find_error_cause
@@ -80,19 +79,38 @@ def test_a_copy_gets_new_oids_and_the_standin_refuses_other_transforms() -> None
 
 
 @pytest.mark.parametrize(
-    "error",
-    ["ORA-00600: internal error", 'ORA-39083: Object type REF_CONSTRAINT:"A"."F" failed', "ORA-31693: T failed"],
+    ("error", "result"),
+    [
+        ("ORA-39127: unexpected error from call\nORA-00942: table or view does not exist", "warning"),
+        ('ORA-39346: data loss in character set conversion for object COMMENT:"A"."T"', "warning"),
+        ("ORA-39346: data loss in character set conversion for object SCHEMA_EXPORT/TABLE/COMMENT", "warning"),
+        ("ORA-39083: Object type OBJECT_GRANT failed\nORA-01917: user or role 'LIS' does not exist", "warning"),
+        ('ORA-39083: Object type REF_CONSTRAINT:"A"."F" failed', "warning"),
+        ('ORA-39082: Object type PACKAGE BODY:"A"."P" created with compilation warnings', "warning"),
+        ('ORA-39083: Object type SYNONYM:"A"."S" failed', "not proved"),
+        ('ORA-39083: Object type PACKAGE_BODY:"A"."P" failed', "not proved"),
+        ('ORA-39083: Object type PACKAGE BODY:"A"."P" failed', "not proved"),
+        ("ORA-39083: Object type TABLESPACE_QUOTA failed", "not proved"),
+        ("ORA-39083: 对象类型 TYPE 创建失败", "not proved"),
+        ('ORA-39083: Object type TABLE:"A"."T" failed', "failed"),
+        ("ORA-39083: Object type TABLE failed to create", "failed"),
+        ("ORA-31693: T failed", "failed"),
+        ("ORA-39181: Only partial table data may be exported", "failed"),
+        ('ORA-31696: unable to export/import TABLE_DATA:"A"."T"', "failed"),
+        ("ORA-02372: data for row: NAME : 'Zhang Wei'", "failed"),
+    ],
 )
-def test_an_unexplained_error_rejects_a_copy_with_equal_rows(monkeypatch: pytest.MonkeyPatch, error: str) -> None:
+def test_an_error_is_judged_by_what_it_can_lose(error: str, result: str) -> None:
+    output = f"ORA-39173: stored unencrypted\n{error}"
+    assert bool(datapump.find_data_errors(output)) == (result == "failed")
+    assert bool(datapump.find_unproved_objects(output)) == (result == "not proved")
+    summary = datapump.summarise_errors(output)
+    assert error[:9] in summary and "Zhang" not in summary
+
+
+def test_an_error_about_a_table_rejects_a_copy_with_equal_rows(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(commands, "run_program", MagicMock(return_value='{"checksums_equal": true}'))
     database = commands.LocalDatabase(MagicMock(), MagicMock())
-    warnings = "ORA-39083: Object type OBJECT_GRANT failed\nORA-01917: user or role 'LIS' does not exist\n"
-    assert database.compare_with_dump(Path("a.dmp"), "COPY", find_error_cause(warnings))
-    with pytest.raises(StepFailed, match=error[:9]):
-        database.compare_with_dump(Path("a.dmp"), "COPY", find_error_cause(warnings + error))
-
-
-def test_roles_and_scripts_explain_the_same_errors() -> None:
-    roles = ("logical_backup/vars/main.yml", "db_restore/vars/main.yml", "dump_source/files/lab-dump-source")
-    for path in (IMAGE_SOURCE / "bin/lab-dumpcheck", *(ANSIBLE / "roles" / name for name in roles)):
-        assert f'"{datapump.EXPLAINED.pattern}"' in path.read_text(), path
+    assert database.compare_with_dump(Path("a.dmp"), "COPY", "ORA-39127: unexpected")
+    with pytest.raises(StepFailed, match="ORA-31693"):
+        database.compare_with_dump(Path("a.dmp"), "COPY", "ORA-39127: unexpected\nORA-31693: T failed")

@@ -17,8 +17,7 @@ from lab.services.emergency.datapump import matches_dump
         ('ORA-31693: Table data object "COPY"."DRUGS" failed to load/unload and is being skipped due to error:', 1),
         ('ORA-39083: Object type TABLE:"COPY"."DRUGS" failed to create with error:', 1),
         ('. . imported "COPY"."DRUGS"      5.1 KB       3 out of 4 rows', 1),
-        ('ORA-39083: Object type TRIGGER:"COPY"."AUDITS" failed to create with error:', 1),
-        ("ORA-00600: internal error code", 1),
+        ("ORA-39127: unexpected error from call", 0),
     ],
 )
 def test_a_table_that_lost_rows_is_a_difference(

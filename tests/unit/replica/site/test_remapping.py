@@ -6,7 +6,6 @@ from unittest.mock import MagicMock
 import pytest
 
 from lab.cli import main
-from lab.core.errors import StepFailed
 from lab.replica.docker.execution import CompletedCommand
 from lab.replica.site import dump
 from tests.unit.replica.site.test_files import make_site
@@ -52,10 +51,10 @@ def test_only_loaded_rows_count(monkeypatch: pytest.MonkeyPatch, log: str, left_
 
 
 @pytest.mark.parametrize("before", ["", SKIPPED_TABLE])
-@pytest.mark.parametrize("error", ['ORA-39151: Table "A"."U" exists', "ORA-39083: Object type TYPE failed"])
-def test_an_unexplained_error_fails_the_import(monkeypatch: pytest.MonkeyPatch, before: str, error: str) -> None:
-    with pytest.raises(StepFailed, match=error[:9]):
-        import_with_log(monkeypatch, before + error)
+@pytest.mark.parametrize("error", ['ORA-39346: data loss for object COMMENT:"A"."U"', "ORA-39127: unexpected error"])
+def test_another_error_is_a_warning(monkeypatch: pytest.MonkeyPatch, before: str, error: str) -> None:
+    summary, titles = import_with_log(monkeypatch, before + error)
+    assert error[:9] in summary and titles == (["INSERT T"] if before else [])
 
 
 def test_the_check_names_code_that_names_its_owner(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

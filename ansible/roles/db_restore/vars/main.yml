@@ -1,3 +1,0 @@
----
-# The errors that lose no row and no object; lab/services/emergency/datapump.py explains them.
-__db_restore_explained: "ORA-(31684|39082|39173|39083: Object type ([A-Z]+_GRANT|DEFAULT_ROLE)|01917|01919)"
