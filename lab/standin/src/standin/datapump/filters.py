@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
@@ -12,8 +13,10 @@ from standin.datapump.messages import JobFailed
 KINDS = (
     "TABLE", "INDEX", "CONSTRAINT", "REF_CONSTRAINT", "VIEW", "MATERIALIZED_VIEW", "SEQUENCE", "FUNCTION",
     "PROCEDURE", "PACKAGE", "TRIGGER", "TYPE", "SYNONYM", "GRANT", "OBJECT_GRANT", "COMMENT", "STATISTICS", "USER",
+    "JOB", "PROCOBJ", "DB_LINK", "REFRESH_GROUP",  # no dump of the stand-in has these
 )
 # fmt: on
+_LIST_ITEM = re.compile(r"""(?:"[^"]*"|'[^']*'|\([^)]*\)|[^,])+""")
 _NAME = re.compile(r"'((?:[^']|'')*)'")
 
 
@@ -31,6 +34,14 @@ class ObjectFilter:
             return False
         is_named = not self.names or any(fnmatchcase(name, pattern) for pattern in self.names)
         return is_named != self.negated if self.names else True
+
+
+def parse_filters(values: Iterable[str]) -> tuple[ObjectFilter, ...]:
+    """Parse all values of INCLUDE or EXCLUDE. Each may be a list with commas. Raises JobFailed."""
+    filters: list[ObjectFilter] = []
+    for value in values:
+        filters += map(parse_filter, _LIST_ITEM.findall(value) or [value])
+    return tuple(filters)
 
 
 def parse_filter(text: str) -> ObjectFilter:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from standin.datapump.cipher import ALGORITHMS
-from standin.datapump.filters import ObjectFilter, parse_filter
+from standin.datapump.filters import ObjectFilter, parse_filters
 from standin.datapump.messages import JobFailed
 from standin.datapump.splitting import split, unquoted
 
@@ -157,8 +157,8 @@ def _parameters(values: dict[str, list[str]], default_log: str, directory: Calla
         reuse_dumpfiles=_yes("reuse_dumpfiles", one("reuse_dumpfiles", "n")),
         content=_choice("content", one("content", "all")),
         remap=tuple(_pair(item) for item in listed("remap_schema")),
-        include=tuple(parse_filter(item) for item in values.get("include", [])),
-        exclude=tuple(parse_filter(item) for item in values.get("exclude", [])),
+        include=parse_filters(values.get("include", [])),
+        exclude=parse_filters(values.get("exclude", [])),
         query=tuple(_query(item) for item in values.get("query", [])),
         tables=tuple(name.rpartition(".")[2] for name in listed("tables")),
         job_name=one("job_name").upper(),

@@ -28,6 +28,8 @@ def entries_chosen(parameters: Parameters, pre: Entries, post: Entries) -> tuple
     identity columns go with it; grants and comments go with what they are of."""
     if not _anything_asked(parameters):
         return pre, post
+    pre = [_keep_container_table(parameters, entry) for entry in pre]
+    post = [_keep_container_table(parameters, entry) for entry in post]
     owned = _owned_sequences([*pre, *post])
     after = [entry for entry in post if _chosen(parameters, entry, owned)]
     called = functions_of_triggers(after)
@@ -39,6 +41,15 @@ def entries_chosen(parameters: Parameters, pre: Entries, post: Entries) -> tuple
         return id(entry) in there or (entry["type"] in _DEPENDENT and _goes_with(parameters, entry, names))
 
     return list(filter(keeps, pre)), list(filter(keeps, post))
+
+
+def _keep_container_table(parameters: Parameters, entry: dict[str, str]) -> dict[str, str]:
+    """Turn an excluded materialized view into a table. In Oracle, its container table is an object of its own."""
+    if entry["type"] != "MATERIALIZED VIEW":
+        return entry
+    if wanted("MATERIALIZED_VIEW", unfold(object_name(entry)), (), parameters.exclude):
+        return entry
+    return {**entry, "type": "TABLE", "sql": entry["sql"].replace("CREATE MATERIALIZED VIEW", "CREATE TABLE", 1)}
 
 
 def _anything_asked(parameters: Parameters) -> bool:

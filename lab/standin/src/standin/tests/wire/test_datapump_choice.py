@@ -173,6 +173,11 @@ TABLES = {("TABLE", "WARDS"), ("TABLE", "BEDS")}
         ("exclude=INDEX:\"IN ('BEDS_WARD_IX')\"", {("INDEX", "WARDS_UPPER_IX")}, {("INDEX", "BEDS_WARD_IX")}),
         ("exclude=PACKAGE", TABLES, {("PACKAGE", "ROUNDS"), ("PACKAGE BODY", "ROUNDS")}),
         ("exclude=TRIGGER", TABLES, {("TRIGGER", "WARDS_BI")}),
+        (
+            "exclude=job,INDEX:\"IN ('X', 'BEDS_WARD_IX')\",db_link,trigger",
+            {("INDEX", "WARDS_UPPER_IX")},
+            {("INDEX", "BEDS_WARD_IX"), ("TRIGGER", "WARDS_BI")},
+        ),
         ("include=SEQUENCE", {("SEQUENCE", "BED_NUMBERS")}, TABLES),
         ("include=TABLE:\"IN ('WARDS')\"", {("TABLE", "WARDS"), ("INDEX", "WARDS_PK")}, {("TABLE", "BEDS")}),
     ],
