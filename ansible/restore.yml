@@ -2,11 +2,11 @@
 # The main database anew, after its storage was lost with everything on it: both nodes are switched on, the empty storage is
 # made ready, a new database is filled from a logical backup and compared with it, and the cluster starts it.
 #
-#   ansible-playbook -i .lab/hospital/inventory ansible/restore.yml -e restore_on=dbserver-a
+#   ansible-playbook -i .lab/hospital/inventory ansible/restore.yml -e restore_on=dbserver-a -e db_restore_dumpfile=backup-DATE.dmp
 #
 # restore_on: the node whose disk has the dump; the emergency server keeps the same one in the same place
-# (logical_backup_keeper), should both nodes' disks be gone. db_restore_dumpfile: its name. The applications stay off: what was done
-# since the backup is carried in first (3.2.1-P, 3.3.1-H). Storage with anything on it is refused.
+# (logical_backup_keeper), should both nodes' disks be gone. db_restore_dumpfile: the name that the backup step recorded.
+# The applications stay off: what was done since the backup is carried in first (3.2.1-P, 3.3.1-H). Storage with anything on it is refused.
 - name: Preflight, which changes nothing
   hosts: dbservers
   gather_facts: false
@@ -17,6 +17,12 @@
       ansible.builtin.assert:
         that: restore_on is defined and restore_on in groups['dbservers'] and oracle_password is defined
         fail_msg: "restore_on must name one of {{ groups['dbservers'] | join(', ') }}, and oracle_password must be given"
+        quiet: true
+
+    - name: Require the dump's name, because the newest dump may be a bad one
+      ansible.builtin.assert:
+        that: db_restore_dumpfile is defined
+        fail_msg: "Add -e db_restore_dumpfile=NAME, with the name that step 3.1-one-A or 3.1.1-C recorded"
         quiet: true
 
     - name: See that both servers can be switched

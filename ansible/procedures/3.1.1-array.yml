@@ -55,6 +55,16 @@
   roles:
     - role: logical_backup
       when: logical_backup_here
+  post_tasks:
+    - name: Have a person decide, if the backup is not proved
+      ansible.builtin.include_role: {name: human_step}
+      vars:
+        human_step_clause: 3.1.1-C
+        human_step_who: information-centre
+        human_step_what: >-
+          decide whether to shut down although {{ logical_backup_figures.dumpfile }} is not proved ({{ logical_backup_figures.not_proved }}).
+          To postpone the repair, press only Enter. To go on, first see that a copy is outside the array
+      when: logical_backup_figures.not_proved is defined
 
 - name: 3.1.1-D stop the application programs
   hosts: appservers

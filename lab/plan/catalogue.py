@@ -203,11 +203,20 @@ def _find_plan_files(sources: Sequence[Path], pattern: str) -> list[Path]:
 
 def _read_clauses(source: Path, roles: dict[str, Text], *, is_of_site: bool) -> dict[str, Clause]:
     clauses: dict[str, Clause] = {}
+    references: list[tuple[Path, str, str]] = []
     for path in sorted((source / "clauses").glob("*.yml")):
-        for clause in read_and_validate_yaml(path, ClausesFile, roles).as_clauses(is_of_site=is_of_site):
+        file = read_and_validate_yaml(path, ClausesFile, roles)
+        references += [(path, entry.id, entry.same_hand_as) for entry in file.clauses if entry.same_hand_as]
+        for clause in file.as_clauses(is_of_site=is_of_site):
             if clause.id in clauses:
                 raise BadInput(_("Clause {} occurs twice").format(clause.id), where=str(path))
             clauses[clause.id] = clause
+    hands = {name: clause.hand for name, clause in clauses.items() if clause.hand}
+    for path, name, other in references:
+        if other not in hands:
+            what = _("`same_hand_as` of {} must name a clause with `hand` in this folder").format(name)
+            raise BadInput(what, where=str(path))
+        clauses[name] = replace(clauses[name], hand=hands[other], has_own_hand=is_of_site)
     return clauses
 
 

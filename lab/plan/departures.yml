@@ -13,8 +13,8 @@
     en: The lab exports only the application's schema, not the whole database.
     zh: 演练只导出应用所属用户的数据，而不是整个数据库。
   - kind: added
-    en: The backup is restored as a test, and copied to a second server.
-    zh: 对备份做一次试恢复，并复制到另一台服务器。
+    en: The backup is copied to a second server, and restored there as a test.
+    zh: 把备份复制到另一台服务器，并在那里试恢复。
 3.1-one-C:
   - kind: added
     en: A test record is committed on the other server, before and after the failed one is switched off.

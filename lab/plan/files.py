@@ -92,6 +92,7 @@ class ClauseEntry(BilingualTextEntry):
     letter: str = Field("", description="The letter of a clause that is not a step.")
     who: NonBlankText = Field(description="A role from roles.yml.")
     hand: tuple[ManualCommandEntry, ...] = ()
+    same_hand_as: str = Field("", description="Or the id of a clause in this folder, whose `hand` is used.")
     person: ManualStepSimulation | None = None
 
     @field_validator("who")
@@ -105,6 +106,12 @@ class ClauseEntry(BilingualTextEntry):
     def _require_step_id_ends_in_letter(self) -> Self:
         if self.kind is ClauseKind.STEP and not (self.id[-2:-1] == "-" and self.id[-1].isupper()):
             raise ValueError(_("a step's id must end in its letter, as in 3.1-one-A"))
+        return self
+
+    @model_validator(mode="after")
+    def _require_one_hand(self) -> Self:
+        if self.same_hand_as and "hand" in self.model_fields_set:
+            raise ValueError(_("write exactly one of {}").format("hand, same_hand_as"))
         return self
 
 

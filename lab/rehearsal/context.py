@@ -49,7 +49,7 @@ from lab.rehearsal.steady_state import (
     wait_for_steady_state,
     wait_unless_repair_is_needed,
 )
-from lab.rehearsal.steps import PlaybookStepRecorder
+from lab.rehearsal.steps import BackupHandler, PlaybookStepRecorder
 from lab.rehearsal.targets import IDLE_TARGETS, Target, resolve_target_to_host_names
 from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica.cluster_timing import restore_default_timing
@@ -503,10 +503,10 @@ class RunContext:
                 of_plan[clause.id] = lambda: wait_for_backlog_to_clear(self.clients)
         return {**of_plan, **(steps or {})}
 
-    def _prepare_backup_audit(self, procedure: Procedure) -> Callable[[str], None] | None:
+    def _prepare_backup_audit(self, procedure: Procedure) -> BackupHandler | None:
         """Read the main database now, so that the backup that a procedure takes can be compared with it.
 
-        Return a callback to call with the server's name when the export has finished. Return None if the
+        Return a callback to call when the backup has finished. Return None if the
         procedure has no backup to verify, or if the database was not read.
         """
         takes_backup = any("proved-backup" in checkers for checkers in procedure.checks.values())

@@ -128,6 +128,7 @@ class DiskArray:
         return {
             "3.1.1-A": lambda: _("the spare part has arrived"),
             "3.1.1-B": lambda: "tonight",
+            "3.1.1-C": lambda: "done",  # asked only if the backup is not proved; the verdict is then "unknown"
             "3.1.1-F": self.shut_down,
             "3.1.1-G": self._replace_failed_hardware,
             "3.1.1-H": self.start,

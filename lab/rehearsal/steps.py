@@ -20,6 +20,7 @@ BACKUP = "logical_backup_figures"
 STOPPED = "lab_planned_stop"
 ARGUMENTS = "validate_argument_spec"
 TASK_RAN = ("runner_on_ok", "runner_on_failed", "runner_on_unreachable", "runner_retry")
+BackupHandler = Callable[[str, BackupFigures], None]
 
 
 @dataclass
@@ -30,9 +31,9 @@ class PlaybookStepRecorder:
     If all its tasks were skipped, the step is recorded as skipped. So the log announces a step only when
     one of its tasks has run.
 
-    A task reports a verified backup by setting the Ansible fact `logical_backup_figures`. Then
-    `on_backup` is called with the server's name. A task reports a server's planned downtime by setting
-    the fact `lab_planned_stop` to `begin` or `end`.
+    A task reports a backup by setting the Ansible fact `logical_backup_figures`. Then
+    `on_backup` is called with the server's name and the figures. A task reports a server's planned downtime by
+    setting the fact `lab_planned_stop` to `begin` or `end`.
 
     `repetition` counts the earlier times that the test has run this procedure on purpose.
     """
@@ -40,7 +41,7 @@ class PlaybookStepRecorder:
     record: RunTimelineWriter
     procedure: Procedure
     people: ManualStepResponder
-    on_backup: Callable[[str], None] | None = None
+    on_backup: BackupHandler | None = None
     repetition: int = 0
     _play: str = ""
     _clause: str = ""
@@ -129,8 +130,13 @@ class PlaybookStepRecorder:
             except RunDataIncomplete as error:  # without figures, the checker `proved-backup` says "unknown"
                 self._backup = None
                 self.record.say(error.format_one_line())
-            if self.on_backup:
-                self.on_backup(host)
+            if self._backup and self._backup.not_proved:
+                self._status = (
+                    "ok"  # Ansible's events do not tell that the proof's server was allowed to be unreachable
+                )
+                self.record.say(_("The backup is not proved: {}").format(self._backup.not_proved))
+            if self._backup and self.on_backup:
+                self.on_backup(host, self._backup)
         stop = facts.get(STOPPED)
         if stop == "begin":
             self._stop_begin = self._stop_begin if self._stopped else time

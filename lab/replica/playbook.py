@@ -291,7 +291,10 @@ def _make_playbook_error(path: Path, result: PlaybookResult) -> StepFailed:
             todo=_("Read the log"),
             log=last,
         )
-    first = result.failed[0]
+    # If a host went on after "unreachable", the playbook had allowed that.
+    last_tasks = {task.host: task for task in result.tasks}
+    causes = (task for task in result.failed if task.status == "failed" or task is last_tasks.get(task.host))
+    first = next(causes, result.failed[0])
     return StepFailed(
         _("{}: task {!r} failed on {}").format(path.name, first.name, first.host),
         where=mask_secrets(first.message)[:300],

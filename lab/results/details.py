@@ -97,6 +97,11 @@ class BackupFigures(Record):
         different: The tables that differ.
         counted: The number of tables in the database.
         missing: What the database has and the backup lacks.
+        dumpfile: The dump's name, which a restore needs.
+        kept: Whether a second server has a copy.
+        excluded: The kinds of objects that the test did not compare.
+        warning: Data Pump's errors that did not fail the backup.
+        not_proved: Why the test could not be completed; the numbers may then be 0.
     """
 
     tables: int
@@ -106,6 +111,11 @@ class BackupFigures(Record):
     different: Sequence[str] | None = None
     counted: int | None = None
     missing: Sequence[str] = ()
+    dumpfile: str = ""
+    kept: bool = False
+    excluded: Sequence[str] = ()
+    warning: str = ""
+    not_proved: str = ""
 
 
 class ReplyCode(StrEnum):

@@ -29,7 +29,7 @@ from lab.replica.docker.array import HEALTHY, array_status, read_controller_stat
 from lab.replica.faults import disks_lost
 from lab.replica.playbook import run_playbook
 from lab.results.details import HostDetail, PhaseDetail
-from lab.results.timeline import NO_DETAIL, Kind
+from lab.results.timeline import NO_DETAIL, Kind, select_entries
 from lab.sample.desktop_day import CashierPcSimulation
 from lab.sample.emergency_day import PATIENT_COUNT, OutpatientSimulation
 
@@ -204,7 +204,9 @@ class FullEscalation:
             _("the new array to be healthy"),
         )
         begin, log = record.now(), f"{record.folder.path.name}-restore"
-        run_playbook(lab, RESTORE, {"restore_on": self._backup_on}, log_name=log)
+        steps = select_entries(record.folder.timeline, Kind.STEP)
+        dumps = [step.detail.backup.dumpfile for step in steps if step.detail.backup]
+        run_playbook(lab, RESTORE, {"restore_on": self._backup_on, "db_restore_dumpfile": dumps[-1]}, log_name=log)
         detail = HostDetail(host=self._backup_on)
         record.add_timeline_entry(Kind.RESTORE, begin, detail, name="restore", until=record.now())
         disks_lost.delete_backups_of_wiped_disks(lab)

@@ -154,4 +154,4 @@ def test_a_data_pump_file_is_a_schema_too_and_no_copy_of_it_stays(
     assert re.search(r"real.dmp.enc held \d{3,} rows in [3-9] tables", told[-1])
     database.check_operations(say)
     kept = lab.exec(server, ["ls", DATA_PUMP_DIR]).stdout.split()
-    assert [name for name in kept if name.endswith(".dmp")] in ([], ["his-backup.dmp"]), "of the plan's first step"
+    assert all(name.startswith("backup-") for name in kept if name.endswith(".dmp")), "of the plan's first step"

@@ -41,7 +41,7 @@ all:
         server_class: dbserver
         db_cluster_timing: lab
         dump_source_encryption_password: "{{ lab_dump_password }}"
-        logical_backup_encryption_password: "{{ lab_dump_password }}"
+        dump_source_backup_logon: "system/{{ oracle_password }}@//127.0.0.1:1521/XEPDB1"
         logical_backup_keeper: emergency-server
         db_restore_encryption_password: "{{ lab_dump_password }}"
         db_cluster_nodes:

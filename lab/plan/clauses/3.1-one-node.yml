@@ -48,14 +48,14 @@ clauses:
         page: servers
       - note:
           en: >-
-            Export on one server only. `SERVICE` connects to that very server's database (the PDB, if any). `DATE` is the date and hour, and `SCN`
+            Export on one server only. `SERVICE` connects to that very server's database (the PDB, if any). `DATE` is the date and time, and `SCN`
             the answer to `SELECT TO_CHAR(current_scn) FROM v$database;`.
-          zh: 只在一台服务器上导出。`SERVICE` 为连到该服务器自身数据库（如有 PDB 则为 PDB）的连接名，`DATE` 为日期和钟点，`SCN` 为 `SELECT TO_CHAR(current_scn) FROM v$database;` 的结果。
+          zh: 只在一台服务器上导出。`SERVICE` 为连到该服务器自身数据库（如有 PDB 则为 PDB）的连接名，`DATE` 为日期和时间，`SCN` 为 `SELECT TO_CHAR(current_scn) FROM v$database;` 的结果。
         page: servers
       - at: [dbservers]
-        run: expdp system@SERVICE full=y directory=DIR dumpfile=full-DATE.dmp flashback_scn=SCN cluster=n
+        run: expdp system@SERVICE full=y directory=DIR dumpfile=full-DATE.dmp logfile=full-DATE.log flashback_scn=SCN cluster=n
         user: oracle
-        only: survivor
+        only: active
         page: servers
       - by_hand:
           en: Copy the dump and its log to {servers}, and prove it there, with that server's `DIR` and `SERVICE`.
@@ -64,12 +64,12 @@ clauses:
         page: servers
       - check:
           en: >-
-            That server is not in use or importing, has room for one more copy, and has `JOB_QUEUE_PROCESSES=0`. Imported jobs, links and triggers
+            That server is up, is not in use or importing, has room for one more copy, and has `JOB_QUEUE_PROCESSES=0`. Imported jobs, links and triggers
             could write to live systems.
-          zh: 该服务器未在使用、未在导入，空间够再放一份副本，且 `JOB_QUEUE_PROCESSES=0`。导入的作业、链接和触发器可能写入生产系统。
+          zh: 该服务器正常运行，未在使用、未在导入，空间够再放一份副本，且 `JOB_QUEUE_PROCESSES=0`。导入的作业、链接和触发器可能写入生产系统。
         otherwise:
-          en: prove it on a test server without a network.
-          zh: 改在断网的测试服务器上验证。
+          en: keep the dump, write down "not proved", and go to the next step. Prove it later, or on a test server without a network.
+          zh: 保留导出文件，记下“未经验证”，转到下一步骤。稍后再验证，或改在断网的测试服务器上验证。
         page: servers
       - at: ["emergency[0]"]
         run: >-
@@ -78,54 +78,51 @@ clauses:
         user: oracle
         added: true
         page: servers
+      - note:
+          en: If Oracle refuses a type that the dump lacks (ORA-39168), remove only that type from `exclude`, and repeat the import.
+          zh: 若 Oracle 因导出文件中没有某类对象而报错（ORA-39168），只从 `exclude` 中去掉该类型，再重新导入。
+        page: servers
       - by_hand:
           en: >-
-            Compare the rows of the schema's tables in both logs, and explain every ORA line. Then run `DROP USER HIS_PROOF CASCADE;` there. If
-            rows differ, correct the cause, and repeat.
-          zh: 核对两份日志中该模式各表的行数，查明每条 ORA 信息的原因，再在该服务器上执行 `DROP USER HIS_PROOF CASCADE;`。行数不一致时，排除原因后重做。
+            Compare the rows of the schema's tables in both logs, and its objects with the main database, except the excluded types. Then run
+            `DROP USER HIS_PROOF CASCADE;` on the proof's server. After a difference, an unfinished job, or an error about a table or its rows,
+            correct the cause, and repeat. Write down other errors. Delete an older dump only after this one is proved.
+          zh: >-
+            核对两份日志中该模式各表的行数，并与主库核对其对象（已排除的类型除外），再在验证服务器上执行 `DROP USER HIS_PROOF CASCADE;`。
+            有差异、作业未完成或有涉及表及其数据行的错误时，排除原因后重做；其他错误记录下来。本次备份通过验证后，才可删除旧的导出文件。
         page: servers
         destructive: true
-      - at: [dbservers]
-        run: >-
-          expdp 'userid="/ as sysdba"' schemas={schema} directory=DATA_PUMP_DIR dumpfile=his-backup.dmp reuse_dumpfiles=y
-          flashback_scn=$(echo 'SELECT TO_CHAR(current_scn) FROM v$database;' | sqlplus -s / as sysdba | grep -xE ' *[0-9]+ *' | xargs)
-          parfile=/etc/lab-dump-source.par
-        user: oracle
-        only: survivor
+      - note:
+          en: >-
+            For `DATE`, write the date and time, such as `20270102-1530`. The parameter file logs on as SYSTEM. If the export completes with
+            errors, go on: the proof judges them.
+          zh: "`DATE` 处填写日期和时间，如 `20270102-1530`。参数文件以 SYSTEM 登录。导出完成但带有错误时，继续执行，由验证来判断。"
         page: replica
       - at: [dbservers]
         run: >-
-          grep PASSWORD= /etc/lab-dump-source.par | impdp 'userid="/ as sysdba"' directory=DATA_PUMP_DIR dumpfile=his-backup.dmp
-          table_exists_action=replace remap_schema={schema}:HIS_PROOF transform=oid:n parfile=-
+          scn=$(lab-dump-source count backup-DATE.dmp) &&
+          expdp schemas={schema} directory=DATA_PUMP_DIR dumpfile=backup-DATE.dmp logfile=backup-DATE.log flashback_scn=$scn cluster=n
+          parfile=/etc/lab-backup.par
         user: oracle
-        only: survivor
-        added: true
+        only: active
         page: replica
-      - at: [dbservers]
+      - note:
+          en: >-
+            The next command copies the dump, imports and compares it, and drops `HIS_PROOF`. After ORA-39168 it removes only that type from
+            `exclude`. After a proof it deletes older dumps. If its server is down, busy or full, the dump is "not proved": keep it, and go on.
+          zh: >-
+            下一条命令复制导出文件，导入并核对，再删除 `HIS_PROOF`。遇到 ORA-39168 时，它只从 `exclude` 中去掉该类型；验证通过后，删除旧的导出文件。
+            若该服务器停机、繁忙或空间不足，备份即为“未经验证”（not proved）：保留导出文件，继续执行。
+        page: replica
+      - at: ["emergency[0]"]
         run: >-
-          grep PASSWORD= /etc/lab-dump-source.par | lab-dumpcheck 'userid="/ as sysdba"' directory=DATA_PUMP_DIR
-          dumpfile=his-backup.dmp remap_schema={schema}:HIS_PROOF parfile=-
-        user: oracle
-        only: survivor
-        added: true
-        page: replica
-      - at: [dbservers]
-        run: echo 'DROP USER HIS_PROOF CASCADE;' | sqlplus -s / as sysdba
-        user: oracle
-        only: survivor
-        added: true
-        page: replica
-      - at: [dbservers]
-        run: stat -c %s /opt/oracle/admin/dpdump/his-backup.dmp
-        user: oracle
-        only: survivor
+          lab-emergency prove impdp directory=DATA_PUMP_DIR dumpfile=backup-DATE.dmp schemas={schema} remap_schema={schema}:HIS_PROOF
+          transform=oid:n exclude=job,procobj,db_link,trigger,materialized_view,refresh_group,ref_constraint
         added: true
         page: replica
       - note:
-          en: Drop `HIS_PROOF` even after an error. Then keep a second copy. For `BYTES`, write the size that `stat` has shown.
-          zh: 即使出错，也要删除 `HIS_PROOF`。然后另存一份副本。`BYTES` 处填写 `stat` 显示的大小。
-        page: replica
-      - {at: [emergency], run: lab-emergency keep his-backup.dmp --size BYTES, added: true, page: replica}
+          en: Write down the dump's name, and whether it is proved. A restore takes that name.
+          zh: 记下导出文件名及其是否通过验证。恢复时使用该文件名。
   - id: 3.1-one-B
     kind: step
     who: system-administrator

@@ -37,96 +37,19 @@ clauses:
     who: database-administrator
     en: Take a full database backup.
     zh: 做一次数据库全备份。
-    hand:
-      - check:
-          en: >-
-            `DIR` is a directory object with room for the dump, on a disk without Oracle's programs, data or logs.
-          zh: 目录对象 `DIR` 的空间放得下导出文件，且所在磁盘上没有 Oracle 的程序、数据和日志。
-        otherwise:
-          en: make one with `CREATE DIRECTORY`; a full disk could stop the database.
-          zh: 用 `CREATE DIRECTORY` 另建一个；磁盘写满可能使数据库停止。
-        page: servers
-      - note:
-          en: >-
-            Export on one server only. `SERVICE` connects to that very server's database (the PDB, if any). `DATE` is the date and hour, and `SCN`
-            the answer to `SELECT TO_CHAR(current_scn) FROM v$database;`.
-          zh: 只在一台服务器上导出。`SERVICE` 为连到该服务器自身数据库（如有 PDB 则为 PDB）的连接名，`DATE` 为日期和钟点，`SCN` 为 `SELECT TO_CHAR(current_scn) FROM v$database;` 的结果。
-        page: servers
-      - at: [dbservers]
-        run: expdp system@SERVICE full=y directory=DIR dumpfile=full-DATE.dmp flashback_scn=SCN cluster=n
-        user: oracle
-        only: active
-        page: servers
-      - by_hand:
-          en: Copy the dump and its log to {servers}, and prove it there, with that server's `DIR` and `SERVICE`.
-          zh: 把导出文件及其日志复制到 {servers}，用该服务器的 `DIR` 和 `SERVICE` 进行验证。
-        at: [emergency]
-        page: servers
-      - check:
-          en: >-
-            That server is not in use or importing, has room for one more copy, and has `JOB_QUEUE_PROCESSES=0`. Imported jobs, links and triggers
-            could write to live systems.
-          zh: 该服务器未在使用、未在导入，空间够再放一份副本，且 `JOB_QUEUE_PROCESSES=0`。导入的作业、链接和触发器可能写入生产系统。
-        otherwise:
-          en: prove it on a test server without a network.
-          zh: 改在断网的测试服务器上验证。
-        page: servers
-      - at: ["emergency[0]"]
-        run: >-
-          impdp system@SERVICE directory=DIR dumpfile=full-DATE.dmp schemas={schema} remap_schema={schema}:HIS_PROOF transform=oid:n
-          exclude=job,procobj,db_link,trigger,materialized_view,refresh_group,ref_constraint
-        user: oracle
-        added: true
-        page: servers
-      - by_hand:
-          en: >-
-            Compare the rows of the schema's tables in both logs, and explain every ORA line. Then run `DROP USER HIS_PROOF CASCADE;` there. If
-            rows differ, correct the cause, and repeat.
-          zh: 核对两份日志中该模式各表的行数，查明每条 ORA 信息的原因，再在该服务器上执行 `DROP USER HIS_PROOF CASCADE;`。行数不一致时，排除原因后重做。
-        page: servers
-        destructive: true
-      - at: [dbservers]
-        run: >-
-          expdp 'userid="/ as sysdba"' schemas={schema} directory=DATA_PUMP_DIR dumpfile=his-backup.dmp reuse_dumpfiles=y
-          flashback_scn=$(echo 'SELECT TO_CHAR(current_scn) FROM v$database;' | sqlplus -s / as sysdba | grep -xE ' *[0-9]+ *' | xargs)
-          parfile=/etc/lab-dump-source.par
-        user: oracle
-        only: active
-        page: replica
-      - at: [dbservers]
-        run: >-
-          grep PASSWORD= /etc/lab-dump-source.par | impdp 'userid="/ as sysdba"' directory=DATA_PUMP_DIR dumpfile=his-backup.dmp
-          table_exists_action=replace remap_schema={schema}:HIS_PROOF transform=oid:n parfile=-
-        user: oracle
-        only: active
-        added: true
-        page: replica
-      - at: [dbservers]
-        run: >-
-          grep PASSWORD= /etc/lab-dump-source.par | lab-dumpcheck 'userid="/ as sysdba"' directory=DATA_PUMP_DIR
-          dumpfile=his-backup.dmp remap_schema={schema}:HIS_PROOF parfile=-
-        user: oracle
-        only: active
-        added: true
-        page: replica
-      - at: [dbservers]
-        run: echo 'DROP USER HIS_PROOF CASCADE;' | sqlplus -s / as sysdba
-        user: oracle
-        only: active
-        added: true
-        page: replica
-      - {at: [dbservers], run: stat -c %s /opt/oracle/admin/dpdump/his-backup.dmp, user: oracle, only: active, added: true, page: replica}
-      - note:
-          en: Drop `HIS_PROOF` even after an error. Then keep a second copy. For `BYTES`, write the size that `stat` has shown.
-          zh: 即使出错，也要删除 `HIS_PROOF`。然后另存一份副本。`BYTES` 处填写 `stat` 显示的大小。
-        page: replica
-      - {at: [emergency], run: lab-emergency keep his-backup.dmp --size BYTES, added: true, page: replica}
+    same_hand_as: 3.1-one-A
   - id: 3.1.1-D
     kind: step
     who: system-administrator
     en: Stop the application programs on the application servers.
     zh: 停止应用服务器上的应用程序。
     hand:
+      - check:
+          en: Step C's backup is proved.
+          zh: 步骤C的备份已通过验证。
+        otherwise:
+          en: the head of the information centre decides whether to go on without the proof, or to postpone the repair.
+          zh: 由信息中心负责人决定：不经验证继续，还是推迟维修。
       - by_hand:
           en: >-
             Suspend the nightly copy (the 01:00 job) on every running server that starts a part of it, so that a reboot does not resume it.
@@ -137,9 +60,9 @@ clauses:
       - {at: [appservers], run: systemctl stop haproxy ce@00 ce@01}
       - by_hand:
           en: >-
-            The export lacks all work since it began. Repeat step C now; or, if you have an RMAN backup outside the array, archive the current logs
-            and add all logs to it.
-          zh: 导出文件不含导出开始之后的业务。现在重做步骤C；若阵列之外已有 RMAN 备份，也可归档当前日志，并把全部日志补入该备份。
+            The export lacks all work since it began. Repeat only step C's export, with a new `DATE` and `SCN`, and copy it; do not wait for
+            a proof, and keep the first dump. Or, if you have an RMAN backup outside the array, archive the current logs and add all logs to it.
+          zh: 导出文件不含导出开始之后的业务。用新的 `DATE` 和 `SCN` 只重做步骤C的导出并复制；不必等待验证，并保留第一份导出文件。若阵列之外已有 RMAN 备份，也可归档当前日志，并把全部日志补入该备份。
         page: servers
   - id: 3.1.1-E
     kind: step
@@ -148,11 +71,11 @@ clauses:
     zh: 将 DBServerA、DBServerB 关机。
     hand:
       - check:
-          en: The backup is proved, and has a copy outside the array. No user is writing.
-          zh: 备份已验证，并在阵列之外存有副本；已没有用户在写入。
+          en: The last backup has a copy outside the array. No user is writing.
+          zh: 最后一份备份在阵列之外存有副本；已没有用户在写入。
         otherwise:
-          en: end those sessions and repeat step C, or postpone the repair and go to step J.
-          zh: 终止这些会话并重做步骤C，或推迟维修并转到步骤J。
+          en: end those sessions and repeat step C's export and copy, or postpone the repair and go to step J.
+          zh: 终止这些会话并重做步骤C的导出和复制，或推迟维修并转到步骤J。
       - note:
           en: >-
             On RAC (not rehearsed): disable fast-start failover if you use it, run `srvctl stop database -d <db>`, and then `crsctl

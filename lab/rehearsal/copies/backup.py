@@ -20,6 +20,7 @@ from lab.rehearsal.final_reads import Rows, connect_as_system
 from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_schema_copy_with_source
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.dump import DATA_PUMP_DIR, DUMP_TIMEOUT_S
+from lab.results.details import BackupFigures
 from lab.services.emergency.datapump import (
     COMPLETED_STATUSES,
     build_import_arguments,
@@ -28,6 +29,7 @@ from lab.services.emergency.datapump import (
 )
 
 DEFAULTS = ANSIBLE / "roles/logical_backup/defaults/main.yml"
+SCHEMA = "HIS_PROOF"
 SCRATCH = "lab-comparison"  # a folder and a dump in DATA_PUMP_DIR
 PARFILE = f"/run/{SCRATCH}.par"
 
@@ -46,14 +48,18 @@ class BackupRestoreVerifier:
     before: Contents
     _after: Contents = field(default_factory=dict)
     _host: str = ""
+    _dumpfile: str = ""
+    _is_kept: bool = False
     _time: float = 0.0
 
-    def record_export_finished(self, host: str) -> None:
-        """Remember when and on which server the Data Pump export finished.
+    def record_export_finished(self, host: str, figures: BackupFigures) -> None:
+        """Remember when, on which server and under which name the backup was taken.
 
         Also read the main database's current contents, so that the backup can be compared with them later.
         """
         self._host, self._time = host, self.audit.record.now()
+        self._dumpfile = figures.dumpfile
+        self._is_kept = figures.kept
         self._after = self.audit.read_main_database(self.before, timeout=0)
 
     def verify_dump_restore_and_checksums(self) -> Rows:
@@ -63,12 +69,13 @@ class BackupRestoreVerifier:
         go to the run's timeline; the return value is always empty. Call this at the end of the rehearsal, so
         that the restore does not slow down the clients.
         """
-        if self._host and (after := self._after or self.audit.read_main_database(self.before, TIMEOUT_S)):
-            name, keeper = self._backup_ansible_variables["dumpfile"], self._backup_ansible_variables["keeper"]
+        if self._dumpfile and (after := self._after or self.audit.read_main_database(self.before, TIMEOUT_S)):
+            name = self._dumpfile
+            keeper = self._backup_ansible_variables["keeper"]
             self.audit.run_and_record_comparison(
                 "backup", f"{self._host}:{name}", partial(self._restore_and_compare_rows, after), self._time
             )
-            if keeper:
+            if self._is_kept:
                 self.audit.run_and_record_comparison(
                     "kept-backup", name, partial(self._compare_dump_checksums, keeper), self._time
                 )
@@ -88,18 +95,18 @@ class BackupRestoreVerifier:
         return CopyVersusSourceResult(1).add_difference(second_host, "file", int(not second or second != original))
 
     def _read_dump_sha256(self, host: str, folder: str) -> str:
-        command = ["sha256sum", f"{folder}/{self._backup_ansible_variables['dumpfile']}"]
+        command = ["sha256sum", f"{folder}/{self._dumpfile}"]
         return self.audit.lab.exec(host, command, timeout=DUMP_TIMEOUT_S, check=False).stdout[:64]
 
     def _restore_and_compare_rows(self, source_after: Contents) -> CopyVersusSourceResult:
-        lab, schema = self.audit.lab, self._backup_ansible_variables["proof_schema"]
-        with self._copy_dump_to_active_node() as node, self._create_temporary_schema(schema) as password:
-            arguments = build_import_arguments(f"{SCRATCH}.dmp", lab.hospital.account[0], schema, PARFILE)
+        lab = self.audit.lab
+        with self._copy_dump_to_active_node() as node, self._create_temporary_schema(SCHEMA) as password:
+            arguments = build_import_arguments(f"{SCRATCH}.dmp", lab.hospital.account[0], SCHEMA, PARFILE)
             result = lab.exec(node, ["impdp", *arguments, "nologfile=y"], timeout=DUMP_TIMEOUT_S, check=False)
             output = result.stdout + result.stderr
             if result.status not in COMPLETED_STATUSES or find_data_errors(output):
                 raise UnreadableDatabaseCopy.from_program_output(output)
-            connector = partial(oracledb.connect, user=schema, password=password, dsn=lab.hospital.dsn)
+            connector = partial(oracledb.connect, user=SCHEMA, password=password, dsn=lab.hospital.dsn)
             comparison = compare_schema_copy_with_source(
                 self.before,
                 read_copied_schema(lab, connector, self.before),
@@ -120,20 +127,20 @@ class BackupRestoreVerifier:
         lab, folder, path = (
             self.audit.lab,
             f"{DATA_PUMP_DIR}/{SCRATCH}",
-            f"{self._backup_ansible_variables['path']}/{self._backup_ansible_variables['dumpfile']}",
+            f"{self._backup_ansible_variables['path']}/{self._dumpfile}",
         )
         node = str(wait_until(lab.find_active_node, TIMEOUT_S, _("one node to have the database open")))
         if lab.exec(self._host, ["test", "-f", path], check=False).status:
             raise UnreadableDatabaseCopy(_("the file is missing"))
         encrypted = get_engine(lab.settings.engine).capabilities.encrypts_dumps
         secret = f'encryption_password="{lab.secrets["dump_password"]}"\n' if encrypted else "# not encrypted\n"
-        install = ["install", "-m", "600", "-o", self._backup_ansible_variables["user"]]
+        install = ["install", "-m", "600", "-o", get_engine(lab.settings.engine).os_user]
         try:
             lab.exec(node, [*install, "/dev/stdin", PARFILE], stdin=secret)
             if node != self._host:
                 lab.exec(node, ["mkdir", "-p", "-m", "700", folder])
                 lab.container(node).put_archive(folder, lab.container(self._host).get_archive(path)[0])
-                path = f"{folder}/{self._backup_ansible_variables['dumpfile']}"
+                path = f"{folder}/{self._dumpfile}"
             lab.exec(node, [*install, path, f"{folder}.dmp"], timeout=DUMP_TIMEOUT_S)
             yield node
         finally:

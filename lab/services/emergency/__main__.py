@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+import time
 from dataclasses import asdict, replace
 from pathlib import Path
 
@@ -12,10 +13,10 @@ from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
 from lab.core.text import translations
 from lab.services.emergency import declaration
-from lab.services.emergency.backup_store import fetch_backup_from_main
+from lab.services.emergency.backup_proof import BackupProof, parse_import_command
 from lab.services.emergency.business import CALL_TIMEOUT_S, MERGE_GROUP_SIZE, EmergencyDbActivationStep, EmergencyPlugin
 from lab.services.emergency.checksums import describe_checksum_mismatch
-from lab.services.emergency.commands import DataPumpDumpFile
+from lab.services.emergency.commands import Deadline
 from lab.services.emergency.copies import read_database_copy_catalog, utc_now, without_checksums
 from lab.services.emergency.facts import open_connection, read_schema_statistics
 from lab.services.emergency.merge_script import run_merge_script
@@ -92,13 +93,20 @@ def print_emergency_server_status(settings: EmergencySettings, verify: bool) -> 
     sys.exit(1 if problems else 0)
 
 
-@cli.command("keep", epilog="Example: lab-emergency keep his-backup.dmp --size 4096000")
-@click.argument("name")
-@click.option("--size", type=click.IntRange(1), required=True, help="Its size in bytes on the main server.")
+@cli.command("prove", epilog="Example: lab-emergency prove impdp dumpfile=backup-20270102-1530.dmp ...")
+@click.argument("command", nargs=-1, required=True)
 @click.pass_obj
-def fetch_and_store_main_backup(settings: EmergencySettings, name: str, size: int) -> None:
-    """Fetch a backup from the main database server, and store it with this server's dumps."""
-    print_json({"kept": str(fetch_backup_from_main(settings, DataPumpDumpFile(name, size)))})
+def prove_main_backup(settings: EmergencySettings, command: tuple[str, ...]) -> None:
+    """Fetch a backup from the main server, keep it, and prove it with the runbook's impdp command. Prints JSON.
+
+    Older backups are deleted once it is proved. Exit status 1: not proved; keep the dump. 2: the backup is bad.
+    """
+    name = parse_import_command(command, settings.owner)
+    figures = BackupProof(settings, name, Deadline(time.monotonic() + settings.limit_hours * 3600)).run()
+    print_json(figures)
+    if reason := figures.get("not_proved"):
+        click.echo(f"lab-emergency: {name} is not proved: {reason}", err=True)
+        sys.exit(1)
 
 
 @cli.command("watch", epilog="Example: lab-emergency watch")

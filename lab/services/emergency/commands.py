@@ -28,6 +28,7 @@ from lab.services.emergency.datapump import (
 from lab.services.emergency.settings import EmergencySettings, MainServerSettings
 
 NO_SUCH_USER = "ORA-01918"
+DROP_TIMEOUT_S = 3600
 CHUNK = 1 << 20
 # A dump is flushed and deleted in such steps. Gigabytes at once hold up all commits on the same disk for seconds.
 STEP_BYTES = 16 * CHUNK
@@ -55,12 +56,15 @@ class DataPumpDumpFile:
     """A Data Pump dump file, as reported by the main database server.
 
     `size` is in bytes. `sha256` is empty until the file is sent. `warning` holds the export's error lines.
+    A backup also has `written_at`, in Unix seconds, and `counted`, the output of `lab-schema-rows` before its export.
     """
 
     name: str
     size: int
     sha256: str = ""
     warning: str = ""
+    written_at: int = 0
+    counted: str = ""
 
 
 @dataclass(frozen=True)
@@ -133,6 +137,15 @@ class MainServerDumpClient:
         """Delete a dump on the main server."""
         run_program(self._build_ssh_command("remove", name), 300, "The dump could not be removed at its source")
 
+    def describe_backup(self, name: str) -> DataPumpDumpFile:
+        """Return what the main server has stored about a backup. Raises StepFailed."""
+        output = run_program(self._build_ssh_command("describe", name), 60, "The backup cannot be fetched")
+        return _parse_dump_reply(name, output.rpartition("\n")[2])
+
+    def remove_backups_before(self, name: str) -> None:
+        """Delete the main server's backups that are older than this one. Raises StepFailed."""
+        run_program(self._build_ssh_command("prune", name), self.deadline.remaining_s, "Older backups were not removed")
+
     def _download_and_hash(self, dump: DataPumpDumpFile, partial_file: Path) -> tuple[DataPumpDumpFile, str]:
         """Download a dump file from the main server into the temporary file `partial_file`.
 
@@ -189,7 +202,12 @@ def _parse_dump_reply(name: str, line: str) -> DataPumpDumpFile:
     try:
         values = json.loads(line)
         return DataPumpDumpFile(
-            name, int(values["size"]), str(values.get("sha256", "")), str(values.get("warning", ""))
+            name,
+            int(values["size"]),
+            str(values.get("sha256", "")),
+            str(values.get("warning", "")),
+            int(values.get("written_at", 0)),
+            str(values.get("counted", "")),
         )
     except (ValueError, KeyError, TypeError, AttributeError):
         raise StepFailed("The source gave no answer", where=line[-200:]) from None
@@ -202,21 +220,19 @@ class LocalDatabase:
     settings: EmergencySettings
     deadline: Deadline
 
-    def recreate_schema(self, schema: str) -> None:
-        """Drop and recreate the schema for a new copy. Raises StepFailed."""
-        drop, create = (
-            f"DROP USER {schema} CASCADE;\n",
-            f'CREATE USER {schema} IDENTIFIED BY "{self.settings.password}";\n'
-            f"GRANT UNLIMITED TABLESPACE TO {schema};\n",
-        )
+    def recreate_schema(self, schema: str, grants: Sequence[str] = ()) -> None:
+        """Drop and recreate the schema for a new copy, with these further privileges. Raises StepFailed."""
+        script = f'DROP USER {schema} CASCADE;\nCREATE USER {schema} IDENTIFIED BY "{self.settings.password}";\n'
+        for privilege in ("UNLIMITED TABLESPACE", *grants):
+            script += f"GRANT {privilege} TO {schema};\n"
         if self.settings.own and self.settings.own.character_set_sql:
-            create += f"{self.settings.own.character_set_sql};\n"
-        output = self._run_sqlplus(
-            drop + create, "The schema for the copy could not be created", allowed_exit_codes=(0, 1)
-        )
-        error_lines = [line for line in output.splitlines() if "ORA-" in line and NO_SUCH_USER not in line]
-        if error_lines:
-            raise StepFailed("The schema for the copy could not be created", where=error_lines[0].strip())
+            script += f"{self.settings.own.character_set_sql};\n"
+        self._run_sqlplus(script, "The schema for the copy could not be created")
+
+    def drop_schema(self, schema: str) -> None:
+        """Drop a schema if it exists, even after the deadline. Raises StepFailed."""
+        database = LocalDatabase(self.settings, Deadline(time.monotonic() + DROP_TIMEOUT_S))
+        database._run_sqlplus(f"DROP USER {schema} CASCADE;\n", f"The schema {schema} could not be dropped")
 
     def import_dump(self, dump: Path, schema: str) -> str:
         """Import a dump into a schema, and return Data Pump's output. Raise StepFailed unless the job completes."""
@@ -230,14 +246,7 @@ class LocalDatabase:
 
         Raise StepFailed if the data differs, or if the output of `impdp` has an error about a table or its rows.
         """
-        arguments = ["lab-dumpcheck", *self._build_import_arguments(dump, schema)]
-        output = run_program(
-            arguments, self.deadline.remaining_s, "The copy could not be compared", allowed_exit_codes=(0, 1)
-        )
-        try:
-            answer: dict[str, Any] = json.loads(output.splitlines()[-1])
-        except (IndexError, ValueError):
-            raise StepFailed("The copy could not be compared", where=output[-200:]) from None
+        answer = self.read_comparison(dump, schema)
         if not matches_dump(answer):
             differences = answer.get("different") or ["nothing was compared"]
             import_error = summarise_errors(import_output)
@@ -246,18 +255,28 @@ class LocalDatabase:
         require_no_data_error(import_output, "The import reported an error")
         return answer
 
+    def read_comparison(self, dump: Path, schema: str) -> dict[str, Any]:
+        """Return the report of `lab-dumpcheck`, whatever it finds. Raise StepFailed if it gives none."""
+        arguments = ["lab-dumpcheck", *self._build_import_arguments(dump, schema)]
+        output = run_program(
+            arguments, self.deadline.remaining_s, "The copy could not be compared", allowed_exit_codes=(0, 1)
+        )
+        try:
+            answer: dict[str, Any] = json.loads(output.splitlines()[-1])
+        except (IndexError, ValueError):
+            raise StepFailed("The copy could not be compared", where=output[-200:]) from None
+        return answer
+
     def _build_import_arguments(self, dump: Path, schema: str) -> list[str]:
         return build_import_arguments(dump.name, self.settings.owner, schema, str(self.settings.parfile))
 
-    def _run_sqlplus(self, script: str, failure_message: str, *, allowed_exit_codes: Sequence[int] = (0,)) -> str:
+    def _run_sqlplus(self, script: str, failure_message: str) -> None:
         text = f"ALTER SESSION SET CONTAINER = {self._pdb_name};\n{script}EXIT\n"
-        return run_program(
-            ["sqlplus", "-s", "/", "as", "sysdba"],
-            self.deadline.remaining_s,
-            failure_message,
-            allowed_exit_codes=allowed_exit_codes,
-            stdin=text,
-        )
+        command = ["sqlplus", "-s", "/", "as", "sysdba"]
+        output = run_program(command, self.deadline.remaining_s, failure_message, allowed_exit_codes=(0, 1), stdin=text)
+        for line in output.splitlines():
+            if "ORA-" in line and NO_SUCH_USER not in line:
+                raise StepFailed(failure_message, where=line.strip())
 
     @property
     def _pdb_name(self) -> str:

@@ -72,7 +72,7 @@ class NightlyCopyJob:
 
         Return the new copy's record. If a stage fails, record and send an alarm, and raise LabError.
         """
-        with self._hold_job_lock():
+        with hold_import_lock(self.settings):
             try:
                 return self._run_copy_stages()
             except (LabError, oracledb.Error, OSError) as error:
@@ -85,7 +85,7 @@ class NightlyCopyJob:
     def confirm_deletion(self, tables: Collection[str]) -> DatabaseCopyCatalog:
         """End the warnings about these tables' lost rows, and return the new record. Raises BadInput or LabBusy."""
         names = {table.upper() for table in tables}
-        with self._hold_job_lock():
+        with hold_import_lock(self.settings):
             catalog = read_database_copy_catalog(self.settings.state)
             if unknown := names - {loss.table.upper() for loss in catalog.lost_rows}:
                 raise BadInput(f"There is no warning about the table {min(unknown)}", todo="See lab-emergency status")
@@ -104,7 +104,7 @@ class NightlyCopyJob:
         schema = find_unused_schema(previous, settings.generations)
         with ExitStack() as stack:
             with self._record_stage_progress_and_time("begin"):
-                self._refuse_if_unmerged_data()
+                refuse_if_unmerged_data(settings)
                 require_free_space(settings.dumps, settings.spare_mib << 20)
                 self._require_database_disk_space(settings.spare_mib << 20)
                 main, empty = self._read_main_database_statistics()
@@ -142,14 +142,6 @@ class NightlyCopyJob:
                 with self._record_stage_progress_and_time("switch"):
                     deadline.remaining_s  # noqa: B018 - raises where it is too late
                     return self._record_as_current_database_copy(copy, compared, empty)
-
-    def _refuse_if_unmerged_data(self) -> None:
-        opening = read_last_emergency_activation(self.settings.state)
-        if opening and not opening.merged:
-            raise BadInput(
-                f"The emergency system was opened by {opening.who}, and its data has not been merged yet",
-                todo="Close it and merge its data, then repeat the copy",
-            )
 
     def _read_main_database_statistics(self) -> tuple[SchemaStatistics, list[str]]:
         settings = self.settings
@@ -240,17 +232,6 @@ class NightlyCopyJob:
         }
         write_file_durably(self.settings.state / PROGRESS, json.dumps(progress) + "\n")
 
-    @contextmanager
-    def _hold_job_lock(self) -> Iterator[None]:
-        """Hold the nightly copy's lock during the block. Raises LabBusy if another run has it."""
-        self.settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
-        with (self.settings.state / "nightly.lock").open("w") as file:
-            try:
-                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                raise LabBusy("Another copy is already being made", todo="Wait for it") from None
-            yield
-
     def _record_and_send_alarm(self, reason: str) -> None:
         alarm = NightlyCopyAlarm(utc_now().isoformat(), self.stage, reason)
         write_database_copy_catalog(
@@ -258,6 +239,28 @@ class NightlyCopyJob:
         )
         self._save_progress(reason)
         save_and_send_alarm_message(self.settings, alarm)
+
+
+@contextmanager
+def hold_import_lock(settings: EmergencySettings) -> Iterator[None]:
+    """Allow only one nightly copy or proof of a backup during the block. Raises LabBusy if another one runs."""
+    settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
+    with (settings.state / "nightly.lock").open("w") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            raise LabBusy("Another copy is already being made", todo="Wait for it") from None
+        yield
+
+
+def refuse_if_unmerged_data(settings: EmergencySettings) -> None:
+    """Raise BadInput from the declaration of an emergency until its data are merged."""
+    opening = read_last_emergency_activation(settings.state)
+    if opening and not opening.merged:
+        raise BadInput(
+            f"The emergency system was opened by {opening.who}, and its data has not been merged yet",
+            todo="Close it and merge its data, then repeat the copy",
+        )
 
 
 def _ignore_failure(action: Callable[[], None]) -> None:

@@ -1,4 +1,4 @@
-"""The role logical_backup reports, per table, the rows missing from a backup."""
+"""`lab-schema-rows` reports, per table, the rows missing from a backup."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ import pytest
 from lab.core.settings import ANSIBLE
 from standin.pg.bootstrap import create_user
 
-SCRIPT = ANSIBLE / "roles/logical_backup/files/schema-rows"
+SCRIPT = ANSIBLE / "roles/db_engine/files/lab-schema-rows"
 Ask = Callable[..., str]
 
 

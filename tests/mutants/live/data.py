@@ -77,7 +77,8 @@ INVOICE_PRINTED_TWICE = LiveMutant(
 
 
 DAMAGE_BACKUP_SCRIPT = """"$real" "$@" || exit
-[[ $1 != keep || $2 != *.dmp ]] || printf damaged | dd of=/opt/oracle/admin/dpdump/$2 bs=1 seek=20000 conv=notrunc"""
+[[ $1 == prove && $* =~ dumpfile=([^ ]+) ]] || exit 0
+printf damaged | dd of="/opt/oracle/admin/dpdump/${BASH_REMATCH[1]}" bs=1 seek=20000 conv=notrunc"""
 
 KEPT_BACKUP_DAMAGED = LiveMutant(
     ("copy-contents",),

@@ -38,7 +38,7 @@ REHEARSALS = {
 }
 # The page; a text in its commands; what is printed instead, or None to omit these lines; and the expected complaint.
 MISPRINTS = [
-    ("3.1-one-node", "schemas=HIS", "schemas=HIS content=metadata_only", "lab-dumpcheck.* ended with 1"),
+    ("3.1-one-node", "cluster=n", "cluster=n content=metadata_only", "The backup does not match"),
     ("3.1-one-node", "crm_resource --clear", None, "bans|banned"),
     ("3.1.2-appservers", "Systems/appserver-2", "Systems/appserver-1", "401"),
     ("3.1.2-appservers", "ForceOff", None, "is_on"),

@@ -10,7 +10,7 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Callable
+import time
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -22,6 +22,7 @@ from lab.plan import runbook_words as words
 from lab.plan.clause import Clause, Condition
 from lab.plan.procedure import Procedure
 from lab.rehearsal.context import RunContext, Steps
+from lab.rehearsal.steps import BackupHandler
 from lab.replica.docker.status import can_appserver_commit_transaction
 from lab.results.details import BackupFigures, PlannedStopDetail, StepDetail
 from lab.results.timeline import Kind
@@ -55,7 +56,7 @@ class Typist:
 
     Attributes:
         facts: What staff know about the incident, as the playbook's variables: `failed_server`, `switch_to`.
-        on_backup: Called with the server's name when a backup has been proved.
+        on_backup: Called with the server's name and the figures when a backup has been proved.
     """
 
     context: RunContext
@@ -63,10 +64,11 @@ class Typist:
     page: str
     staff: Steps
     facts: dict[str, str]
-    on_backup: Callable[[str], None] | None
+    on_backup: BackupHandler | None
     _lines_for_staff: dict[str, bool] = field(default_factory=dict)  # of this step: whether each has been typed
     _detail: StepDetail = field(default_factory=StepDetail)
     _last_output: str = ""
+    _date: str = field(default_factory=lambda: time.strftime("%Y%m%d-%H%M%S"))
     _stop_began: float = 0.0
 
     def follow_page(self, repetition: int) -> None:
@@ -110,6 +112,7 @@ class Typist:
         )
         output = result.stdout + result.stderr
         may_fail = (words.EXPECTED["any"] in line or words.MAY_FAIL in line) and result.returncode not in USAGE_ERRORS
+        may_fail |= " expdp " in line and result.returncode == 5  # "if the export completes with errors, go on"
         has_sql_error = "sqlplus" in line and re.search(r"SP2-|ORA-(?!0003[01])", output)  # its status is 0 anyway
         if (result.returncode and not may_fail) or has_sql_error:
             raise StepFailed(f"`{line}` ended with {result.returncode}", where=output.strip()[-600:])
@@ -170,13 +173,13 @@ class Typist:
             host = next((host.name for host in lab.topology.hosts.values() if host.container in line.split()), "")
             if line in self._lines_for_staff or (only_running and lab.container(host).status != "running"):
                 continue
-            values = {"NAME": self.facts.get("declared_by"), "BYTES": self._last_output.strip()}
+            values = {"NAME": self.facts.get("declared_by"), "DATE": self._date}
             for server in self.facts["failed_server"].split(",") if "SERVER" in line else [""]:
                 self._type_as_often_as_told(fill_in(line, {**values, "SERVER": server}))
             if "rows_restored" in self._last_output and self.on_backup:
                 figures = BackupFigures.from_json(json.loads(self._last_output.splitlines()[-1]))
                 self._detail = replace(self._detail, backup=figures)
-                self.on_backup(host)
+                self.on_backup(str(lab.find_active_node()), figures)
 
     def _type_as_often_as_told(self, line: str) -> None:
         def attempt() -> bool:

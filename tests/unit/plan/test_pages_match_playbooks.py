@@ -12,9 +12,11 @@ from typing import Any
 
 import click
 import pytest
+import yaml
 from jinja2 import ChainableUndefined
 from jinja2.nativetypes import NativeEnvironment
 
+from lab.core.settings import ANSIBLE
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import CLAUSE_ID, Instruction, ManualCommand
 from lab.plan.procedure import Procedure
@@ -23,6 +25,7 @@ from lab.plan.runbook_words import PLANNED_STOP
 from lab.plan.servers import name_replica_servers
 from lab.sample.cashier.__main__ import cli as cashier
 from lab.services.emergency.__main__ import cli as emergency
+from lab.services.emergency.backup_proof import parse_import_command
 from lab.services.emergency.failover import cli as failover
 from lab.services.standby.__main__ import _build_parser
 from tests.replica.printed.test_pages import REHEARSALS
@@ -37,7 +40,9 @@ SERVICE_COMMANDS = {
     "started": "systemctl start ce@00 ce@01 haproxy",
     "restarted": "systemctl restart ce@00 ce@01 haproxy",
 }
-BACKUP_COMMANDS = ("expdp *", "*impdp *", "*lab-dumpcheck *", "*DROP USER *")
+BACKUP_TASKS = yaml.safe_load((ANSIBLE / "roles/logical_backup/tasks/main.yml").read_text())
+# These differ between the replica and real servers, and protect nothing.
+LOCAL_OPTIONS = ("directory=", "parallel=", "parfile=", "system@SERVICE")
 DESTRUCTIVE = re.compile(r"^Off$|--ban|stop pacemaker|KILL SESSION| empty| merge|--fenced|--discard|--no-follow")
 Task = dict[str, Any]
 Action = tuple[str, list[str]]  # a pattern for the command, and the servers on which it runs
@@ -63,7 +68,7 @@ def list_changes_of_role(role: Task, variables: Task, hosts: list[str]) -> list[
     if role["name"] == "human_step":  # that of a clause is the step's heading
         return [] if CLAUSE_ID.match(variables["human_step_clause"]) else [("Repair *", [])]
     if role["name"] == "logical_backup":
-        return [*((command, hosts) for command in BACKUP_COMMANDS), ("lab-emergency keep *", ["emergency-server"])]
+        return [("*lab-dump-source count *expdp *", hosts), ("lab-emergency prove impdp *", ["emergency-server"])]
     if role["name"] == "his_service":
         return [(SERVICE_COMMANDS[variables["his_service_state"]], hosts)]
     if variables.get("server_power_graceful"):
@@ -150,6 +155,34 @@ def test_the_page_has_every_change_of_the_playbook(name: str, switch_to: str) ->
     assert list_missing_actions(PLAN.procedure(name), switch_to) == []
 
 
+def read_safety_options(lines: list[str], program: str) -> set[str]:
+    """Return the options of the one call of a Data Pump program, with the same placeholders for every source."""
+    (options,) = [line.partition(f"{program} ")[2] for line in lines if f"{program} " in line]
+    # The lab exports only the application's schema (departures.yml).
+    options = options.replace("full=y", "schemas={schema}").replace("=full-", "=backup-").replace("$scn", "SCN")
+    return {option for option in options.split() if not option.startswith(LOCAL_OPTIONS)}
+
+
+@pytest.mark.parametrize("page", ["replica", "servers"])
+@pytest.mark.parametrize("step", ["3.1-one-A", "3.1.1-C"])
+def test_the_backup_has_the_same_safety_options_on_the_page_and_in_the_role(step: str, page: str) -> None:
+    values = {
+        "logical_backup_schema": "{schema}",
+        "__logical_backup_name": "backup-DATE",
+        "__logical_backup_scn": {"stdout": "SCN"},
+    }
+    role = []
+    for task in list_tasks({"tasks": BACKUP_TASKS}):
+        if command := task.get("ansible.builtin.command"):
+            role.append(render(" ".join(command["argv"]), values))
+    printed = [command.run for command in PLAN.clause(step).list_commands(page)]
+    export = "schemas={schema} dumpfile=backup-DATE.dmp logfile=backup-DATE.log flashback_scn=SCN cluster=n"
+    assert read_safety_options(printed, "expdp") == read_safety_options(role, "expdp") == set(export.split())
+    assert read_safety_options(printed, "impdp") == read_safety_options(role, "impdp")
+    assert parse_import_command(role[-1].split()[2:], "{schema}") == "backup-DATE.dmp"
+    assert PLAN.clause(step).list_commands(page)[-1].at == ("emergency[0]",)
+
+
 @pytest.mark.parametrize("is_omitted", [False, True])
 @pytest.mark.parametrize(
     "step, text, wrong",
@@ -191,7 +224,7 @@ def test_the_labs_programs_accept_the_printed_options(name: str) -> None:
     for step in PLAN.procedure(name).steps:
         for command in step.list_commands("replica"):
             line = re.split(r" [|<] ?\w", command.run.removeprefix("python -m "))[0]
-            line = re.sub(r"\b(FILE|PRICES)\b", ".", re.sub(r"\b(BYTES|CASHIER|NUMBER|VERSION)\b", "7", line))
+            line = re.sub(r"\b(FILE|PRICES)\b", ".", re.sub(r"\b(CASHIER|NUMBER|VERSION)\b", "7", line))
             match line.split():
                 case ["lab-standby", *_]:
                     _build_parser().parse_args(shlex.split(line)[1:])

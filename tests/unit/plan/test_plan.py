@@ -133,6 +133,7 @@ def test_a_step_that_no_play_is_named_by_is_not_covered(tmp_path: Path) -> None:
     [
         ("clauses/3.1-one-node.yml", "kind: limit", "kind: wish", "[3.1-one-only].kind` must be one of"),
         ("clauses/3.1-one-node.yml", "who: vendor-engineer", "who: ghost", "[3.1-one-E].who: unknown role"),
+        ("clauses/3.1.1-array.yml", "as: 3.1-one-A", "as: 3.1.1-C", "must name a clause with"),
         ("clauses/3.1-one-node.yml", "id: 3.1-one-B", "id: 3.1-one-A", "Clause 3.1-one-A occurs twice"),
         (
             "clauses/3.1-one-node.yml",

@@ -41,6 +41,15 @@ def steps(watch: PlaybookStepRecorder) -> dict[str, str]:
     return {mark.clause: mark.detail.status for mark in select_entries(watch.record.folder.timeline, Kind.STEP)}
 
 
+def test_an_unreachable_server_for_the_proof_does_not_fail_the_step(watch: PlaybookStepRecorder) -> None:
+    figures = {"tables": 0, "rows_exported": 0, "rows_restored": 0, "checksums_equal": None, "not_proved": "down"}
+    play(watch, "3.1-one-A take a logical backup")
+    watch(event("runner_on_unreachable"))
+    watch(event("runner_on_ok", res={"ansible_facts": {"logical_backup_figures": figures}}))
+    watch(event("playbook_on_stats"))
+    assert steps(watch) == {"3.1-one-A": "ok"}
+
+
 def test_each_play_is_a_step_with_its_figures(watch: PlaybookStepRecorder) -> None:
     figures = {"tables": 2, "rows_exported": 5, "rows_restored": 5, "checksums_equal": True}
     play(watch, "3.1-one-A take a logical backup")

@@ -6,6 +6,14 @@
     group: root
     mode: "0755"
 
+- name: Install the command that counts a schema's rows
+  ansible.builtin.copy:
+    src: lab-schema-rows
+    dest: /usr/local/bin/lab-schema-rows
+    owner: root
+    group: root
+    mode: "0755"
+
 - name: Write the command's settings
   ansible.builtin.template:
     src: engine.env.j2

@@ -1,6 +1,5 @@
 ---
-# The dump, the Oracle directory object that it is in, where that is on the server, and the schema in it.
-db_restore_dumpfile: his-backup.dmp
+# The Oracle directory object with the dump, where that is on the server, and the schema in the dump.
 db_restore_directory: DATA_PUMP_DIR
 db_restore_path: /opt/oracle/admin/dpdump
 db_restore_schema: HIS

@@ -8,7 +8,7 @@ argument_specs:
       that the cluster can start. Leaves the figures in the fact db_restore_figures.
     options:
       db_restore_admin_password: {type: str, required: true, no_log: true, description: Password for SYS and SYSTEM of the new database.}
-      db_restore_dumpfile: {type: str, default: his-backup.dmp, description: Name of the dump in the directory.}
+      db_restore_dumpfile: {type: str, required: true, description: The name that the backup step recorded.}
       db_restore_directory: {type: str, default: DATA_PUMP_DIR, description: Oracle directory object with the dump.}
       db_restore_path: {type: path, default: /opt/oracle/admin/dpdump, description: Where that directory is on the server.}
       db_restore_schema: {type: str, default: HIS, description: The schema in the dump.}

@@ -12,6 +12,8 @@ dump_source_schema: HIS
 dump_source_parallel: 2
 # Encrypts every dump, from the export to the import; empty where the edition's Data Pump cannot.
 dump_source_encryption_password: ""
+# Data Pump's logon for the procedures' backups, as USER/PASSWORD@SERVICE. Oracle advises against SYSDBA.
+dump_source_backup_logon: ""
 # The server's key: the same on every node of the pair, since clients know it by the service address.
 dump_source_host_key: ""
 dump_source_host_public_key: ""

@@ -12,6 +12,7 @@ argument_specs:
       dump_source_schema: {type: str, default: HIS, description: Schema that is exported.}
       dump_source_parallel: {type: int, default: 2, description: Parallel workers of an export.}
       dump_source_encryption_password: {type: str, default: "", description: Password that encrypts the dumps (ENCRYPTION_PASSWORD).}
+      dump_source_backup_logon: {type: str, default: "", no_log: true, description: "Logon for the procedures' backups: USER/PASSWORD@SERVICE."}
       dump_source_host_key: {type: str, default: "", description: Private key of the SSH server; the same on every node.}
       dump_source_host_public_key: {type: str, default: "", description: Its public half.}
       dump_source_client_public_key: {type: str, default: "", description: The only key that is accepted.}

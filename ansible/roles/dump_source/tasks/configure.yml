@@ -30,13 +30,16 @@
     group: root
     mode: "0644"
 
-- name: Write the encryption password file
+- name: Write Data Pump's parameter files, which keep the passwords off the command line
   ansible.builtin.copy:
-    content: "{{ __dump_source_encryption if dump_source_encryption_password else '' }}\n"
-    dest: /etc/lab-dump-source.par
+    content: "{{ item.logon }}{{ __dump_source_encryption if dump_source_encryption_password else '' }}\n"
+    dest: "{{ item.path }}"
     owner: "{{ dump_source_user }}"
     group: root
     mode: "0400"
+  loop:
+    - {path: /etc/lab-dump-source.par, logon: ""}
+    - {path: /etc/lab-backup.par, logon: "USERID={{ dump_source_backup_logon }}\n"}
   vars:
     __dump_source_encryption: |-
       ENCRYPTION=ALL

@@ -1,123 +1,88 @@
 ---
-- name: Count the schema's rows and objects
-  ansible.builtin.command: # no module queries Oracle
-    argv: [bash, -c, "{{ lookup('ansible.builtin.file', 'schema-rows') }}", schema-rows, count, "{{ logical_backup_schema }}"]
-  register: __logical_backup_counted
-  changed_when: false
+- name: Give the dump a new name
+  ansible.builtin.set_fact:
+    __logical_backup_name: "backup-{{ now(fmt='%Y%m%d-%H%M%S') }}"
 
-- name: Read the current SCN, so that the export has all counted rows
-  ansible.builtin.command: # no module queries Oracle
-    argv: [sqlplus, -s, /, as, sysdba]
-    stdin: "SELECT 'flashback_scn=' || current_scn AS argument FROM v$database;\nEXIT"
+- name: Count the schema's rows and objects, and read the current SCN
+  ansible.builtin.command: # lab-dump-source has no module (role dump_source)
+    argv: [lab-dump-source, count, "{{ __logical_backup_name }}.dmp"]
   register: __logical_backup_scn
-  changed_when: false
-  failed_when: __logical_backup_scn.stdout is not search('flashback_scn=[0-9]')
+  changed_when: true
 
-- name: Export the schema, and prove that it can be restored
-  vars:
-    __logical_backup_dump:
-      - 'userid="/ as sysdba"' # Data Pump splits its arguments again, so the quotes have to reach it
-      - "directory={{ logical_backup_directory }}"
-      - "dumpfile={{ logical_backup_dumpfile }}"
-      - "parallel={{ logical_backup_parallel }}"
-      - "parfile={{ logical_backup_secret }}"
-    __logical_backup_remap: ["remap_schema={{ logical_backup_schema }}:{{ logical_backup_proof_schema }}", "transform=oid:n"]
-    __logical_backup_export:
+- name: Export the schema
+  ansible.builtin.command: # Data Pump has no module
+    argv:
+      - expdp
       - "schemas={{ logical_backup_schema }}"
-      - reuse_dumpfiles=y
-      - "{{ __logical_backup_scn.stdout | regex_search('flashback_scn=[0-9]+') }}"
-    __logical_backup_sealed: "{{ ['encryption=all', 'encryption_mode=password'] if logical_backup_encryption_password else [] }}"
-  block:
-    - name: Write the encryption password file
-      ansible.builtin.copy:
-        content: |
-          {{ 'ENCRYPTION_PASSWORD="%s"' % logical_backup_encryption_password if logical_backup_encryption_password else '# not encrypted' }}
-        dest: "{{ logical_backup_secret }}"
-        owner: "{{ logical_backup_user }}"
-        mode: "0400"
-      no_log: true
+      - directory=DATA_PUMP_DIR
+      - "dumpfile={{ __logical_backup_name }}.dmp"
+      - "logfile={{ __logical_backup_name }}.log"
+      - "flashback_scn={{ __logical_backup_scn.stdout }}"
+      - cluster=n
+      - "parallel={{ logical_backup_parallel }}"
+      - "parfile={{ logical_backup_parfile }}"
+  register: __logical_backup_export
+  changed_when: true
+  failed_when: __logical_backup_export.rc not in [0, 5]
 
-    - name: Export the schema
-      ansible.builtin.command: # Data Pump has no module
-        argv: "{{ ['expdp'] + __logical_backup_dump + __logical_backup_export + __logical_backup_sealed }}"
-      register: __logical_backup_exported
-      changed_when: true
-      failed_when: __logical_backup_exported.rc not in [0, 5]
+- name: Check that Data Pump lost no rows or objects
+  ansible.builtin.assert:
+    that: __output | data_pump_losses | length == 0
+    fail_msg: "Data Pump reported {{ __output | data_pump_errors }}"
+    success_msg: "Warnings: {{ __output | data_pump_errors }}"
+    quiet: "{{ __output | data_pump_errors | length == 0 }}"
+  vars:
+    __output: "{{ __logical_backup_export.stdout }}\n{{ __logical_backup_export.stderr }}"
 
-    - name: Import the dump into the test schema
-      ansible.builtin.command: # Data Pump has no module
-        argv: "{{ ['impdp'] + __logical_backup_dump + __logical_backup_remap + ['table_exists_action=replace'] }}"
-      register: __logical_backup_import
-      changed_when: true
-      failed_when: __logical_backup_import.rc not in [0, 5]
-
-    - name: Check that Data Pump lost no rows or objects
-      ansible.builtin.assert:
-        that: __output | data_pump_losses | length == 0
-        fail_msg: "Data Pump reported {{ __output | data_pump_errors }}"
-        success_msg: "Warnings: {{ __output | data_pump_errors }}"
-        quiet: "{{ __output | data_pump_errors | length == 0 }}"
-      vars:
-        __output: |
-          {{ __logical_backup_exported.stdout }}
-          {{ __logical_backup_exported.stderr }}
-          {{ __logical_backup_import.stdout }}
-          {{ __logical_backup_import.stderr }}
-
-    - name: Compare the import with the dump
-      ansible.builtin.command: # the lab's own comparison; prints JSON
-        argv: "{{ ['lab-dumpcheck'] + __logical_backup_dump + __logical_backup_remap }}"
-      register: __logical_backup_check
-      changed_when: false
-      failed_when: __logical_backup_check.rc not in [0, 1] or not __logical_backup_check.stdout
-
-    - name: List the rows and objects that are missing from the backup
-      ansible.builtin.command: # no module queries Oracle
-        argv: [bash, -c, "{{ lookup('ansible.builtin.file', 'schema-rows') }}", schema-rows, missing, "{{ logical_backup_proof_schema }}"]
-        stdin: "{{ __logical_backup_counted.stdout }}"
-      register: __logical_backup_missing
-      changed_when: false
-
-    - name: Record the comparison's results
-      ansible.builtin.set_fact:
-        logical_backup_figures: "{{ __compared | combine({'counted': __counted, 'missing': __logical_backup_missing.stdout_lines}) }}"
-      vars:
-        __compared: "{{ __logical_backup_check.stdout_lines | last | from_json }}"
-        __counted: "{{ __logical_backup_counted.stdout_lines | reject('match', '[a-z]') | list | length }}"
-
-    - name: Check that the restored data match
-      ansible.builtin.assert:
-        that:
-          - __logical_backup_check.rc == 0
-          - logical_backup_figures.counted | int > 0
-          - logical_backup_figures.missing | length == 0
-        fail_msg: "The backup does not match the database: {{ logical_backup_figures }}"
-        quiet: true
-  always:
-    - name: Remove the encryption password file
-      ansible.builtin.file:
-        path: "{{ logical_backup_secret }}"
-        state: absent
-
-    - name: Drop the test schema, which contains patient data
-      ansible.builtin.command: # no module queries Oracle
-        argv: [sqlplus, -s, /, as, sysdba]
-        stdin: "DROP USER {{ logical_backup_proof_schema }} CASCADE;\nEXIT"
-      register: __logical_backup_dropped
-      changed_when: __logical_backup_dropped.stdout is not search('ORA-')
-      failed_when: __logical_backup_dropped.rc != 0 or __logical_backup_dropped.stdout is search('ORA-(?!01918)') # no such user
-
-- name: Copy the dump to a second server
+- name: Keep and prove the dump on a second server, if that can do it
   when: logical_backup_keeper | length > 0
+  delegate_to: "{{ logical_backup_keeper or inventory_hostname }}" # a skipped task needs a name too
+  ignore_unreachable: true
+  any_errors_fatal: false # or else an unreachable server ends the play all the same
   block:
-    - name: Measure the dump
-      ansible.builtin.stat:
-        path: "{{ logical_backup_path }}/{{ logical_backup_dumpfile }}"
-        get_checksum: false
-      register: __logical_backup_made
+    - name: See whether the second server answers
+      ansible.builtin.ping:
+      timeout: 30
+      register: __logical_backup_ping
+      ignore_errors: true
 
-    - name: Fetch the dump on the second server
+    - name: Fetch the dump, import it, and compare it with the database
       ansible.builtin.command: # lab-emergency has no module (role emergency_server)
-        argv: [lab-emergency, keep, "{{ logical_backup_dumpfile }}", --size, "{{ __logical_backup_made.stat.size }}"]
+        argv:
+          - lab-emergency
+          - prove
+          - impdp
+          - directory=DATA_PUMP_DIR
+          - "dumpfile={{ __logical_backup_name }}.dmp"
+          - "schemas={{ logical_backup_schema }}"
+          - "remap_schema={{ logical_backup_schema }}:HIS_PROOF"
+          - transform=oid:n
+          - exclude=job,procobj,db_link,trigger,materialized_view,refresh_group,ref_constraint
+      register: __logical_backup_proof
       changed_when: true
-      delegate_to: "{{ logical_backup_keeper or inventory_hostname }}" # a skipped task needs a name too
+      failed_when: false
+      when: __logical_backup_ping.ping is defined
+
+- name: Check that the proof found no fault in the backup
+  ansible.builtin.assert:
+    that: __logical_backup_proof.rc | default(1) != 2
+    fail_msg: "{{ __logical_backup_proof.stderr | default('') }}"
+    quiet: true
+
+- name: Record the dump's name and the proof's result
+  ansible.builtin.set_fact:
+    logical_backup_figures: "{{ __unproved | combine(__logical_backup_proof.stdout | from_json if __has_answered else __no_answer) }}"
+  vars:
+    __has_answered: "{{ __logical_backup_proof.stdout | default('') is match('[{]') }}"
+    __unproved: {dumpfile: "{{ __logical_backup_name }}.dmp", kept: false, tables: 0, rows_exported: 0, rows_restored: 0, checksums_equal: null}
+    __no_answer:
+      not_proved: "{{ logical_backup_keeper ~ ' does not answer' if logical_backup_keeper else 'no second server is named' }}"
+
+- name: Show the name that a restore needs
+  ansible.builtin.debug:
+    msg: >-
+      {{ __figures.dumpfile }} on {{ inventory_hostname }} is
+      {{ 'not proved: ' ~ __figures.not_proved if 'not_proved' in __figures else 'proved, without ' ~ __figures.excluded | join(', ') }}.
+      Write its name down. {{ __figures.warning | default('') }}
+  vars:
+    __figures: "{{ logical_backup_figures }}"

@@ -34,13 +34,6 @@
   changed_when: false
   when: logical_backup_here
 
-- name: Measure the previous dump, which will be replaced
-  ansible.builtin.stat:
-    path: "{{ logical_backup_path }}/{{ logical_backup_dumpfile }}"
-    get_checksum: false
-  register: __logical_backup_before
-  when: logical_backup_here
-
 - name: Check that there is enough free space
   ansible.builtin.assert:
     that: __free >= __needed
@@ -48,22 +41,5 @@
     quiet: true
   vars:
     __needed: "{{ __logical_backup_room.stdout_lines[1].split()[0] | int }}"
-    __free: "{{ __logical_backup_room.stdout_lines[2].split()[1] | int + (__logical_backup_before.stat.size | default(0)) // 1048576 }}"
+    __free: "{{ __logical_backup_room.stdout_lines[2].split()[1] | int }}"
   when: logical_backup_here
-
-- name: Look for lab-emergency on the second server
-  ansible.builtin.command: # a read-only query
-    argv: [lab-emergency, keep, --help]
-  changed_when: false
-  delegate_to: "{{ logical_backup_keeper or inventory_hostname }}" # a skipped task needs a name too
-  register: __logical_backup_keeps
-  ignore_unreachable: true
-  failed_when: false
-  when: logical_backup_here and logical_backup_keeper | length > 0
-
-- name: Check that the second server can store the dump
-  ansible.builtin.assert:
-    that: __logical_backup_keeps is skipped or __logical_backup_keeps.rc | default(1) == 0
-    fail_msg: >-
-      {{ logical_backup_keeper }} cannot keep the backup: repair it, or skip the second copy with -e logical_backup_keeper=
-    quiet: true

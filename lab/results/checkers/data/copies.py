@@ -16,7 +16,7 @@ from lab.results.checkers.checker import (
     has_procedure_or_step_with_prefix,
     is_disk_array_repair_run,
 )
-from lab.results.details import AlarmDetail, ComparisonDetail, CopyDifference, NightDetail, NightlyCopy
+from lab.results.details import AlarmDetail, BackupFigures, ComparisonDetail, CopyDifference, NightDetail, NightlyCopy
 from lab.results.failovers import SECOND_SITE_COPY
 from lab.results.history import LOCUST_USER, ClientRequestState
 from lab.results.records import require
@@ -150,7 +150,7 @@ def check_proved_backup(run_data: RunData) -> Finding:
     """Check that the backup is complete and that a test restore produced the same data.
 
     The backup must not be empty, and must contain all rows written before it began. The result is
-    "unknown" if the backup step recorded no statistics, and "not checked" if no backup was required.
+    "unknown" if the backup step recorded no statistics or no proof, and "not checked" if no backup was required.
     """
     clause = run_data.required_steps.backup
     if not clause:
@@ -163,6 +163,12 @@ def check_proved_backup(run_data: RunData) -> Finding:
     if not backups:
         raise RunDataIncomplete(_("The step {} recorded no figures of a backup").format(clause))
     backup = backups[-1]
+    if backup.not_proved:
+        raise RunDataIncomplete(_("The backup is not proved: {}").format(backup.not_proved))
+    return _judge_test_restore(backup)
+
+
+def _judge_test_restore(backup: BackupFigures) -> Finding:
     problems = list(backup.missing)
     if not backup.tables or not backup.rows_exported or backup.counted == 0:
         problems.append(_("the backup is empty"))
@@ -178,6 +184,10 @@ def check_proved_backup(run_data: RunData) -> Finding:
     )
     if only_counted:
         summary = _("{} (the rows were counted; their contents were not compared)").format(summary)
+    if backup.excluded:
+        summary = _("{}; left out of this proof: {}").format(summary, COMMA.join(backup.excluded))
+    if backup.warning:
+        summary += _("; warning: {}").format(backup.warning)
     return Finding(
         "proved-backup", Outcome.FAIL if problems else Outcome.PASS, summary, backup.to_json(), tuple(problems)
     )

@@ -239,6 +239,7 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("proved-backup", PASS, "only counted", step("3.1-one-A", backup={**COUNTED, "different": []})),
     ("proved-backup", FAIL, "a skipped table", step("3.1-one-A", backup={**COUNTED, "different": ["T: not restored"]})),
     ("proved-backup", FAIL, "no comparison", step("3.1-one-A", backup=COUNTED)),
+    ("proved-backup", UNKNOWN, "not proved", step("3.1-one-A", backup={**WHOLE_BACKUP, "not_proved": "busy"})),
     ("proved-backup", UNKNOWN, "no figures", without("step", "3.1-one-A")),
     (
         "steady-state",
