@@ -36,7 +36,7 @@ def _split_shell_commands(manual: ManualCommand) -> Iterator[list[str]]:
     line = shlex.shlex(manual.run, posix=True, punctuation_chars=True)
     line.whitespace_split = True
     while words := list(takewhile(lambda word: word not in OPERATORS, line)):
-        while words and re.match(r"\w+=", words[0]):
+        while words and re.match(r"\w+=|\($", words[0]):  # also the start of `name=$(program)`
             del words[0]
         if words and words[0] not in ("cd", ".", "source", "export"):
             yield words
