@@ -5,7 +5,7 @@
 #   ansible-playbook ansible/procedures/3.3.1-desktop.yml
 #
 # It needs no server, and so no preflight.
-- name: 3.3.1-not-soon decide that it will not be mended soon
+- name: 3.3.1-not-soon decide that it will not be repaired soon
   hosts: localhost
   connection: local
   gather_facts: false

@@ -58,7 +58,7 @@ clauses:
     kind: automatic
     letter: D
     who: automatic
-    en: All of this is done by script with nobody watching.
+    en: A script does all of this, unattended.
     zh: 以上全部由脚本完成，无人值守。
   - id: 3.2.1-E
     kind: limit

@@ -20,7 +20,7 @@ clauses:
   - id: 3.3.1-not-soon
     kind: limit
     who: information-centre
-    en: It is clear that the failure will not be mended soon.
+    en: It is clear that the failure will not be repaired soon.
     zh: 且判断短时间内无法修复。
     hand:
       - by_hand:
