@@ -80,7 +80,7 @@
   tags: [F]
   tasks:
     - name: Forget the failures of before
-      ansible.builtin.command: # no module talks to Pacemaker
+      ansible.builtin.command: # Ansible's Pacemaker modules need pcs, which is not installed
         argv: [crm_resource, --cleanup]
       register: __forgotten
       changed_when: true
@@ -95,7 +95,7 @@
       when: synchronise_seconds | default(0) | int > 0
 
     - name: See one of them with the database open
-      ansible.builtin.command: # no module talks to Pacemaker
+      ansible.builtin.command: # Ansible's Pacemaker modules need pcs, which is not installed
         argv: [crm_mon, "-1", --output-as=xml]
       register: __cluster_view
       changed_when: false

@@ -128,12 +128,12 @@
   tags: [H]
   tasks:
     - name: Forget the failures of before the repair
-      ansible.builtin.command: # no module talks to Pacemaker
+      ansible.builtin.command: # Ansible's Pacemaker modules need pcs, which is not installed
         argv: [crm_resource, --cleanup]
       changed_when: true
 
     - name: See both nodes in service
-      ansible.builtin.command: # no module talks to Pacemaker
+      ansible.builtin.command: # Ansible's Pacemaker modules need pcs, which is not installed
         argv: [crm_mon, "-1", --output-as=xml]
       register: cluster_view
       changed_when: false
@@ -152,12 +152,12 @@
             lab_planned_stop: begin
 
         - name: Move the service away from this server
-          ansible.builtin.command: # no module talks to Pacemaker
+          ansible.builtin.command: # Ansible's Pacemaker modules need pcs, which is not installed
             argv: [crm_resource, --ban, -r, g-db, -N, "{{ inventory_hostname }}"]
           changed_when: true
 
         - name: See the service at work on the repaired server
-          ansible.builtin.command: # no module talks to Pacemaker
+          ansible.builtin.command: # Ansible's Pacemaker modules need pcs, which is not installed
             argv: [crm_resource, --locate, --quiet, -r, vip]
           register: __holder
           changed_when: false
@@ -166,7 +166,7 @@
           delay: 1
       always:
         - name: Let this server take over again
-          ansible.builtin.command: # no module talks to Pacemaker
+          ansible.builtin.command: # Ansible's Pacemaker modules need pcs, which is not installed
             argv: [crm_resource, --clear, -r, g-db, -N, "{{ inventory_hostname }}"]
           changed_when: true
 

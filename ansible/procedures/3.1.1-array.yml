@@ -150,7 +150,7 @@
       delay: 1
 
     - name: Forget the failures of before
-      ansible.builtin.command: # no module talks to Pacemaker
+      ansible.builtin.command: # Ansible's Pacemaker modules need pcs, which is not installed
         argv: [crm_resource, --cleanup]
       register: __forgotten
       changed_when: true
@@ -160,7 +160,7 @@
       run_once: true
 
     - name: See the database open on one of them
-      ansible.builtin.command: # no module talks to Pacemaker
+      ansible.builtin.command: # Ansible's Pacemaker modules need pcs, which is not installed
         argv: [crm_mon, "-1", --output-as=xml]
       register: __cluster_view
       changed_when: false
