@@ -89,7 +89,7 @@ test-unit: $(DEVELOPS) ## The tests that need nothing but Python
 	@$(BIN)/pytest $(SIDE_BY_SIDE) $(UNIT)
 
 test-slow-unit: $(DEVELOPS)
-	@$(BIN)/pytest $(SIDE_BY_SIDE) -m "slow and not thorough" $(UNIT)
+	@$(BIN)/pytest $(SIDE_BY_SIDE) -m "slow and not (thorough or style)" $(UNIT)
 
 test-clients: $(DEVELOPS) ## Real clients against the stand-in, the disk array and a cashier's PC as processes
 	@$(BIN)/pytest $(SIDE_BY_SIDE) $(CLIENTS)
@@ -134,8 +134,8 @@ all-rehearsals: $(DEVELOPS)
 	@$(BIN)/lab bench mutants
 	@$(BIN)/python -m tests.replica.recount "$$LAB_RUNS"/*/2*
 
-LINT = lint-python lint-ansible lint-docs lint-shell lint-scripts lint-yaml
-lint: $(DEVELOPS) ## ruff, mypy, shellcheck, ansible-lint, yamllint, and the build of the documentation
+LINT = lint-python lint-ansible lint-docs lint-shell lint-scripts lint-yaml lint-style
+lint: $(DEVELOPS) ## ruff, mypy, shellcheck, ansible-lint, yamllint, the project's rules of style, and the build of the documentation
 	@$(MAKE) --no-print-directory -j 2 --output-sync $(LINT)
 
 # Most scripts have no extension, so they are found by the interpreter in their first line.
@@ -143,7 +143,7 @@ scripts = $(shell find ansible .ci setup.sh -type f ! -name '*.pyc' -exec awk 'F
 PYTHON_SCRIPTS = $(sort $(call scripts,python) $(shell find ansible -name '*.py'))
 SHELL_SCRIPTS = $(sort $(call scripts,sh) $(shell find ansible lab -name '*.sh' ! -path '*/bin/*'))
 
-.PHONY: schemas lint-python lint-scripts lint-shell lint-yaml lint-ansible lint-docs
+.PHONY: schemas lint-python lint-scripts lint-shell lint-yaml lint-ansible lint-docs lint-style
 lint-python:
 	@$(BIN)/ruff check .
 	@$(BIN)/ruff format --check .
@@ -163,6 +163,10 @@ lint-shell:
 	@for template in $(filter %.j2,$(SHELL_SCRIPTS)); do \
 		sed -E 's/\{\{[^}]*\}\}/value/g; s/\{%[^}]*%\}//g' $$template | shellcheck - || { echo "in $$template"; exit 1; }; \
 	done
+
+# Only the files with the mark, because collecting all tests takes longer than running these.
+lint-style:
+	@$(BIN)/pytest -q -m style $$(grep -rlF --include='test_*.py' pytest.mark.style tests)
 
 lint-yaml:
 	@$(BIN)/yamllint .

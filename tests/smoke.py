@@ -147,7 +147,7 @@ def read_parts() -> list[Part]:
     return [
         Part(
             "the quick tests",
-            [*SIDE_BY_SIDE, "-m", "not slow and not thorough", *paths.quick],
+            [*SIDE_BY_SIDE, "-m", "not (slow or thorough or style)", *paths.quick],
             work_s=200,
             needs_docker=False,
         ),

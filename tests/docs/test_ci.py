@@ -46,6 +46,7 @@ def test_the_pipelines_publish_the_merged_index() -> None:
         assert "runs/index.html" in gitlab["report"]["artifacts"]["paths"]
 
 
+@pytest.mark.style
 def test_every_action_is_pinned_by_commit() -> None:
     workflows = "".join(path.read_text() for path in WORKFLOWS)
     actions = re.findall(r"uses: (\S+)", workflows)

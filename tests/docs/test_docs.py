@@ -7,6 +7,7 @@ import pytest
 
 from lab.core.settings import ANSIBLE, PROJECT
 
+pytestmark = pytest.mark.style
 TOUR = (PROJECT / "docs" / "tour.md").read_text()
 
 

@@ -41,6 +41,7 @@ def test_every_command_selects_one_rehearsal() -> None:
 
 
 @pytest.mark.parametrize("pattern", [FIGURE, COMMAND], ids=["figures and clauses", "commands"])
+@pytest.mark.style
 def test_both_languages_agree(pattern: str) -> None:
     assert count_by_paragraph(pattern, ENGLISH) == count_by_paragraph(pattern, CHINESE)
 

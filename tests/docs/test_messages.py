@@ -26,6 +26,7 @@ def po(tmp_path: Path) -> Path:
     return tmp_path / "zh.po"
 
 
+@pytest.mark.style
 def test_every_message_is_translated() -> None:
     assert not list(problems(load(), extract())), f"run `make messages`, then edit {CATALOGUE.name}"
 

@@ -43,6 +43,7 @@ def test_the_overview_links_to_three_reports_in_its_language(language: Language)
         assert not re.findall(r"\S*/(?:runs|\.lab|\.venv|home|root|tmp)/\S*", page)
 
 
+@pytest.mark.style
 def test_the_samples_are_small() -> None:
     assert sum(page.stat().st_size for page in SAMPLES.glob("*/*")) < MAX_BYTES
 

@@ -25,6 +25,7 @@ COMMAND = re.compile(
 )
 
 
+@pytest.mark.style
 def test_lines_are_short() -> None:
     pages = [
         page
@@ -52,6 +53,7 @@ def list_heading_levels(page: Path) -> list[str]:
 
 
 @pytest.mark.parametrize("page", TRANSLATED)
+@pytest.mark.style
 def test_the_chinese_page_has_the_same_sections_and_commands(page: str) -> None:
     assert list_commands(DOCS / "zh" / page) == list_commands(DOCS / page)
     assert list_heading_levels(DOCS / "zh" / page) == list_heading_levels(DOCS / page)

@@ -45,6 +45,7 @@ def hides_lookup(scope: symtable.SymbolTable) -> bool:
     return any(map(hides_lookup, scope.get_children()))
 
 
+@pytest.mark.style
 def test_the_source_has_no_chinese_message() -> None:
     messages = {
         str(path): words

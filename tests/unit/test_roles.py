@@ -21,6 +21,7 @@ def specified(role: Path) -> dict:
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
+@pytest.mark.style
 def test_every_default_is_specified_and_described(role: Path) -> None:
     options = specified(role)
     for name in read(role / "defaults" / "main.yml"):
@@ -39,6 +40,7 @@ def test_an_optional_argument_has_its_default_in_defaults(role: Path) -> None:
 
 
 @pytest.mark.parametrize("role", ROLES, ids=lambda role: role.name)
+@pytest.mark.style
 def test_every_variable_is_prefixed_with_its_role_name(role: Path) -> None:
     shared = ("lab_", "engine_")
     for name in read(role / "defaults" / "main.yml"):

@@ -16,6 +16,7 @@ from lab.core.settings import PROJECT, make_settings
 
 
 @pytest.mark.parametrize("name", COMMANDS)
+@pytest.mark.style
 def test_every_command_has_help_with_an_example(name: str) -> None:
     result = CliRunner().invoke(cli, [name, "--help"])
     assert result.exit_code == 0, result.output

@@ -5,6 +5,8 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from lab.core.settings import PROJECT
 from lab.core.shell import ShellScript, describe_command
 
@@ -18,6 +20,7 @@ def test_a_script_gets_its_arguments_and_is_shown_by_name(tmp_path: Path) -> Non
     assert describe_command(script.command(3)) == describe_command(script.argv(3)) == "show.sh 3"
 
 
+@pytest.mark.style
 def test_no_python_string_hides_a_loop_or_a_branch_from_shellcheck() -> None:
     found = []
     for path in (PROJECT / "lab").rglob("*.py"):

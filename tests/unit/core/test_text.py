@@ -124,6 +124,7 @@ def lacking(source: str, yields: bool = True) -> Iterator[str]:
                 yield en
 
 
+@pytest.mark.style
 def test_every_message_has_both_languages() -> None:
     files = {str(path.relative_to(PROJECT / "lab")): path for path in (PROJECT / "lab").rglob("*.py")}
     untranslated = [

@@ -29,6 +29,7 @@ PLAN_ID = re.compile(
 )
 
 
+@pytest.mark.style
 def test_only_the_code_for_particular_procedures_names_them() -> None:
     paths = [path for folder in FRAMEWORK for path in (PROJECT / "lab" / folder).rglob("*.py")]
     found = {str(path.relative_to(PROJECT / "lab")) for path in paths if PLAN_ID.search(path.read_text("utf-8"))}

@@ -30,6 +30,7 @@ def internal_uses(source: str) -> list[str]:
 
 
 @pytest.mark.parametrize("folder", ["tests/rehearsals", "lab/replica/site/example/rehearsals"])
+@pytest.mark.style
 def test_rehearsals_use_only_the_public_api(folder: str) -> None:
     uses = {path: internal_uses(path.read_text(encoding="utf-8")) for path in (PROJECT / folder).rglob("*.py")}
     assert uses and not {path: found for path, found in uses.items() if found}, "see docs/reference/api.md"

@@ -110,6 +110,7 @@ def test_claimed_steps_are_required_unless_a_comparison_omits_them() -> None:
     )
 
 
+@pytest.mark.style
 def test_nothing_that_performs_a_rehearsal_reads_a_limit() -> None:
     places = ("lab/rehearsal", "lab/sample", "tests/rehearsals")
     files = [path for place in places for path in (PROJECT / place).rglob("*.py")]

@@ -97,6 +97,7 @@ def test_a_kind_survives_pickling() -> None:
     assert pickle.loads(pickle.dumps(Kind.FAULT)).detail_type is FaultDetail
 
 
+@pytest.mark.style
 def test_every_field_of_run_json_is_documented() -> None:
     documentation = f"{Record.__doc__}{RunMetadata.__doc__}{MeasurementMetadata.__doc__}"
     assert [field.name for field in fields(MeasurementMetadata) if f" {field.name}: " not in documentation] == []

@@ -15,6 +15,7 @@ from lab.core.settings import DEFAULT_SUBNET, PROJECT
 from lab.replica.site.loader import read_site
 from lab.sample.operations import PATHS
 
+pytestmark = pytest.mark.style
 LAB = PROJECT / "lab"
 # Its application and its cashier's PC; and whatever is in a folder `sample`.
 SAMPLE = ("sample/his", "sample/cashier")
