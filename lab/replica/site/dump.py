@@ -29,7 +29,7 @@ from lab.replica.docker.status import active_node
 from lab.replica.faults.fault import LabAccessForFaults
 from lab.replica.images.engines.registry import get_engine as engine_named
 from lab.replica.site.export_reader import ExportedStatement
-from lab.replica.site.left_out import LeftOut, list_left_out
+from lab.replica.site.left_out import ANY_TABLE, LeftOut, list_left_out
 from lab.services.emergency.datapump import (
     COMPLETED_STATUSES,
     NEW_OIDS,
@@ -55,7 +55,9 @@ NOT_CREATED = re.compile(
     re.MULTILINE | re.DOTALL,
 )
 # A skipped table or a rejected row.
-NOT_LOADED = re.compile(r'^(ORA-(?:31693|0237[45])): [^"\n]*"[^"]+"\."([^"]+)"', re.MULTILINE)
+NOT_LOADED = re.compile(r'^(ORA-(?:31679|31693|39120|39139|39151|0237[45])): [^"\n]*"[^"]+"\."([^"]+)"', re.MULTILINE)
+# The kind and the name, if any, of a failed object for which the log has no statement in the form above.
+FAILED_OBJECT = re.compile(r'^(ORA-39083|ORA-39117): (?:Object type (\w+)(?::"[^"]+"\."([^"]+)")?)?', re.MULTILINE)
 STANDIN_MAGIC = b"STANDIN-DUMP"
 
 
@@ -163,7 +165,12 @@ def list_left_out_of_import(dump: Path, output: str) -> list[LeftOut]:
         if exported and loaded != exported:
             shortfall = _("only {} of {} rows were loaded").format(loaded, exported)
             errors[ExportedStatement(dump, f'INSERT INTO "{table}"')] = shortfall
-    return list_left_out([statement for statement in errors if statement.verb != "GRANT"], errors)
+    left_out = list_left_out([statement for statement in errors if statement.verb != "GRANT"], errors)
+    for code, kind, name in FAILED_OBJECT.findall(NOT_CREATED.sub("", output)):
+        if not kind.endswith(("GRANT", "ROLE", "COMMENT", "STATISTICS")):
+            # Without the statement, it is not known which table lacks the object.
+            left_out.append(LeftOut(kind or "TABLE", name or dump.name, dump.name, code, tables=[ANY_TABLE]))
+    return left_out
 
 
 def _make_impdp_password_parameter(dump: Path) -> str:

@@ -57,6 +57,19 @@ def test_another_error_is_a_warning(monkeypatch: pytest.MonkeyPatch, before: str
     assert error[:9] in summary and titles == (["INSERT T"] if before else [])
 
 
+@pytest.mark.parametrize(
+    ("log", "left_out"),
+    [
+        ('ORA-39083: Object type TRIGGER:"A"."AUDIT_T" failed to create with error:\nno table', ["TRIGGER AUDIT_T"]),
+        ('ORA-39083: Object type OBJECT_GRANT:"A"."T" failed to create with error:\nno role', []),
+        ("ORA-39117: Type needed to create table is not included in this operation.", ["TABLE a.dmp"]),
+        ('ORA-31679: Table data object "A"."T" has long columns', ["INSERT T"]),
+    ],
+)
+def test_a_loss_without_its_statement_is_listed(monkeypatch: pytest.MonkeyPatch, log: str, left_out: list[str]) -> None:
+    assert import_with_log(monkeypatch, log)[1] == left_out
+
+
 def test_the_check_names_code_that_names_its_owner(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["site", "check", str(make_site(tmp_path, {"schema/a.sql": CODE}))]) == 0
     warnings = [line for line in capsys.readouterr().out.splitlines() if "REMAP_SCHEMA" in line]
