@@ -57,6 +57,24 @@ clauses:
         user: oracle
         only: active
         page: servers
+      - note:
+          en: For `DATE`, write the date and time, such as `20270102-1530`. The parameter file logs on as SYSTEM.
+          zh: "`DATE` 处填写日期和时间，如 `20270102-1530`。参数文件以 SYSTEM 登录。"
+        page: replica
+      - at: [dbservers]
+        run: >-
+          scn=$(lab-dump-source count backup-DATE.dmp) &&
+          expdp schemas={schema} directory=DATA_PUMP_DIR dumpfile=backup-DATE.dmp logfile=backup-DATE.log flashback_scn=$scn cluster=n
+          parfile=/etc/lab-backup.par
+        user: oracle
+        only: active
+        page: replica
+      - check:
+          en: The export has completed, with no error about a table or its rows. Write down other errors.
+          zh: 导出已完成，且没有涉及表及其数据行的错误。其他错误记录下来。
+        otherwise:
+          en: this dump is no backup. Correct the cause, and export again with a new name.
+          zh: 该导出文件不能作为备份。排除原因后，换一个文件名重新导出。
       - by_hand:
           en: Copy the dump and its log to {servers}, and prove it there, with that server's `DIR` and `SERVICE`.
           zh: 把导出文件及其日志复制到 {servers}，用该服务器的 `DIR` 和 `SERVICE` 进行验证。
@@ -92,20 +110,6 @@ clauses:
             有差异、作业未完成或有涉及表及其数据行的错误时，排除原因后重做；其他错误记录下来。本次备份通过验证后，才可删除旧的导出文件。
         page: servers
         destructive: true
-      - note:
-          en: >-
-            For `DATE`, write the date and time, such as `20270102-1530`. The parameter file logs on as SYSTEM. If the export completes with
-            errors, go on: the proof judges them.
-          zh: "`DATE` 处填写日期和时间，如 `20270102-1530`。参数文件以 SYSTEM 登录。导出完成但带有错误时，继续执行，由验证来判断。"
-        page: replica
-      - at: [dbservers]
-        run: >-
-          scn=$(lab-dump-source count backup-DATE.dmp) &&
-          expdp schemas={schema} directory=DATA_PUMP_DIR dumpfile=backup-DATE.dmp logfile=backup-DATE.log flashback_scn=$scn cluster=n
-          parfile=/etc/lab-backup.par
-        user: oracle
-        only: active
-        page: replica
       - note:
           en: >-
             The next command copies the dump, imports and compares it, and drops `HIS_PROOF`. After ORA-39168 it removes only that type from
