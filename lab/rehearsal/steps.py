@@ -131,9 +131,8 @@ class PlaybookStepRecorder:
                 self._backup = None
                 self.record.say(error.format_one_line())
             if self._backup and self._backup.not_proved:
-                self._status = (
-                    "ok"  # Ansible's events do not tell that the proof's server was allowed to be unreachable
-                )
+                # Ansible's events do not tell that the proof's server was allowed to be unreachable.
+                self._status = "ok"
                 self.record.say(_("The backup is not proved: {}").format(self._backup.not_proved))
             if self._backup and self.on_backup:
                 self.on_backup(host, self._backup)

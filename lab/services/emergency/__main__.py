@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import signal
 import sys
 import time
 from dataclasses import asdict, replace
@@ -102,6 +103,8 @@ def prove_main_backup(settings: EmergencySettings, command: tuple[str, ...]) -> 
     Older backups are deleted once it is proved. Exit status 1: not proved; keep the dump. 2: the backup is bad.
     """
     name = parse_import_command(command, settings.owner)
+    for number in (signal.SIGHUP, signal.SIGTERM):  # so that the schema with the patients' data is still dropped
+        signal.signal(number, signal.default_int_handler)
     figures = BackupProof(settings, name, Deadline(time.monotonic() + settings.limit_hours * 3600)).run()
     print_json(figures)
     if reason := figures.get("not_proved"):

@@ -25,7 +25,7 @@ from lab.services.emergency.commands import (
     require_free_space,
     run_program,
 )
-from lab.services.emergency.nightly import IMPORT_SPACE_FACTOR, hold_import_lock, refuse_if_unmerged_data
+from lab.services.emergency.nightly import IMPORT_LOCK, IMPORT_SPACE_FACTOR, hold_lock, refuse_if_unmerged_data
 from lab.services.emergency.settings import EmergencySettings
 
 SCHEMA = "HIS_PROOF"
@@ -37,6 +37,7 @@ SERVER_ERROR = re.compile(
     r"""ORA-(01033|01034|01089|03113|03114|125\d\d)                      # the database is down
       | ORA-(00018|00020|04030|04031)                                    # it has no session or memory left
       | ORA-(00257|0165[2-9]|01683|01688|0169[12]|1295[2-4]|30036|39171) # it is full
+      | ORA-(01017|28000|31626|3163[137]|39006|39070|39087)              # it cannot start any job
       | No\ space\ left""",
     re.VERBOSE,
 )
@@ -89,11 +90,13 @@ class BackupProof:
             if datapump.find_data_errors(dump.warning):
                 raise BadBackup("The export failed", where=datapump.summarise_errors(dump.warning))
             self._keep_second_copy(source, dump)
-            with hold_import_lock(self.settings):
+            with hold_lock(self.settings, IMPORT_LOCK):
                 self._import_and_compare(dump)
         except BadBackup:
             raise
         except (LabError, OSError, subprocess.TimeoutExpired) as error:
+            if isinstance(error.__context__, BadBackup):  # the clean-up has failed too
+                raise BadBackup(str(error.__context__), where=str(error)) from None
             return {**self._figures, "not_proved": str(error)}
         self._remove_older_backups(source, dump)
         return self._figures
@@ -136,7 +139,8 @@ class BackupProof:
             excluded = remaining
             job = self._run_impdp(excluded)
         errors = datapump.summarise_errors(job.stdout) or f"impdp exited with status {job.returncode}"
-        if SERVER_ERROR.search(job.stdout) or job.returncode < 0:
+        was_killed = not 0 <= job.returncode < 128  # a shell around impdp adds 128 to the signal's number
+        if was_killed or SERVER_ERROR.search(job.stdout):
             raise StepFailed("This server could not complete the import", where=errors)
         if job.returncode not in datapump.COMPLETED_STATUSES or datapump.find_data_errors(job.stdout):
             raise BadBackup("The backup cannot be imported", where=errors)

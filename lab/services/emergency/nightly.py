@@ -54,6 +54,8 @@ from lab.services.emergency.tables import list_transaction_tables
 
 DUMP = "nightly.dmp"
 PROGRESS = "progress.json"
+JOB_LOCK = "nightly.lock"
+IMPORT_LOCK = "import.lock"  # the nightly copy and the proof of a backup share the free space, and Data Pump's log
 IMPORT_SPACE_FACTOR = 4  # bytes in the database for each byte of a dump, at the most
 
 
@@ -72,7 +74,7 @@ class NightlyCopyJob:
 
         Return the new copy's record. If a stage fails, record and send an alarm, and raise LabError.
         """
-        with hold_import_lock(self.settings):
+        with hold_lock(self.settings, JOB_LOCK):
             try:
                 return self._run_copy_stages()
             except (LabError, oracledb.Error, OSError) as error:
@@ -85,7 +87,7 @@ class NightlyCopyJob:
     def confirm_deletion(self, tables: Collection[str]) -> DatabaseCopyCatalog:
         """End the warnings about these tables' lost rows, and return the new record. Raises BadInput or LabBusy."""
         names = {table.upper() for table in tables}
-        with hold_import_lock(self.settings):
+        with hold_lock(self.settings, JOB_LOCK):
             catalog = read_database_copy_catalog(self.settings.state)
             if unknown := names - {loss.table.upper() for loss in catalog.lost_rows}:
                 raise BadInput(f"There is no warning about the table {min(unknown)}", todo="See lab-emergency status")
@@ -104,6 +106,7 @@ class NightlyCopyJob:
         schema = find_unused_schema(previous, settings.generations)
         with ExitStack() as stack:
             with self._record_stage_progress_and_time("begin"):
+                stack.enter_context(hold_lock(settings, IMPORT_LOCK, wait=True))  # a proof has its own deadline
                 refuse_if_unmerged_data(settings)
                 require_free_space(settings.dumps, settings.spare_mib << 20)
                 self._require_database_disk_space(settings.spare_mib << 20)
@@ -242,12 +245,12 @@ class NightlyCopyJob:
 
 
 @contextmanager
-def hold_import_lock(settings: EmergencySettings) -> Iterator[None]:
-    """Allow only one nightly copy or proof of a backup during the block. Raises LabBusy if another one runs."""
+def hold_lock(settings: EmergencySettings, name: str, *, wait: bool = False) -> Iterator[None]:
+    """Hold JOB_LOCK or IMPORT_LOCK during the block. If it is taken, wait for it or raise LabBusy."""
     settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
-    with (settings.state / "nightly.lock").open("w") as file:
+    with (settings.state / name).open("w") as file:
         try:
-            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            fcntl.flock(file, fcntl.LOCK_EX if wait else fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
             raise LabBusy("Another copy is already being made", todo="Wait for it") from None
         yield

@@ -18,7 +18,7 @@ from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE
 from lab.services.emergency.backup_proof import EXCLUDED, BackupProof, BadBackup, parse_import_command
 from lab.services.emergency.commands import Deadline
-from lab.services.emergency.nightly import hold_import_lock
+from lab.services.emergency.nightly import IMPORT_LOCK, hold_lock
 from lab.services.emergency.settings import EmergencySettings
 from standin.datapump.dumpfile import DumpReader
 from standin.datapump.messages import JobFailed
@@ -117,8 +117,12 @@ def prove(settings: EmergencySettings) -> dict[str, Any]:
     try:
         return BackupProof(settings, NEW, Deadline(time.monotonic() + 240)).run()
     finally:
-        with psycopg.connect(os.environ["STANDIN_DSN"]) as connection:
-            assert not connection.execute("SELECT 1 FROM pg_namespace WHERE nspname = 'his_proof'").fetchall()
+        require_no_proof_schema()
+
+
+def require_no_proof_schema() -> None:
+    with psycopg.connect(os.environ["STANDIN_DSN"]) as connection:
+        assert not connection.execute("SELECT 1 FROM pg_namespace WHERE nspname = 'his_proof'").fetchall()
 
 
 def count_copies(name: str) -> int:
@@ -164,15 +168,31 @@ def test_an_incomplete_backup_is_bad(settings: EmergencySettings, option: str) -
 def test_trouble_on_the_proofs_server_keeps_all_dumps(settings: EmergencySettings) -> None:
     export()
     assert "too full" in prove(replace(settings, spare_mib=1 << 40))["not_proved"]
-    with hold_import_lock(settings):
+    with hold_lock(settings, IMPORT_LOCK):
         assert "already" in prove(settings)["not_proved"]
     for error in ("ORA-31693: skipped\nORA-01653: no room", "ORA-39083: Object type SYNONYM failed"):
         install_data_pump("impdp", after=f"echo '{error}'; exit 5")
         assert error[:9] in prove(settings)["not_proved"]
+    for failure in ("exit 137", "echo ORA-39070: Unable to open the log file.; exit 1"):
+        install("impdp", failure)
+        assert "could not complete" in prove(settings)["not_proved"]
     install("sqlplus", "echo ORA-01034: not available; exit 1")
     assert "ORA-01034" in prove(settings)["not_proved"]
     assert count_copies(OLD) == count_copies(NEW) == 2
     assert subprocess.run(["lab-dump-source", "count", NEW], capture_output=True).stderr.count(b"exists already")
+
+
+def test_a_failed_clean_up_does_not_hide_a_bad_backup(settings: EmergencySettings) -> None:
+    export()
+    install("impdp", "sed -i '$a echo ORA-01940: in use' sqlplus; echo ORA-31693: lost; exit 5")
+    with pytest.raises(BadBackup, match=r"ORA-31693.*ORA-01940"):
+        prove(settings)
+
+
+def test_a_lost_terminal_leaves_no_schema(settings: EmergencySettings) -> None:
+    install("impdp", "kill -HUP $PPID")
+    assert "is not proved" in run_role("localhost").stdout
+    require_no_proof_schema()
 
 
 def test_only_the_refused_types_are_removed_from_the_exclusions(settings: EmergencySettings) -> None:

@@ -57,6 +57,11 @@ def test_rows_missing_from_a_backup_are_reported(ask: Ask) -> None:
     ]
 
 
+def test_the_index_of_a_former_materialized_view_hides_no_lost_one(ask: Ask) -> None:
+    counted = "BEDS 3\nindex 1\nmview WARDS\nmview DOCTOR'S 2\n"
+    assert ask("missing", "COUNTED", text=counted) == "index: 1 in the database, 0 in the backup\n"
+
+
 def test_a_missing_table_is_reported_even_without_rows_and_with_a_blank_in_its_name(ask: Ask) -> None:
     counted = ask("count", "ODD")
     assert ask("missing", "ODD", text=counted) == ""

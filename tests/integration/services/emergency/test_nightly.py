@@ -10,6 +10,7 @@ import json
 import socket
 import time
 from collections.abc import Callable, Coroutine, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import asdict, replace
 from datetime import timedelta
@@ -310,6 +311,15 @@ def test_a_concurrent_nightly_copy_is_refused(settings: EmergencySettings, world
         with pytest.raises(LabBusy):
             run(settings)
     assert read_database_copy_catalog(settings.state).alarm is None
+
+
+def test_the_copy_waits_for_the_proof_of_a_backup(settings: EmergencySettings, world: World) -> None:
+    with ThreadPoolExecutor() as pool, nightly.hold_lock(settings, nightly.IMPORT_LOCK):
+        job = pool.submit(run, settings)
+        with pytest.raises(TimeoutError):
+            job.result(timeout=0.5)
+        assert world.dropped == []
+    assert job.result()
 
 
 def test_while_the_emergency_system_is_in_use_its_database_is_left_alone(
