@@ -71,8 +71,8 @@ clauses:
     zh: 将 DBServerA、DBServerB 关机。
     hand:
       - check:
-          en: The last export has completed with no error about a table or its rows, and has a copy outside the array. No user is writing.
-          zh: 最后一次导出已完成，没有涉及表及其数据行的错误，且在阵列之外存有副本；已没有用户在写入。
+          en: The last backup has completed with no error about a table or its rows, and has a copy outside the array. No user is writing.
+          zh: 最后一份备份已完成，没有涉及表及其数据行的错误，且在阵列之外存有副本；已没有用户在写入。
         otherwise:
           en: end those sessions and repeat step C's export and copy, or postpone the repair and go to step J.
           zh: 终止这些会话并重做步骤C的导出和复制，或推迟维修并转到步骤J。
