@@ -41,14 +41,14 @@ privileges: ## Check that this user may run a replica
 	@! $(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || \
 		$(if $(findstring zh,$(ARGS)),LAB_LANG=zh) $(PYTHON) -B -m lab.core.privileges
 
-NEXT_en = Open the report in a browser. To rehearse the whole plan, in 20 to 40 minutes:
-NEXT_zh = 请用浏览器打开报告。演练整个预案（20 到 40 分钟）：
+NEXT_en = Open the report in a browser. To run the default suite, in 20 to 40 minutes:
+NEXT_zh = 请用浏览器打开报告。运行标准演练（20 到 40 分钟）：
 start: privileges $(READY) ## Begin here: set everything up, and rehearse one failover
 	@$(BIN)/lab rehearse 3.1-one-node --trigger freeze --target active --switch-off $(ARGS)
 	@echo '$(if $(findstring zh,$(ARGS) $(or $(LAB_LANG),$(LC_ALL),$(LANG))),$(NEXT_zh),$(NEXT_en))'
 	@echo '  sudo make rehearse$(if $(ARGS), ARGS="$(ARGS)")'
 
-rehearse: $(READY) ## Build the replica, rehearse the whole plan on it, print the verdicts
+rehearse: $(READY) ## Build the replica, run the default suite on it, print the verdicts
 	@$(BIN)/lab rehearse $(ARGS)
 
 ENGINE ?= oracle-xe
@@ -78,7 +78,7 @@ test: $(DEVELOPS) ## The quick tests, real drivers, the roles' tests and one fai
 
 # The replica comes last and alone, because its rehearsals are judged by time.
 check: export PYTEST_ADDOPTS += $(addprefix --ignore=,$(DRIVERS) $(ROLES) $(FAILOVER))
-check: privileges $(DEVELOPS) ## After `make test`, before a pull request: lint, and a sample of every other kind of test
+check: privileges $(DEVELOPS) ## After `make test`, before a pull request: lint, and the other tests that are not marked thorough
 	@$(MAKE) --no-print-directory -j 2 --output-sync test-images $(LINT) test-containers test-clients test-slow-unit
 	@$(MAKE) --no-print-directory test-replica
 

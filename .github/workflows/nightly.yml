@@ -1,4 +1,4 @@
-# Runs every test every night, in shards.
+# Written to run every test every night, in shards. We have not run it.
 name: nightly
 on:
   schedule:
