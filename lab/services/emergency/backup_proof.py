@@ -73,6 +73,7 @@ class BackupProof:
     name: str
     deadline: Deadline
     _figures: dict[str, Any] = field(default_factory=dict)
+    _defect: str = ""
 
     def run(self) -> dict[str, Any]:
         """Fetch the dump, import it, and compare it. If that proves it, delete the older backups on both servers.
@@ -95,8 +96,8 @@ class BackupProof:
         except BadBackup:
             raise
         except (LabError, OSError, subprocess.TimeoutExpired) as error:
-            if isinstance(error.__context__, BadBackup):  # the clean-up has failed too
-                raise BadBackup(str(error.__context__), where=str(error)) from None
+            if self._defect:  # the clean-up has failed too
+                raise BadBackup(self._defect, where=str(error)) from None
             return {**self._figures, "not_proved": str(error)}
         self._remove_older_backups(source, dump)
         return self._figures
@@ -122,6 +123,9 @@ class BackupProof:
             self._figures["warning"] = datapump.summarise_errors(f"{dump.warning}\n{output}")
             self._figures |= database.read_comparison(self.settings.dumps / dump.name, SCHEMA)
             self._require_complete(dump, output)
+        except BadBackup as error:
+            self._defect = str(error)
+            raise
         finally:
             database.drop_schema(SCHEMA)  # it has patient data
         if unproved := datapump.find_unproved_objects(output):

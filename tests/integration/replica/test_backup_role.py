@@ -189,6 +189,15 @@ def test_a_failed_clean_up_does_not_hide_a_bad_backup(settings: EmergencySetting
         prove(settings)
 
 
+def test_a_clean_up_that_times_out_does_not_hide_a_bad_backup(settings: EmergencySettings, monkeypatch) -> None:
+    export()
+    monkeypatch.setattr("lab.services.emergency.commands.DROP_TIMEOUT_S", 2)
+    install("sqlplus", "[ ! -e imported ] || exec sleep 60")
+    install("impdp", "touch imported; echo ORA-31693: lost; exit 5")
+    with pytest.raises(BadBackup, match=r"ORA-31693.*in time"):
+        prove(settings)
+
+
 def test_a_lost_terminal_leaves_no_schema(settings: EmergencySettings) -> None:
     install("impdp", "kill -HUP $PPID")
     assert "is not proved" in run_role("localhost").stdout
