@@ -71,7 +71,7 @@ if not IS_INSTALLED:
     COMMANDS["bench"] = "tests.bench.commands"  # for developers (`make bench`), and so in no group
 HELP = _(
     "Rehearse a hospital's IT emergency plan on a replica.\n\n\b\nExample:\n"
-    "  lab rehearse    build the replica and rehearse the whole plan\n"
+    "  lab rehearse    build the replica and run the default suite\n"
     "  lab down        remove the replica"
 )
 
