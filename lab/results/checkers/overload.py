@@ -31,6 +31,10 @@ SATURATED = _(
     "this machine's processors were saturated from second {:.0f} to {:.0f} (CPU pressure {:.0%}), so the plan "
     "cannot be judged. Stop other work and other labs, or use more processors, and repeat the run"
 )
+OUTSIDE_LOAD = _(
+    "work outside the lab used {:.1f} processors from second {:.0f} to {:.0f}, so the plan cannot be judged. "
+    "Stop other work and other labs, also on the host if this is a virtual machine, and repeat the run"
+)
 TOO_SLOW = _(
     "this machine's processors need {:.1f} times the reference time, so the plan cannot be judged: "
     "{:.1f} s would be about {:.1f} s, limit {:.1f} s. Repeat the run on a faster machine"
@@ -84,9 +88,10 @@ def explain_miss(run_data: RunData, miss: Miss) -> str:
     expected_s = seconds - waited_s - slower_s
     if expected_s > allowed_s or expected_s == seconds:
         return ""
-    if waited_s > slower_s or miss.limit_s is None:
-        return saturated
-    return TOO_SLOW.format(slowness, seconds, expected_s, allowed_s)
+    if waited_s <= slower_s and miss.limit_s is not None:
+        return TOO_SLOW.format(slowness, seconds, expected_s, allowed_s)
+    outside = _mean(samples, lambda sample: sample.outside or 0)
+    return OUTSIDE_LOAD.format(outside, miss.start, miss.end) if outside >= MIN_ADDED_CORES else saturated
 
 
 def share_lost_to_outside_load(sample: CpuSample) -> float:

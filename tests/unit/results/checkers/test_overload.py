@@ -86,6 +86,18 @@ def test_other_load_excuses_only_as_far_as_it_explains(period: tuple, state: dic
     assert compute_run_verdict(run, ["outage"]).verdict is expected
 
 
+@pytest.mark.parametrize(
+    ("begin", "state", "reason"),
+    [
+        (0, loaded_by({"dbserver-b": 0.8}, 1.0, pressure=0.63), "work outside the lab used 1.0 processors"),
+        (-5, loaded_by({"dbserver-b": 0.8}), "this machine's processors were saturated"),
+    ],
+)
+def test_the_reason_tells_outside_load_from_the_labs_own(begin: float, state: dict, reason: str) -> None:
+    run = on_machine(run_with_outage(14, "default", 0.9), FAULT_AT + begin, FAULT_AT + 15, state)
+    assert compute_run_verdict(run, ["outage"]).findings[0].summary.startswith(reason)
+
+
 def test_a_service_that_never_returns_is_excused_by_saturation_but_not_by_slowness() -> None:
     run = sound_run()
     run = replace(run, history=tuple(record for record in run.history if record.time < FAULT_AT))
