@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Iterator, Mapping
+from concurrent.futures import Future, ThreadPoolExecutor
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass
 from functools import cached_property, partial
 from typing import Any
 
@@ -46,7 +47,7 @@ class BackupRestoreVerifier:
     audit: DatabaseCopyVerifier
     variables: Mapping[str, str]
     before: Contents
-    _after: Contents = field(default_factory=dict)
+    _after: Future[Contents] | None = None
     _host: str = ""
     _dumpfile: str = ""
     _is_kept: bool = False
@@ -55,12 +56,16 @@ class BackupRestoreVerifier:
     def record_export_finished(self, host: str, figures: BackupFigures) -> None:
         """Remember when, on which server and under which name the backup was taken.
 
-        Also read the main database's current contents, so that the backup can be compared with them later.
+        Also begin to read the main database's current contents, so that the backup can be compared with them later.
         """
         self._host, self._time = host, self.audit.record.now()
         self._dumpfile = figures.dumpfile
         self._is_kept = figures.kept
-        self._after = self.audit.read_main_database(self.before, timeout=0)
+        # The next steps may switch the database off, and the reading then hangs. In this thread, which takes
+        # Ansible's output, that would stop the playbook and lengthen the planned stop.
+        reader = ThreadPoolExecutor(1)
+        self._after = reader.submit(self.audit.read_main_database, self.before, timeout=0)
+        reader.shutdown(wait=False)
 
     def verify_dump_restore_and_checksums(self) -> Rows:
         """Restore the backup's dump file, and compare its rows with the main database.
@@ -69,7 +74,7 @@ class BackupRestoreVerifier:
         go to the run's timeline; the return value is always empty. Call this at the end of the rehearsal, so
         that the restore does not slow down the clients.
         """
-        if self._dumpfile and (after := self._after or self.audit.read_main_database(self.before, TIMEOUT_S)):
+        if self._after and (after := self._after.result() or self.audit.read_main_database(self.before, TIMEOUT_S)):
             name = self._dumpfile
             keeper = self._backup_ansible_variables["keeper"]
             self.audit.run_and_record_comparison(

@@ -1,0 +1,21 @@
+"""The lab's own reading of the database after a backup."""
+
+from threading import Event
+from unittest.mock import Mock
+
+from lab.rehearsal.copies.backup import BackupRestoreVerifier
+
+
+def test_a_reading_that_hangs_does_not_hold_up_the_playbook() -> None:
+    playbook_went_on = Event()
+    reading_was_released = []
+
+    def read_main_database(*_arguments: object, **_options: object) -> dict:
+        reading_was_released.append(playbook_went_on.wait(10))
+        return {}
+
+    verifier = BackupRestoreVerifier(Mock(read_main_database=read_main_database), {}, {})
+    verifier.record_export_finished("dbserver-a", Mock(dumpfile="backup-1.dmp"))
+    playbook_went_on.set()
+    verifier.verify_dump_restore_and_checksums()
+    assert reading_was_released == [True, True]  # a reading without a result is made again at the end
