@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import os
 import shutil
-import socket
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -20,6 +19,7 @@ import pytest
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
 from lab.sample.his.pages.words import COLUMNS, REFUSALS, WORDS
+from tests.integration.ports import reserve_port
 
 from .hospital import Hospital, hospital_of_its_own
 
@@ -44,9 +44,7 @@ def hospital(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Hospital]:
 @pytest.fixture(scope="module")
 def url(hospital: Hospital) -> Iterator[str]:
     """Provide an application program as it runs on a server."""
-    with socket.socket() as free:
-        free.bind(("127.0.0.1", 0))
-        port = free.getsockname()[1]
+    port = reserve_port(hospital)
     settings = hospital.settings
     own = {"HIS_DSN": settings.dsn, "HIS_USER": "his", "HIS_PASSWORD_FILE": str(settings.password_file)}
     environment = {**os.environ, **own, "HIS_PORT": str(port)}

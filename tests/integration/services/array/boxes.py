@@ -20,7 +20,7 @@ from lab.services.array.metadata import DATA_OFFSET
 from lab.services.array.paths import IoRequest, Multipath
 from lab.services.array.settings import ArrayTimeouts, MultipathSettings
 from lab.services.array.wire import ArrayError, ArrayRequestType, ReplyStatus
-from tests.integration.services.array.ports import free_port
+from tests.integration.ports import reserve_port
 
 SIZE = 16 << 20
 # Seconds, as lab.services.array.settings.Timing has them: what no test waits for is long, for a machine that is busy.
@@ -46,7 +46,7 @@ class Array:
     def __post_init__(self) -> None:
         self.timing = {**TIMING, **self.timing}
         names = ("disk-1", "disk-2", "controller-1", "controller-2")
-        self.ports = {name: free_port() for name in names}
+        self.ports = {name: reserve_port(self) for name in names}
         for name in names[:2]:
             self._settings(name, {"folder": str(self.folder / name), "size": SIZE + DATA_OFFSET})
         for number, name in enumerate(names[2:], 1):
@@ -161,7 +161,7 @@ class Cable:
     """A connection to an array process that can be cut and restored."""
 
     def __init__(self, to: int) -> None:
-        self.to, self.port, self.plugged = to, free_port(), True
+        self.to, self.port, self.plugged = to, reserve_port(self), True
         self._ends: list[asyncio.StreamWriter] = []
 
     @property
