@@ -23,13 +23,13 @@ def read_usage(pid: int) -> tuple[float, float]:
 
 def measure_running() -> None:
     with start_database() as primary, start_database(standby=True) as standby, new_command() as command:
-        command.start(primary.dsn, standby.dsn, *TABLE)
+        command.start(primary.dsn, "or", standby.dsn, *TABLE)
         for minute in range(1, MINUTES + 1):
             before, _memory = read_usage(command.process.pid)
             deliberate_sleep(60)
             after, memory = read_usage(command.process.pid)
             print(f"minute {minute}: {(after - before) / 60:.1%} of one core, {memory:.1f} MB", flush=True)
-        command.interrupt()
+        assert command.interrupt() == 0, command.output  # the figures count only for a healthy measurement
 
 
 def measure_report() -> None:
