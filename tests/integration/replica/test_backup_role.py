@@ -143,6 +143,15 @@ def test_a_proved_backup_is_encrypted_and_replaces_the_old_one(settings: Emergen
     assert 'Job "HIS_PROOF"' in log and "TRIGGER" not in log and "ORA-" not in log
 
 
+def test_the_figures_have_the_warnings_of_the_export_and_of_the_import(settings: EmergencySettings) -> None:
+    install_data_pump("expdp", after="echo ORA-39127: of the export >>backup-new.log")
+    install_data_pump("impdp", after="echo ORA-39082: of the import; exit 5")
+    export()
+    figures = prove(settings)
+    assert figures["warning"] == "ORA-39127: of the export; ORA-39082: of the import"
+    assert "not_proved" not in figures
+
+
 @pytest.mark.parametrize("keeper", ["", "down"])
 def test_without_a_second_server_the_role_says_not_proved(settings: EmergencySettings, keeper: str) -> None:
     done = run_role(keeper)
