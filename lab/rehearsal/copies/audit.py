@@ -138,6 +138,9 @@ class DatabaseCopyVerifier:
 
         The result is empty if comparisons are disabled or the read fails. After a failed read, the checker
         `copy-contents` reports that a comparison is missing.
+
+        Args:
+            timeout: Seconds to go on trying. With 0, the one attempt may fail in silence: the caller reads again later.
         """
         with self._measure_audit_time():
             try:
@@ -150,7 +153,8 @@ class DatabaseCopyVerifier:
                 self.record.store_failed_queries("copy-contents", [error.what])
                 return {}
             except TimedOut as error:
-                self.record.say(error.format_one_line())
+                if timeout:
+                    self.record.say(error.format_one_line())
                 return {}
 
     def read_row_changes_app_can_make(self) -> PossibleRowChanges:

@@ -1,8 +1,12 @@
 """The lab's own reading of the database after a backup."""
 
 from threading import Event
-from unittest.mock import Mock
+from unittest.mock import MagicMock, Mock
 
+import oracledb
+import pytest
+
+from lab.rehearsal.copies import audit
 from lab.rehearsal.copies.backup import BackupRestoreVerifier
 
 
@@ -19,3 +23,11 @@ def test_a_reading_that_hangs_does_not_hold_up_the_playbook() -> None:
     playbook_went_on.set()
     verifier.verify_dump_restore_and_checksums()
     assert reading_was_released == [True, True]  # a reading without a result is made again at the end
+
+
+@pytest.mark.parametrize(("timeout", "messages"), [(0, 0), (0.1, 1)])
+def test_only_a_reading_that_was_waited_for_is_said_to_have_failed(timeout: float, messages: int, monkeypatch) -> None:
+    monkeypatch.setattr(audit, "connect_as_schema_owner", Mock(side_effect=oracledb.DatabaseError("DPY-4011")))
+    record = MagicMock()
+    assert audit.DatabaseCopyVerifier(Mock(), record).read_main_database(timeout=timeout) == {}
+    assert record.say.call_count == messages
