@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import oracledb
+import psycopg
 import pytest
 
 from .server_thread import ServerThread
@@ -134,3 +135,16 @@ def test_a_sequence_is_altered_although_an_open_transaction_took_its_numbers(
         with his.cursor() as cursor:
             cursor.execute("drop table busy_rows")
             cursor.execute("drop sequence busy_numbers")
+
+
+def test_a_sequence_is_found_without_reading_all_relations(cursor: oracledb.Cursor, postgres_dsn: str) -> None:
+    """The emergency server's opening alters every sequence, and has a time limit."""
+    cursor.execute("create sequence zz_q")
+    find = "SELECT sys.require_object('SEQUENCE', 'his', 'zz_q')"
+    count = "SELECT pg_stat_get_xact_tuples_returned('pg_class'::regclass)"  # by sequential scans
+    rows_read = []
+    with psycopg.connect(postgres_dsn) as session:
+        for _ in range(3):  # the first calls fill the session's caches
+            session.execute(find)
+            rows_read.append(session.execute(count).fetchall()[0][0])
+    assert rows_read[-1] - rows_read[-2] < 10
