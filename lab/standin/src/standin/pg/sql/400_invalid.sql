@@ -7,10 +7,6 @@ SELECT CASE WHEN EXISTS (SELECT 1 FROM sys.error$ WHERE owner = in_schema AND na
 -- ALTER … COMPILE of what is not there
 CREATE FUNCTION require_object(kind text, in_schema text, object text) RETURNS void LANGUAGE plpgsql STABLE SECURITY DEFINER SET search_path = sys, pg_catalog, pg_temp AS $$
 BEGIN
-  -- By the index: all$objects reads every relation, and an emergency server alters all its sequences against the clock.
-  IF kind = 'SEQUENCE' AND EXISTS (SELECT FROM sys.relations$ WHERE nspname = in_schema AND relname = object AND relkind = 'S' AND relname !~ '\$seq$') THEN
-    RETURN;
-  END IF;
   IF EXISTS (SELECT 1 FROM sys.all$objects WHERE owner = sys.ora_name(in_schema) AND object_name = sys.ora_name(object) AND object_type = kind) THEN
     RETURN;
   END IF;
