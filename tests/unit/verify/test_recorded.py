@@ -131,8 +131,9 @@ def test_the_page_of_measurements_counts_the_first_answers(kind: str, right: str
 
 
 def test_the_guide_shows_the_recorded_answer() -> None:
-    lines = list(format_report_for_terminal(read_recording("token-6s")))[:6]
-    assert "\n".join(lines) in (PROJECT / "docs/how-to/verify.md").read_text()
+    answer = "\n".join(format_report_for_terminal(read_recording("token-6s")))
+    decision, outages = answer.split("\n\n")[:2]
+    assert f"{decision}\n\n{outages}" in (PROJECT / "docs/how-to/verify.md").read_text()
 
 
 if __name__ == "__main__":
