@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Any
+
 from lab.core.wait import deliberate_sleep
 from lab.rehearsal.hospital import Hospital
 from lab.replica.faults import registry
@@ -51,9 +55,23 @@ def restore_timeouts(lab: Lab) -> None:
 
 
 def hold_the_answers(hospital: Hospital) -> None:
-    """Make sure that statements are in flight at the power loss, as they always are in a busy hospital."""
-    registry.inject(hospital.lab, "hang-database", hospital.active.name)
-    deliberate_sleep(0.6)
+    """Make sure that statements are in flight at the power loss, as they always are in a busy hospital.
+
+    The database hangs only after the commit burst has begun. A burst waits for its first commit, and in that time
+    the cluster would move a hung database away from the node that is to lose its power.
+    """
+    bursts = hospital.context.bursts
+    around_fault = bursts.around_fault
+    active = hospital.active.name
+
+    @contextmanager
+    def hang_before_fault(*args: Any, **kwargs: Any) -> Iterator[None]:
+        with around_fault(*args, **kwargs):
+            registry.inject(hospital.lab, "hang-database", active)
+            deliberate_sleep(0.6)
+            yield
+
+    bursts.around_fault = hang_before_fault  # type: ignore[method-assign]
 
 
 def _on_every_server(lab: Lab, script: str) -> None:
