@@ -70,10 +70,12 @@ class DurationComparison:
         The machine's speed may drift, so a difference must show against the first series and against the third.
         One quick run in the third may be chance, so a difference of up to twice the margin needs MIN_RUNS there.
         For "same", neither of them may lie wholly below the second by twice the margin.
+        One slow run may be chance too, so "same" must hold without the slowest run of those two series.
         """
         if len(self.after_s) < MIN_RUNS or not self.baseline_s:
             return SpeedComparisonOutcome.OPEN
-        margin, (typical, lower, upper) = self.margin_s, estimate_shift(self.baseline_s, self.after_s)
+        margin = self.margin_s
+        lower, upper = estimate_shift(self.baseline_s, self.after_s)[1:]
         shifts = [estimate_shift(series, self.after_s)[0] for series in (self.before_s, self.again_s) if series]
         is_confirmed = len(self.again_s) >= (1 if min(shifts) > 2 * margin else MIN_RUNS)
         if len(shifts) == 2 and is_confirmed and min(shifts) > margin and lower > margin / 2:
@@ -82,6 +84,8 @@ class DurationComparison:
             return SpeedComparisonOutcome.FASTER
         at_most = estimate_shift(self.baseline_s, self.after_s, EQUIVALENCE_SIGNIFICANCE)[2]
         gaps = [median(self.after_s) - max(series) for series in (self.before_s, self.again_s) if series]
+        without_slowest_s = sorted(self.baseline_s)[:-1] or self.baseline_s
+        typical = estimate_shift(without_slowest_s, self.after_s)[0]
         is_same = typical <= margin and max(at_most, *gaps) < 2 * margin
         return SpeedComparisonOutcome.SAME if is_same else SpeedComparisonOutcome.OPEN
 

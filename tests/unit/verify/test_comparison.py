@@ -21,6 +21,11 @@ from lab.verify.comparison import DurationComparison, estimate_shift
         ((7, 7, 7, 7), (7, 7, 7, 7), (5,), "cannot tell"),  # it was slow before, which may hide the change
         ((7, 7.3), (5, 5.8, 4.9, 5.5), (7.1, 6.9), "faster"),
         ((5.5, 7.3), (8.3, 8.7, 8.2, 8.1), (8.6, 8.2, 8.5, 8.0), "same"),  # one quick run is no drift
+        # Measured, with a failover that was delayed by 1.05 s. The last run met a busy machine.
+        ((5.773, 4.982), (6.811, 7.33, 6.34, 6.132, 6.682, 5.956), (6.143, 5.753, 8.37), "cannot tell"),
+        ((5, 6.4), (5.9, 5.9, 5.9), (), "cannot tell"),  # only the slow run makes the others look equal
+        ((5, 5.1), (5.1, 5, 5.2), (9,), "same"),  # they are equal without it
+        ((5,), (5.1, 5, 5.2), (), "cannot tell"),
         ((5, 5), (3, 9, 3, 9), (5, 5), "cannot tell"),
         ((5, 5), (5, 5), (5, 5), "cannot tell"),
     ],
