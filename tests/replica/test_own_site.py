@@ -116,11 +116,14 @@ def test_nightly_faults_still_leave_a_copy_of_the_sites_schema(lab: Lab, run: Ru
 def test_a_planted_error_is_reported_with_its_operation(run: RunResult) -> None:
     results = judge_mutants([run.path], [mutant for mutant in read_mutants() if mutant.site])
     results = [result for result in results if result.run]  # with an application, its tables are not compared
-    assert len(results) == 3
     keys = {record.key for record in load_write_request_records(run.path / "history.jsonl")}
+    # An operation that never writes is wrong in every request, so it is reported by its name, not by one key.
+    names = {f"`{name}`" for name in OPERATIONS}
+    expected = {"operations-wrote": names, "own-checks": keys, "nothing-doubled": keys, "lost-operations": keys}
+    assert sorted(result.mutant.checker for result in results) == sorted(expected)
     for result in results:
         assert result.killed, result
-        assert keys & set(result.said.split()), result.said
+        assert expected[result.mutant.checker] & set(result.said.split()), result.said
 
 
 @pytest.mark.parametrize("name", ["gone-quiet", "closed-door", "quiet-lamp"])
