@@ -70,7 +70,7 @@ class DurationComparison:
         The machine's speed may drift, so a difference must show against the first series and against the third.
         One quick run in the third may be chance, so a difference of up to twice the margin needs MIN_RUNS there.
         For "same", neither of them may lie wholly below the second by twice the margin.
-        One slow run may be chance too, so "same" must hold without the slowest run of those two series.
+        One slow run may be chance too, so the typical difference is taken without the slowest run of those two.
         """
         if len(self.after_s) < MIN_RUNS or not self.baseline_s:
             return SpeedComparisonOutcome.OPEN
