@@ -24,7 +24,7 @@ from lab.replica.docker.secrets import read_secrets
 from lab.replica.images.apt import temporary_apt_config
 from lab.replica.images.payload import PROCESSOR, ensure_python_libraries_tarball
 from lab.replica.provision import Lab, convert_docker_errors
-from lab.verify.tool_container import ensure_java_image
+from lab.verify.change.tool_container import ensure_java_image
 
 Versions = dict[str, dict[str, str]]  # part of the bundle -> package -> version
 

@@ -15,10 +15,10 @@ from lab.core.text import COLON, COMMA, SEMICOLON, _
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.judge import LEFT_OUT
 from lab.results.checkers.overload import MIN_ADDED_CORES
-from lab.verify.change import NO_WAY_BACK, PlannedProductionChange
+from lab.verify.change.planned import NO_WAY_BACK, PlannedProductionChange
+from lab.verify.checks.foreign_keys import GENERATED_NAME, ForeignKey, find_keys_that_lost_their_index, find_new_keys
 from lab.verify.comparison import MIN_RUNS
 from lab.verify.fallbacks import FallbackComparison
-from lab.verify.foreign_keys import GENERATED_NAME, ForeignKey, find_keys_that_lost_their_index, find_new_keys
 from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
 from lab.verify.series import (

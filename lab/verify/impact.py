@@ -17,9 +17,9 @@ from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals, first_rehearsal_of_procedure
 from lab.replica.playbook import list_tasks_and_find_problem
 from lab.replica.site.site import Site
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change.inventory import temporary_inventory
+from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.decision import BeforeAfterRehearsalPlan
-from lab.verify.inventory import temporary_inventory
 
 TABLE = Path(__file__).with_name("impact.yml")
 DATABASE, STANDBY = "dbservers", "standby"

@@ -32,8 +32,21 @@ from lab.replica.site.loader import read_site
 from lab.results.control import mark_noise_harmless
 from lab.results.state_diff import Facts
 from lab.results.store import create_dated_folder, ensure_private_runs_folder
-from lab.verify.change import PlannedProductionChange
-from lab.verify.coverage import describe_untested_parts, list_altered_empty_tables
+from lab.verify.change.deployment import (
+    apply_change_to_replica,
+    check_change_and_fetch_packages,
+    install_release_on_emergency_server,
+    offer_packages_of_change,
+    roll_back,
+)
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
+from lab.verify.checks.engine_differences import describe_engine_differences
+from lab.verify.checks.foreign_keys import query_foreign_keys
+from lab.verify.checks.schema_versions import (
+    refuse_if_change_needs_left_out,
+)
+from lab.verify.checks.timeouts import describe_timeouts_above_rto
 from lab.verify.decision import (
     APPLYING,
     COLUMN_TOO_NARROW_ERRORS,
@@ -41,15 +54,6 @@ from lab.verify.decision import (
     BeforeAfterRehearsalPlan,
     ChangeVerificationReport,
 )
-from lab.verify.deployment import (
-    apply_change_to_replica,
-    check_change_and_fetch_packages,
-    install_release_on_emergency_server,
-    offer_packages_of_change,
-    roll_back,
-)
-from lab.verify.engine_differences import describe_engine_differences
-from lab.verify.foreign_keys import query_foreign_keys
 from lab.verify.leftovers import (
     DATABASE_SETTINGS,
     GONE,
@@ -66,8 +70,13 @@ from lab.verify.leftovers import (
 from lab.verify.maintenance import measure_time_without_redundancy, simulate_staff_who_move_clients
 from lab.verify.measurement import ORACLE_ERROR, WITHOUT_FAULT, FailureKind, Measurement, measure
 from lab.verify.reboots import ServerStateTracker
-from lab.verify.schema_versions import (
-    refuse_if_change_needs_left_out,
+from lab.verify.replica import (
+    ComparedReplica,
+    LocallyBuiltReplica,
+    make_scenario_without_fault,
+    reduce_scenario_load_for_comparison,
+    run_at_low_priority,
+    temporary_replica,
 )
 from lab.verify.series import (
     ALSO_WITHOUT_CHANGE,
@@ -78,15 +87,6 @@ from lab.verify.series import (
     Series,
     StepComparison,
 )
-from lab.verify.sides import (
-    ComparedReplica,
-    LocallyBuiltReplica,
-    make_scenario_without_fault,
-    reduce_scenario_load_for_comparison,
-    run_at_low_priority,
-    temporary_replica,
-)
-from lab.verify.timeouts import describe_timeouts_above_rto
 from lab.verify.trace import NOTHING_DONE, find_harmless_files, find_restarts, read_starts
 
 logger = logging.getLogger(__name__)

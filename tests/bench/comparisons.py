@@ -13,11 +13,11 @@ from lab.core.text import Say
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change.deployment import apply_change_to_replica, roll_back
+from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.comparison import MIN_RUNS, DurationComparison, SpeedComparisonOutcome
 from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
-from lab.verify.deployment import apply_change_to_replica, roll_back
-from lab.verify.sides import temporary_replica
+from lab.verify.replica import temporary_replica
 from lab.verify.verification import create_comparison_folder, measure_rehearsals
 
 SLOWER = 1.2  # times as long as usual, which must be found

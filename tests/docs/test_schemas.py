@@ -12,7 +12,7 @@ from lab.core.yamlfile import json_schema, load_yaml_unvalidated
 FOLDER = PROJECT / "docs" / "schemas"
 SCHEMAS = {
     "site": ("lab.replica.site.values:SiteFile", "lab/replica/site/example/site.yml"),
-    "change": ("lab.verify.change:ChangeFile", "changes/*.yml"),
+    "change": ("lab.verify.change.planned:ChangeFile", "changes/*.yml"),
     "clauses": ("lab.plan.files:ClausesFile", "lab/**/plan/clauses/*.yml"),
     "procedure": ("lab.plan.files:ProcedureFile", "lab/**/plan/procedures/*.yml"),
     "production": ("lab.plan.production:InventoryFile", "ansible/inventory/production.example/hosts.yml"),

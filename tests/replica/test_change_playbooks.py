@@ -6,8 +6,8 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.replica.provision import Lab
-from lab.verify.change import read_planned_change_file
-from lab.verify.deployment import apply_change_to_replica
+from lab.verify.change.deployment import apply_change_to_replica
+from lab.verify.change.planned import read_planned_change_file
 from lab.verify.trace import find_restarts, read_starts
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]

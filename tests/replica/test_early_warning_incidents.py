@@ -15,7 +15,7 @@ from lab import Hospital, wait_until
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.replica.provision import Lab
 from lab.results.verdict import Outcome
-from lab.verify.sides import make_scenario_without_fault
+from lab.verify.replica import make_scenario_without_fault
 from tests.conftest import say
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(1200)]

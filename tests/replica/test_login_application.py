@@ -16,7 +16,7 @@ from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.results.history import first_success_per_keyed_operation, read_ledger
-from lab.verify.sides import make_scenario_without_fault
+from lab.verify.replica import make_scenario_without_fault
 from tests.conftest import NAME, say
 
 from .test_own_site import OWN_APPLICATION, WORKLOAD, rehearsed

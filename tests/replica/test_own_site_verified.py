@@ -14,7 +14,7 @@ from lab.core.settings import make_settings
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
-from lab.verify.change import read_planned_change_file
+from lab.verify.change.planned import read_planned_change_file
 from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.verification import verify_change_and_rollback
 from tests.conftest import say

@@ -12,8 +12,8 @@ import pytest
 from lab.cli import main
 from lab.core.settings import PROJECT, make_settings
 from lab.replica.site.production import production_timeout_variables
-from lab.verify.change import PlannedProductionChange, read_planned_change_file
-from lab.verify.coverage import NO_TRACE
+from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
+from lab.verify.checks.coverage import NO_TRACE
 from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.impact import select_rehearsals_for_change
 from lab.verify.verification import verify_change_and_rollback

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.verify.git import run_git
+from lab.verify.against.git import run_git
 from tests.conftest import NAME
 
 from .test_own_jar import create_site_with_jar

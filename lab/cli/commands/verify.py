@@ -27,7 +27,15 @@ from lab.core.text import NEWLINE, _, local
 from lab.replica.site.loader import read_site
 from lab.replica.site.production import apply_production_inventory, production_timeout_variables
 from lab.results.store import write_atomically
-from lab.verify.change import PlannedProductionChange, read_planned_change_file
+from lab.verify.against.pull_request import select_for_pull_request
+from lab.verify.against.site_versions import (
+    describe_site_difference,
+    describe_untested_site_files,
+    temporarily_select_site,
+    temporary_site_at_commit,
+)
+from lab.verify.against.versions import compare_site_versions, compare_working_tree_with_commit
+from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.comparison import MIN_RUNS
 from lab.verify.decision import GO, NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.impact import (
@@ -37,19 +45,11 @@ from lab.verify.impact import (
     plan_rehearsals,
     rehearsals_for_untested_procedures,
 )
-from lab.verify.pull_request import select_for_pull_request
-from lab.verify.site_versions import (
-    describe_site_difference,
-    describe_untested_site_files,
-    temporarily_select_site,
-    temporary_site_at_commit,
-)
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 from lab.verify.verification import (
     create_comparison_folder,
     verify_change_and_rollback,
 )
-from lab.verify.versions import compare_site_versions, compare_working_tree_with_commit
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.
 

@@ -9,11 +9,11 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
 from lab.replica.site.database import SiteDatabase
-from lab.verify.change import PlannedProductionChange
-from lab.verify.deployment import apply_change_to_replica, require_valid_sql_and_playbooks, roll_back
-from lab.verify.grantees import temporary_grantees
-from lab.verify.hidden_effects import read_names
-from lab.verify.schema_versions import (
+from lab.verify.change.deployment import apply_change_to_replica, require_valid_sql_and_playbooks, roll_back
+from lab.verify.change.grantees import temporary_grantees
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.hidden_effects import read_names
+from lab.verify.checks.schema_versions import (
     LoadedSchema,
     read_loaded_schema,
     refuse_if_change_needs_left_out,

@@ -20,8 +20,8 @@ from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import ansible_mitogen_env_variables, find_playbook_problem, run_playbook
 from lab.replica.provision import Lab
-from lab.verify.change import PlannedProductionChange
-from lab.verify.deployment import ansible_task_error_message, require_valid_sql_and_playbooks
+from lab.verify.change.deployment import ansible_task_error_message, require_valid_sql_and_playbooks
+from lab.verify.change.planned import PlannedProductionChange
 from tests.playbooks import outputs, unguarded
 
 pytestmark = pytest.mark.slow

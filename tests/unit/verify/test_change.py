@@ -11,7 +11,7 @@ from lab.core.settings import make_settings
 from lab.plan.catalogue import read_emergency_plan
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
-from lab.verify.change import ChangeFile, PlannedProductionChange, read_planned_change_file
+from lab.verify.change.planned import ChangeFile, PlannedProductionChange, read_planned_change_file
 from lab.verify.impact import (
     add_second_site_if_needed,
     describe_untested_settings,

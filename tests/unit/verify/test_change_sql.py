@@ -6,7 +6,7 @@ import pytest
 
 from lab.core.errors import BadInput
 from lab.replica.site.site import Site
-from lab.verify.change_sql import read_change_script
+from lab.verify.change.sql import read_change_script
 
 SITE = Site(Path(), "clinic", "STAFF", character_set="ZHS16GBK", exported="HIS")
 

@@ -1,6 +1,6 @@
 """What a change touches and the application does not reach."""
 
-from lab.verify.coverage import find_changed_but_unused_db_objects
+from lab.verify.checks.coverage import find_changed_but_unused_db_objects
 from lab.verify.leftovers import NEW, DbObjectOrSettingId
 
 APPLICATION = "insert into invoices (total) values (billing.price(:x)); select name from open_visits"

@@ -5,8 +5,8 @@ from pathlib import Path
 import pytest
 
 from lab.replica.site.loader import read_site
-from lab.verify.change import PlannedProductionChange
-from lab.verify.engine_differences import (
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.engine_differences import (
     BLOCKING_DDL,
     GBK_ORDER,
     RESTART,

@@ -9,7 +9,7 @@ from lab.core.settings import LabSettings
 from lab.rehearsal.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import EXAMPLE
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.decision import GO, NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.impact import describe_missing_fallbacks, plan_rehearsals
 from lab.verify.measurement import FailureKind, Measurement

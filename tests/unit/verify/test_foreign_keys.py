@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import LabSettings
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.foreign_keys import ForeignKey, match_keys_with_indexes
 from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
-from lab.verify.foreign_keys import ForeignKey, match_keys_with_indexes
 
 INDEXED = ForeignKey("EMPLOYEES", "EMPLOYEES_GRADE_FK", ("GRADE",), has_index=True)
 BARE = replace(INDEXED, has_index=False)

@@ -7,8 +7,8 @@ import pytest
 from lab.cli import main
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings
-from lab.verify.change import read_planned_change_file
-from lab.verify.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.planned import read_planned_change_file
 from lab.verify.impact import change_affects_standby
 
 pytestmark = pytest.mark.slow
@@ -34,7 +34,7 @@ def list_reached_hosts(change: Path) -> str:
 
 def test_an_unknown_group_is_refused_before_anything_is_built(tmp_path: Path, monkeypatch, capfd) -> None:
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
-    monkeypatch.setattr("lab.verify.sides.Lab", None)
+    monkeypatch.setattr("lab.verify.replica.Lab", None)
     change = write_change(tmp_path, "oracle_rac", earlier_plays="- {hosts: appserver-2, tasks: [ping: {}]}\n")
     assert main(["verify", str(change), "--undecided", "0"]) == 2
     first_line = capfd.readouterr().out.splitlines()[0]

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import BadInput
-from lab.verify.change import PlannedProductionChange, read_planned_change_file
+from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 
 FILES = "tool/flyway-commandline.jar tool/liquibase.jar tool/ojdbc8.jar db/V1_9__a.sql db/V1.10__b.sql"
 

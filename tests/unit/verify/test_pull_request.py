@@ -9,8 +9,8 @@ from lab.cli import main
 from lab.cli.commands import verify
 from lab.core.errors import BadInput
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.verify.against.pull_request import select_for_pull_request
 from lab.verify.decision import APPLYING, ROLLING_BACK
-from lab.verify.pull_request import select_for_pull_request
 
 BASE = """
 mkdir -p application changes/{next,templates,roles/r/{tasks,vars}} docs; echo 'timeout = 2' >application/app.py

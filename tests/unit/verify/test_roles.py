@@ -14,8 +14,8 @@ from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import PlannedTask, run_playbook
 from lab.replica.provision import Lab
-from lab.verify.change import PlannedProductionChange
-from lab.verify.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.reboots import ServerStateTracker
 
 COLLECTION = "collections/ansible_collections/clinic/base"

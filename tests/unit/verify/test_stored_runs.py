@@ -19,7 +19,8 @@ from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data
 from lab.results.verdict import Finding, Outcome
-from lab.verify import measurement, sides, verification
+from lab.verify import measurement, verification
+from lab.verify import replica as replicas
 from lab.verify.decision import APPLYING, ROLLING_BACK
 from lab.verify.leftovers import DbObjectOrSettingId, ReplicaSnapshot
 from tests.unit.results.checkers.recorded import unpack
@@ -49,7 +50,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
     hospital = MagicMock(site=read_site(None))
     hospital.read_schema_load.return_value.left_out = []
-    monkeypatch.setattr(sides, "Lab", lambda settings: MagicMock(settings=settings, hospital=hospital))
+    monkeypatch.setattr(replicas, "Lab", lambda settings: MagicMock(settings=settings, hospital=hospital))
     monkeypatch.setattr(verification, "connect", MagicMock())
     monkeypatch.setattr(measurement, "is_machine_busy", lambda lab_name: False)
     monkeypatch.setattr(verification, "snapshot_replica", lambda *others: ReplicaSnapshot({}, {}))
@@ -67,7 +68,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
                 return chosen
             return replace(without_fault, verdict=replace(without_fault.verdict, findings=chosen.verdict.findings))
 
-        monkeypatch.setattr(sides, "run_and_store_rehearsal", run)
+        monkeypatch.setattr(replicas, "run_and_store_rehearsal", run)
         options = ["--trigger", "power-loss"] + ([] if fallbacks else ["--rehearse", "3.1-one-node"])
         return main(["verify", str(tmp_path / "change.yml"), *options]), capfd.readouterr().out
 
@@ -123,9 +124,9 @@ def test_without_a_way_back_all_is_rehearsed_and_the_control_is_a_new_replica(
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
     run = store_run(tmp_path / "green")
     events = []
-    build = sides.LocallyBuiltReplica.build
+    build = replicas.LocallyBuiltReplica.build
 
-    def note_build(replica: sides.LocallyBuiltReplica) -> None:
+    def note_build(replica: replicas.LocallyBuiltReplica) -> None:
         events.append("build")
         build(replica)
 
@@ -133,7 +134,7 @@ def test_without_a_way_back_all_is_rehearsed_and_the_control_is_a_new_replica(
         events.append(f"{scenario.runs.name}: {scenario.trigger}")
         return run
 
-    monkeypatch.setattr(sides.LocallyBuiltReplica, "build", note_build)
+    monkeypatch.setattr(replicas.LocallyBuiltReplica, "build", note_build)
     monkeypatch.setattr(verification, "query_foreign_keys", MagicMock(side_effect=[set(), {BARE}] * 2))
     monkeypatch.setattr(verification, "apply_change_to_replica", MagicMock())
     status, answer = verify(note_run, fallbacks=True)

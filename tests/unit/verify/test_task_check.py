@@ -7,9 +7,9 @@ import pytest
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import LabSettings
 from lab.replica.playbook import PlannedTask
-from lab.verify.change import PlannedProductionChange, read_planned_change_file
-from lab.verify.deployment import require_valid_sql_and_playbooks
-from lab.verify.task_check import (
+from lab.verify.change.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
+from lab.verify.checks.tasks import (
     PackageLists,
     find_impossible_tasks,
     find_missing_programs,

@@ -7,8 +7,8 @@ import pytest
 
 from lab.core.archives import read_text_of_files_and_archives
 from lab.sample.site import SAMPLE
-from lab.verify.change import PlannedProductionChange
-from lab.verify.timeouts import describe_raised_timeouts, describe_timeouts_above_rto
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.timeouts import describe_raised_timeouts, describe_timeouts_above_rto
 
 
 @pytest.mark.parametrize(

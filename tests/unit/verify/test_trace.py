@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from lab.replica.site.loader import read_site
 from lab.results.state_diff import NOTE
-from lab.verify.change import PlannedProductionChange
-from lab.verify.coverage import describe_untested_parts, list_altered_empty_tables
-from lab.verify.deployment import list_ignored_failures
+from lab.verify.change.deployment import list_ignored_failures
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
 from lab.verify.leftovers import CHANGED, ROWS, DbObjectOrSettingId
 from lab.verify.trace import find_harmless_files, find_restarts
 

@@ -9,9 +9,9 @@ import pytest
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.verify.change import read_planned_change_file
-from lab.verify.deployment import require_valid_sql_and_playbooks
-from lab.verify.inventory import list_inventory_names, temporary_inventory
+from lab.verify.change.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.inventory import list_inventory_names, temporary_inventory
+from lab.verify.change.planned import read_planned_change_file
 
 pytestmark = pytest.mark.slow
 TOPOLOGY = read_topology(LabSettings())

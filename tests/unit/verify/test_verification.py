@@ -24,13 +24,15 @@ from lab.core.wait import wait_until
 from lab.plan.limits import FailoverExpectation
 from lab.rehearsal.scenario import Scenario
 from lab.results.store import stored_runs
-from lab.verify import sides, verification, versions
-from lab.verify.change import PlannedProductionChange
+from lab.verify import replica as replicas
+from lab.verify import verification
+from lab.verify.against import versions
+from lab.verify.change.deployment import ansible_task_error_message
+from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
-from lab.verify.deployment import ansible_task_error_message
 from lab.verify.latency import LatencyComparison
 from lab.verify.measurement import WITHOUT_FAULT, FailureKind, Measurement
-from lab.verify.sides import NICENESS, run_at_low_priority
+from lab.verify.replica import NICENESS, run_at_low_priority
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 from tests.unit.verify.test_latency import measured, read, stored
 
@@ -296,7 +298,7 @@ def test_a_go_names_the_runs_that_failed_or_were_left_out(tmp_path: Path) -> Non
 def test_only_a_failover_has_fewer_patients(takeover: FailoverExpectation, share: float) -> None:
     scenario = replace(POWER, limits=replace(POWER.limits, takeover=takeover))
     assert (
-        sides.reduce_scenario_load_for_comparison(scenario, 1).pace.visits_per_second
+        replicas.reduce_scenario_load_for_comparison(scenario, 1).pace.visits_per_second
         == share * POWER.pace.visits_per_second
     )
 
@@ -319,7 +321,7 @@ def test_the_page_is_in_the_readers_language(tmp_path: Path, monkeypatch: pytest
 )
 def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd, key, text, first) -> None:
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
-    monkeypatch.setattr(sides, "Lab", None)
+    monkeypatch.setattr(replicas, "Lab", None)
     (tmp_path / "it").write_text(text)
     (tmp_path / "change.yml").write_text(f"\ufeff{key}: it\nback: none")
     assert main(["verify", str(tmp_path / "change.yml"), "--undecided", "0"]) == 2
@@ -392,7 +394,7 @@ note("down")
 def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (worker := tmp_path / "worker.py").write_text(WORKER)
     monkeypatch.setenv("EVENTS", str(events := tmp_path / "events"))
-    monkeypatch.setattr("lab.verify.checkouts.PERFORMER", str(worker))
+    monkeypatch.setattr("lab.verify.against.checkouts.PERFORMER", str(worker))
     monkeypatch.setattr(versions, "prepare_machine", print)
     monkeypatch.setattr(verification, "measure", lambda run: make_run(5))
     settings, plan = make_settings("v"), BeforeAfterRehearsalPlan([POWER], 6)

@@ -13,8 +13,8 @@ from lab.core.privacy import mask_data_in_error
 from lab.core.settings import PROJECT, LabSettings
 from lab.replica.site.export_runner import run_statements_strictly
 from lab.replica.site.loader import read_site
-from lab.verify.change import read_planned_change_file
-from lab.verify.change_sql import read_change_script
+from lab.verify.change.planned import read_planned_change_file
+from lab.verify.change.sql import read_change_script
 from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 
 from .hospital import hospital_of_its_own

@@ -19,7 +19,7 @@ from lab.replica.docker.cleanup import remove_abandoned_exports_and_folders
 from lab.replica.images.payload import ensure_application_tarball
 from lab.replica.site.application import SYSTEM_FOLDER
 from lab.replica.site.scaffold import create_site_folder_for_application
-from lab.verify import migrations
+from lab.verify.change import migrations
 
 
 @pytest.fixture

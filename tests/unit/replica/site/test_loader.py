@@ -19,7 +19,7 @@ from lab.replica.site.dump import _open_decrypted_dump, require_safe_importable_
 from lab.replica.site.loader import check_site, read_site
 from lab.replica.site.operation import list_bind_names
 from lab.replica.site.scaffold import EXAMPLE, create_site_folder_from_example, default_settings_for_new_site
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.decision import BeforeAfterRehearsalPlan
 
 OWN_APPLICATION = PROJECT / "tests" / "replica" / "own_application"

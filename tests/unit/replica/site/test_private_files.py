@@ -11,7 +11,7 @@ from lab.cli import main
 from lab.core.settings import LabSettings, save_lab_settings
 from lab.replica.provision import Lab
 from lab.replica.site.sensitive import find_private_files_open_to_git
-from lab.verify.git import run_git
+from lab.verify.against.git import run_git
 
 
 @pytest.fixture

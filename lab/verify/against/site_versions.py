@@ -12,9 +12,9 @@ from lab.core.settings import LabSettings, state_root_folder
 from lab.core.text import _
 from lab.replica.docker.lock import lab_lock
 from lab.replica.images.application_files import copy_application_entry, list_application_entries
-from lab.verify.change import PlannedProductionChange
-from lab.verify.git import list_differing_files, run_git, temporary_checkout
-from lab.verify.pull_request import CHANGES, WITHOUT_EFFECT
+from lab.verify.against.git import list_differing_files, run_git, temporary_checkout
+from lab.verify.against.pull_request import CHANGES, WITHOUT_EFFECT
+from lab.verify.change.planned import PlannedProductionChange
 
 BUILT_FROM = ("schema", "application", "production")  # these may hold files that Git ignores, such as a dump
 NOT_COMPARED = ("plan", "rehearsals", "drills", "faults")

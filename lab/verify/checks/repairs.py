@@ -11,9 +11,9 @@ from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut
 from lab.replica.statements import DOES_NOT_COMPILE, find_invalid_objects
 from lab.services.dbclient.script import remove_comments
-from lab.verify.change import PlannedProductionChange
-from lab.verify.change_sql import read_change_script
-from lab.verify.hidden_effects import open_session
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.change.sql import read_change_script
+from lab.verify.checks.hidden_effects import open_session
 from lab.verify.series import WITH_CHANGE
 
 

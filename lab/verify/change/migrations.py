@@ -21,8 +21,8 @@ from lab.replica.provision import Lab
 from lab.replica.site.export_order import parse_version
 from lab.replica.site.export_runner import NO_PRIVILEGES
 from lab.replica.statements import require_nothing_newly_invalid
-from lab.verify.grantees import temporary_grantees
-from lab.verify.tool_container import TIMEOUT_S, TOOL_USER, WORK_FOLDER, temporary_tool_container
+from lab.verify.change.grantees import temporary_grantees
+from lab.verify.change.tool_container import TIMEOUT_S, TOOL_USER, WORK_FOLDER, temporary_tool_container
 
 MAIN_CLASSES = {
     "flyway": "org.flywaydb.commandline.Main",

@@ -25,16 +25,16 @@ from lab.replica.provision import Lab
 from lab.replica.site.export_runner import predict_error, run_statements_strictly
 from lab.replica.site.loader import read_site
 from lab.replica.statements import require_nothing_newly_invalid
-from lab.verify.change import SITE, PlannedProductionChange
-from lab.verify.change_sql import read_change_script
-from lab.verify.hidden_effects import find_altered_incomplete_tables, find_hidden_effects, read_names
-from lab.verify.inventory import list_inventory_names, temporary_inventory
-from lab.verify.migrations import apply_migration, roll_back_last_liquibase_update
-from lab.verify.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
-from lab.verify.playbook_check import PackageReader, check_playbooks
-from lab.verify.repairs import leave_out_old_triggers, list_repairs, require_repairs_compile
-from lab.verify.task_check import MISSING_PROGRAM, require_no_obstacles
-from lab.verify.tool_container import ensure_java_image
+from lab.verify.change.inventory import list_inventory_names, temporary_inventory
+from lab.verify.change.migrations import apply_migration, roll_back_last_liquibase_update
+from lab.verify.change.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
+from lab.verify.change.planned import SITE, PlannedProductionChange
+from lab.verify.change.sql import read_change_script
+from lab.verify.change.tool_container import ensure_java_image
+from lab.verify.checks.hidden_effects import find_altered_incomplete_tables, find_hidden_effects, read_names
+from lab.verify.checks.playbooks import PackageReader, check_playbooks
+from lab.verify.checks.repairs import leave_out_old_triggers, list_repairs, require_repairs_compile
+from lab.verify.checks.tasks import MISSING_PROGRAM, require_no_obstacles
 
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
 ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")

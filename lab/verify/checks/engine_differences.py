@@ -13,7 +13,7 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.text import _
 from lab.replica.site.site import Site
 from lab.services.dbclient.script import REMARK
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change.planned import PlannedProductionChange
 
 ROWID = _("{} uses ROWID, which an UPDATE changes on the stand-in and not on Oracle")
 RESTART = _("{} changes rows that it searches for; after a lock wait Oracle searches again, the stand-in does not")

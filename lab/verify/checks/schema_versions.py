@@ -11,11 +11,11 @@ from lab.replica.site.export_reader import PASSED_OVER, ExportedStatement, forma
 from lab.replica.site.export_runner import REPLICAS_LIMITS
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut, SchemaLoad, list_titles
-from lab.verify.change_sql import read_change_script
+from lab.verify.change.sql import read_change_script
+from lab.verify.checks.foreign_keys import ForeignKey
+from lab.verify.checks.hidden_effects import Names, find_altered_incomplete_tables, find_hidden_effects, read_names
+from lab.verify.checks.repairs import list_repairs
 from lab.verify.decision import COLUMN_TOO_NARROW_ERRORS, ChangeVerificationReport
-from lab.verify.foreign_keys import ForeignKey
-from lab.verify.hidden_effects import Names, find_altered_incomplete_tables, find_hidden_effects, read_names
-from lab.verify.repairs import list_repairs
 
 MAX_ERRORS_SHOWN = 10
 

@@ -14,20 +14,20 @@ from lab.rehearsal.headroom import choose_load_share
 from lab.replica.docker.lock import lab_lock
 from lab.replica.provision import Lab
 from lab.replica.site.loader import read_site
-from lab.verify.change import PlannedProductionChange
-from lab.verify.checkouts import ComparedGitCheckout
-from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
-from lab.verify.engine_differences import describe_engine_differences
-from lab.verify.foreign_keys import query_foreign_keys
-from lab.verify.git import temporary_checkout
-from lab.verify.measurement import ORACLE_ERROR
-from lab.verify.schema_versions import (
+from lab.verify.against.checkouts import ComparedGitCheckout
+from lab.verify.against.git import temporary_checkout
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.engine_differences import describe_engine_differences
+from lab.verify.checks.foreign_keys import query_foreign_keys
+from lab.verify.checks.schema_versions import (
     LoadedSchema,
     read_loaded_schema,
     refuse_what_does_not_load,
 )
+from lab.verify.checks.timeouts import describe_site_timeouts_above_rto
+from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.measurement import ORACLE_ERROR
 from lab.verify.series import SERIES_NAMES, Series
-from lab.verify.timeouts import describe_site_timeouts_above_rto
 from lab.verify.verification import (
     create_comparison_folder,
     measure_fallbacks,

@@ -15,9 +15,9 @@ from lab.core.text import _
 from lab.core.topology import Topology, read_topology
 from lab.replica.guard import MISSING_ROLE
 from lab.replica.playbook import PlannedTask, list_tasks_and_find_problem
-from lab.verify.change import PlannedProductionChange
-from lab.verify.inventory import list_inventory_names, temporary_inventory
-from lab.verify.task_check import (
+from lab.verify.change.inventory import list_inventory_names, temporary_inventory
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.tasks import (
     PackageLists,
     find_impossible_tasks,
     find_missing_programs,

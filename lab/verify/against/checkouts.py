@@ -22,7 +22,8 @@ from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data
 
-PERFORMER = "lab/verify/performer.py"  # each checkout's own
+PERFORMER = "lab/verify/against/performer.py"  # each checkout's own
+OLD_PERFORMER = "lab/verify/performer.py"  # until 2.4.0
 REMOVAL_TIMEOUT_S = 300  # s for the replica's removal
 
 
@@ -48,9 +49,10 @@ class ComparedGitCheckout:
     def __post_init__(self) -> None:
         sources = f"{self.folder}:{self.folder}/lab/standin/src"
         places = {"PYTHONPATH": sources, "LAB_STATE": str(state_root_folder()), "LAB_RUNS": str(self.runs)}
+        performer = PERFORMER if (self.folder / PERFORMER).exists() else OLD_PERFORMER
         with open(self.log, "w", opener=without_links) as log:
             self._process = subprocess.Popen(
-                [sys.executable, "-P", PERFORMER],
+                [sys.executable, "-P", performer],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=log,

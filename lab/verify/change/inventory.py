@@ -11,7 +11,7 @@ from typing import Any
 import yaml
 
 from lab.core.topology import Topology
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change.planned import PlannedProductionChange
 
 
 def list_inventory_names(topology: Topology, change: PlannedProductionChange) -> set[str]:

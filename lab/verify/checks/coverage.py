@@ -14,7 +14,7 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.text import COMMA, _
 from lab.replica.site.site import Site
 from lab.services.dbclient.script import remove_comments
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.impact import describe_untested_settings
 from lab.verify.leftovers import GONE, ROWS, ConfigSnapshot, DbObjectOrSettingId
 

@@ -27,7 +27,7 @@ from lab.replica.images.apt import SUITE, temporary_apt_config
 from lab.replica.images.base import ensure_base_image, run_in_temp_container
 from lab.replica.images.content import hash_values
 from lab.replica.provision import Lab, convert_docker_errors
-from lab.verify.task_check import PackageLists
+from lab.verify.checks.tasks import PackageLists
 
 FETCH_SCRIPT = Path(__file__).with_name("fetch_packages.sh")
 REPOSITORY = Path("/var/cache/lab-packages")  # on the servers

@@ -24,7 +24,7 @@ from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica.provision import Lab
 from lab.verify.measurement import WITHOUT_FAULT
-from lab.verify.sides import (
+from lab.verify.replica import (
     make_scenario_without_fault,
     raise_cpu_priority,
     reduce_scenario_load_for_comparison,

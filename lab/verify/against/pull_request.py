@@ -15,9 +15,9 @@ import yaml
 from lab.core.errors import BadInput
 from lab.replica.site.export_order import read_called_name
 from lab.replica.site.export_reader import SCRIPT_SUFFIX, read_export
-from lab.verify.change import ChangeFile
-from lab.verify.change_sql import find_called_script
-from lab.verify.git import list_differing_files, resolve_commit, run_git
+from lab.verify.against.git import list_differing_files, resolve_commit, run_git
+from lab.verify.change.planned import ChangeFile
+from lab.verify.change.sql import find_called_script
 
 CHANGES = "changes"
 YAML_SUFFIXES = (".yml", ".yaml")

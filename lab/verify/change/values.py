@@ -18,7 +18,7 @@ import yaml
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE, RESOURCES
 from lab.core.text import COMMA, _
-from lab.verify.inventory_files import SUFFIXES, InventoryFile, read_inventory_file
+from lab.verify.change.inventory_files import SUFFIXES, InventoryFile, read_inventory_file
 
 GROUP_VARS, HOST_VARS = "group_vars", "host_vars"
 CONNECTION_KEYS = ("ansible_", "mitogen_", "lab_")  # they could send a task to another machine

@@ -27,10 +27,10 @@ from lab.replica.images.content import list_ansible_roles_for_group
 from lab.replica.site.loader import read_site
 from lab.replica.site.site import Site
 from lab.replica.site.values import ClusterTimings
-from lab.verify.change_sql import read_change_script
-from lab.verify.migrations import Migration
-from lab.verify.task_check import KERNEL, KERNEL_PACKAGE
-from lab.verify.values import REST, AnsibleProject, find_project_root, list_value_folders
+from lab.verify.change.migrations import Migration
+from lab.verify.change.sql import read_change_script
+from lab.verify.change.values import REST, AnsibleProject, find_project_root, list_value_folders
+from lab.verify.checks.tasks import KERNEL, KERNEL_PACKAGE
 
 SITE = ANSIBLE / "site.yml"
 NO_WAY_BACK = _("the change has no way back")

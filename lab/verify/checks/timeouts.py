@@ -18,7 +18,7 @@ from lab.core.timing import TimingProfile
 from lab.plan.limits import Limits
 from lab.replica.site.site import Site
 from lab.results.diagnosis.settings import SEARCHED_SUFFIXES, PoolSetting, find_pool_settings
-from lab.verify.change import PlannedProductionChange
+from lab.verify.change.planned import PlannedProductionChange
 
 HANGS = _("a request may hang for {:g} s ({}), the plan allows {:g} s")
 HANGS_FOREVER = _("a request may hang without a limit ({}), the plan allows {:g} s")

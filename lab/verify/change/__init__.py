@@ -1,0 +1,1 @@
+"""Reading, applying and rolling back a change."""
