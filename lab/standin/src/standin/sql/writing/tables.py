@@ -155,6 +155,7 @@ def modified(w: Writer, path: Path, node: ColumnDefinition) -> list[str]:
     if node.type is not None:
         kind, *sizes = (w.type_text(node.type),) if node.type.created else type_parts(node.type)
         size, scale = (*map(int, sizes), 0)[:2] if sizes else (None, None)
+        out += [call("refuse_lob_change", name, column, kind)]
         out += [f"ALTER TABLE {name} DROP CONSTRAINT IF EXISTS {_bytes_rule(node)}"]
         out += [call("modify_type", name, column, kind, size, scale, w.type_text(node.type))]
         out += [call("limit_bytes", name, column)] if _in_bytes(node) else []

@@ -52,6 +52,32 @@ REFUSED = {
     "ORA-01861": ["create table t (a date)", "insert into t values ('1989-12-09')"],
     "ORA-01723": ["create table t (a varchar2(0))"],
     "ORA-02260": ["create table t (a number primary key, b number)", "alter table t add primary key (b)"],
+    "ORA-02264 added": [
+        "create table t (a number constraint positive check (a > 0))",
+        "create table u (a number)",
+        "alter table u add constraint positive check (a > 0)",
+    ],
+    "ORA-02264 created": [
+        "create table t (a number constraint t_key primary key)",
+        "create table u (a number constraint t_key references t)",
+    ],
+    "ORA-02264 disabled": [
+        "create table t (a number constraint positive check (a > 0) disable)",
+        "create table u (a number constraint positive check (a > 0))",
+    ],
+    "ORA-02264 renamed": [
+        "create table t (a number constraint positive check (a > 0))",
+        "create table u (a number constraint other check (a > 0))",
+        "alter table u rename constraint other to positive",
+    ],
+    "ORA-22858": ["create table t (a varchar2(9))", "alter table t modify a clob"],
+    "ORA-22858 raw": ["create table t (a raw(9))", "insert into t values ('01')", "alter table t modify a blob"],
+    "ORA-22858 after long": [
+        "create table t (a long, b varchar2(9))",
+        "alter table t modify a clob",
+        "alter table t modify b nclob",
+    ],
+    "ORA-22859": ["create table t (a clob)", "alter table t modify a varchar2(9)"],
     "ORA-02266": [
         "create table t (a number primary key)",
         "create table u (a number references t)",
