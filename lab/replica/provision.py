@@ -35,7 +35,7 @@ from lab.replica.docker.containers import (
 )
 from lab.replica.docker.engine import connect
 from lab.replica.docker.execution import CompletedCommand, run_in_container
-from lab.replica.docker.facts import find_changes_since_build
+from lab.replica.docker.facts import FIRST_BOOT, find_changes_since_build
 from lab.replica.docker.lock import lab_lock, list_other_locked_labs
 from lab.replica.docker.networks import ensure_networks, list_subnets_used_outside_lab, require_subnet_unused
 from lab.replica.docker.orphans import remove_orphaned_docker_objects
@@ -322,6 +322,8 @@ class Lab:
         progress(_("waiting for the cluster to start the database"))
         timeout_s = 60 + max(60, get_engine(self.settings.engine).default_timeouts["start"])
         monitor.wait(self.find_active_node, timeout_s, _("the cluster to start the database"))
+        delete = ["cibadmin", "--delete", "--xml-text", f'<cluster_property_set id="{FIRST_BOOT}"/>']
+        monitor.wait(lambda: self.exec(self.find_active_node() or "", delete), 30, _("the steady state"))
         if self.settings.standby:
             standby.complete_standby_setup(self.topology, progress)
 

@@ -28,6 +28,7 @@ from lab.services.standby.state import DR
 
 RELEASE = "/opt/his/lib"
 CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
+FIRST_BOOT = "first-boot"  # the id of the cluster properties that only a new replica has; see the role db_cluster
 RUNNING_SETTINGS = Path(__file__).with_name("running_settings.sh")
 SECRET = "?"  # a value that begins with this is stored as a hash
 LINE_END = "\x1f"  # stands for a line break within a value
@@ -151,7 +152,7 @@ def _find_changed_pacemaker_settings(node: Container) -> dict[str, str]:
     changes = {}
     for name in original | current:
         value = current.get(name, DELETED)
-        is_added_by_cluster = name.startswith("node ")
-        if value != original.get(name) and not is_added_by_cluster and not SWITCHED_BACK.fullmatch(value):
+        is_automatic = name.startswith(("node ", f"cluster_property_set {FIRST_BOOT}", f"nvpair {FIRST_BOOT}-"))
+        if value != original.get(name) and not is_automatic and not SWITCHED_BACK.fullmatch(value):
             changes[name] = value
     return changes

@@ -80,6 +80,8 @@
   pacemaker_cib:
     content: "{{ lookup('ansible.builtin.template', 'configuration.xml.j2') }}"
     state: initialized
+  vars:
+    __db_cluster_first_boot: true
 
 - name: Install the daily failover readiness check
   ansible.builtin.template:
