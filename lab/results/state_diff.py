@@ -56,6 +56,7 @@ def diff_replica_snapshots(before: Facts, after: Facts) -> Iterator[SnapshotDiff
     for part in filter(after.__contains__, before):
         old, new = before[part], after[part]
         names = {name for name in {*old, *new} if _is_significant_change(name, old.get(name), new.get(name))}
+        names = {name for name in names if not _is_column_of_invalid_view(name, old, new)}
         for name in sorted(names - {NOTE + name for name in names}):
             yield SnapshotDifference(part, name.removeprefix(NOTE), old.get(name), new.get(name), name.startswith(NOTE))
 
@@ -63,6 +64,13 @@ def diff_replica_snapshots(before: Facts, after: Facts) -> Iterator[SnapshotDiff
 def list_unread_views(state: Facts) -> list[str]:
     """List the dictionary views that a snapshot lacks, each with its error."""
     return [name.removeprefix(UNREAD) for name in state.get("database", ()) if name.startswith(UNREAD)]
+
+
+def _is_column_of_invalid_view(name: str, *states: Mapping[str, str]) -> bool:
+    """An invalid view keeps the columns of its last compilation, so they say nothing about its definition."""
+    view = name.removeprefix("COLUMN ").rpartition(".")[0]
+    is_invalid = any(f"VIEW {view}" in state and state.get(f"status {view}") == INVALID for state in states)
+    return name.startswith("COLUMN ") and is_invalid
 
 
 def _is_significant_change(name: str, old: str | None, new: str | None) -> bool:

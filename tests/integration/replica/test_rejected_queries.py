@@ -6,6 +6,7 @@ import asyncio
 import re
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from functools import partial
 from types import MethodType
 from unittest.mock import Mock
@@ -80,6 +81,19 @@ def test_a_missing_view_is_named_and_a_dropped_index_is_still_found(system, hide
     assert (
         unread.startswith(f"{view.upper()}: ORA-00942") and change.name == "INDEX WARD.BEDS_IX" and not change.harmless
     )
+
+
+def test_the_columns_of_an_invalid_view_are_not_compared(system) -> None:
+    cursor = system.cursor()
+    with suppress(oracledb.DatabaseError):  # the warning that it does not compile
+        cursor.execute("CREATE FORCE VIEW ward.night_beds AS SELECT id, shift FROM ward.beds")
+    before = {"database": dictionary.read_data_dictionary(system)}
+    cursor.execute("ALTER TABLE ward.beds ADD (shift CHAR(1))")
+    changed = diff_replica_snapshots(before, {"database": dictionary.read_data_dictionary(system)})
+    assert [item.name for item in changed] == ["COLUMN WARD.BEDS.SHIFT"]
+    cursor.execute("ALTER TABLE ward.beds DROP COLUMN shift")
+    assert list(diff_replica_snapshots(before, {"database": dictionary.read_data_dictionary(system)})) == []
+    cursor.execute("DROP VIEW ward.night_beds")
 
 
 @pytest.mark.parametrize(("password", "error"), [("manager", "DBA_ROLES: ORA-00942"), ("wrong", "ORA-01017")])
