@@ -11,34 +11,35 @@ from typing import Any
 
 from lab.core.privacy import mask_secrets
 from lab.core.settings import LabSettings
-from lab.core.text import COLON, COMMA, SEMICOLON, _
+from lab.core.text import COMMA, SEMICOLON, _
 from lab.rehearsal.suites.marks import Rehearsal
+from lab.replica.site.left_out import SchemaLoad, list_titles
+from lab.results.checkers.cleanup import join_first
 from lab.results.checkers.judge import LEFT_OUT
 from lab.results.checkers.overload import MIN_ADDED_CORES
+from lab.verify.caveat import Caveat
 from lab.verify.change.planned import NO_WAY_BACK, PlannedProductionChange
 from lab.verify.checks.foreign_keys import GENERATED_NAME, ForeignKey, find_keys_that_lost_their_index, find_new_keys
-from lab.verify.comparison import MIN_RUNS
-from lab.verify.fallbacks import FallbackComparison
-from lab.verify.latency import LatencyComparison
-from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
-from lab.verify.series import (
+from lab.verify.checks.schema_versions import COLUMN_TOO_NARROW_ERRORS
+from lab.verify.comparison import (
     CAUSE_AND_PLACE,
     FAILED_RUNS,
-    SERIES_NAMES,
+    MAX_RUNS,
     WITH_CHANGE,
-    WITHOUT_CHANGE,
     Series,
     StepComparison,
-    is_spoiled,
+    select_reliable,
 )
+from lab.verify.latency import LatencyComparison
+from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
 
 logger = logging.getLogger(__name__)
 GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
 APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")
-COLUMN_TOO_NARROW_ERRORS = ("ORA-01441", "ORA-12899")
 VIOLATED_KEY = re.compile(r"ORA-0229[12]: [^(]*\([^.]*\.([^)]+)\)")
-RUN_S, OVERHEAD_S = 40, 300  # on two cores: one run; building, changing and removing the replica
+RUN_S, OVERHEAD_S = 40, 180  # on two cores: one run; building, changing and removing the replica
 MAX_LEFTOVERS_SHOWN = 10
+LATENCY_SKIPPED = _("the response times with the change, because the playbook left the database untouched")
 
 
 @dataclass(frozen=True)
@@ -46,30 +47,24 @@ class BeforeAfterRehearsalPlan:
     """The rehearsals to run without the change and with it.
 
     Attributes:
-        scenarios: The rehearsals whose outages may be compared. The first one is always repeated for this purpose,
-            the others only while they seem slower with the change.
-        max_repetitions: The most runs of one rehearsal in one series.
-        once: Further rehearsals that only have to pass.
+        scenarios: The rehearsals that the change can affect. Only the first one also runs before the change.
+        once: One rehearsal of each further procedure, which takes longer.
         fallbacks: The rehearsals of the fallback systems, which come first.
-        is_first_timed: False if the first of `scenarios` is treated like the others.
     """
 
     scenarios: Sequence[Rehearsal]
-    max_repetitions: int
     once: Sequence[Rehearsal] = ()
     fallbacks: Sequence[Rehearsal] = ()
-    is_first_timed: bool = True
 
     @property
     def rehearsals(self) -> list[Rehearsal]:
-        """The rehearsals that run before and after the change, in order."""
+        """The rehearsals other than those of the fallback systems, in order."""
         return [*self.scenarios, *self.once]
 
     @property
     def estimated_minutes(self) -> int:
         """The estimated minutes for a GO, with two CPU cores."""
-        repetitions = min(MIN_RUNS, self.max_repetitions) - 1 if self.is_first_timed else 0
-        runs = 2 * (repetitions + len(self.scenarios) + 4 * len(self.once)) + 4 * len(self.fallbacks)
+        runs = 1 + len(self.scenarios) + 4 * (len(self.once) + len(self.fallbacks))
         return round((OVERHEAD_S + runs * RUN_S) / 60)
 
 
@@ -109,7 +104,7 @@ class ChangeVerificationReport:
     applied: Measurement | None = None
     taken_back: Measurement | None = None
     compared: list[StepComparison] = field(init=False)
-    fallbacks: list[FallbackComparison] = field(init=False)
+    fallbacks: list[StepComparison] = field(init=False)
     latency: LatencyComparison = field(default_factory=lambda: LatencyComparison(WITHOUT_FAULT))
     objections: list[str] = field(default_factory=list)
     new_keys: list[ForeignKey] = field(default_factory=list)
@@ -128,13 +123,15 @@ class ChangeVerificationReport:
     seconds_without_redundancy: dict[str, dict[str, float]] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self.compared = [
-            StepComparison(rehearsal.name, may_be_timed=number < len(self.programme.scenarios))
-            for number, rehearsal in enumerate(self.programme.rehearsals)
-        ]
+        self.compared = [StepComparison(rehearsal.name) for rehearsal in self.programme.rehearsals]
+        self.fallbacks = [StepComparison(rehearsal.name, is_fallback=True) for rehearsal in self.programme.fallbacks]
         if self.programme.scenarios:
-            self.compared[0].is_first = self.programme.is_first_timed
-        self.fallbacks = [FallbackComparison(rehearsal.name) for rehearsal in self.programme.fallbacks]
+            self.compared[0].is_first = True
+
+    @property
+    def measured_steps(self) -> list[StepComparison]:
+        """The steps whose runs can be repeated, in the order in which they run."""
+        return [*self.fallbacks, self.latency, *self.compared]
 
     def add_run(self, step: StepComparison, series: Series, run: Measurement) -> None:
         """Add a run to a step. An overload that the change itself causes is no excuse for it."""
@@ -143,7 +140,12 @@ class ChangeVerificationReport:
             logger.debug("an overload does not excuse this run: %s", self.added_load)
             step.after[-1] = replace(run, overloaded=False)
         for each in (self.latency, *self.compared):
-            each.times_decide = not (self.outage_without_fault or is_spoiled(self.latency.before))
+            each.times_decide = not self.outage_without_fault
+
+    def note_schema_gaps(self, load: SchemaLoad) -> None:
+        """Note what the replica's schema lacks."""
+        self.left_out = list_titles(load.left_out)
+        self.schema_notes = load.describe()
 
     def compare_foreign_keys(self, before: Set[ForeignKey], after: Set[ForeignKey]) -> None:
         """Object to each key that loses its index, and note the new keys."""
@@ -154,13 +156,9 @@ class ChangeVerificationReport:
     @property
     def advice(self) -> list[str]:
         """Messages about what the change board should know, whatever the decision is."""
-        unindexed = [str(key) for key in self.new_keys if not key.has_index]
-        topics = {
-            _("the change removes or renames data: {}"): self.removed_for_good,
-            _("{} has no rows here, so it takes any ALTER; get some with `rows:` in site.yml"): self.empty_tables,
-            _("a new foreign key has no index, so Oracle locks its table when a parent row is deleted: {}"): unindexed,
-        }
-        return [message.format(COMMA.join(names)) for message, names in topics.items() if names]
+        one_sided = _("`{}` was not compared, because the workload has it on only one side")
+        messages = [*self._list_caveats(), *map(one_sided.format, self.latency.added_or_removed_operations)]
+        return [*map(mask_secrets, messages)]
 
     @property
     def added_load(self) -> str:
@@ -178,33 +176,30 @@ class ChangeVerificationReport:
 
     @property
     def reasons(self) -> list[str]:
-        """The messages that explain why the change is accepted, rejected or undecided, the most serious first."""
+        """Why the change is rejected or undecided, the most serious reason first. A GO has one short line."""
         no_way_back = [NO_WAY_BACK] if self.change.is_irreversible else []
-        caveats = SEMICOLON.join([*self.advice, *self.unexercised[:1]])
-        fine: str = _("no problems found, but {}").format(caveats) if caveats else _("no problems found")
-        repairs, load = self._repairs, [self.added_load] if self.added_load else []
         if problems := self.reasons_to_reject_change or self.inconclusive_reasons:
             first: str = SEMICOLON.join([problems[0], *self._name_keys_behind(problems[0]), *no_way_back])
-            return [*map(mask_secrets, (first, *problems[1:], *load))]
-        slowdowns = load + [operation.slowdown for operation in self.latency.operations if operation.slowdown]
-        slowdowns += [item.possible_slowdown for item in self.latency.operations if item.possible_slowdown][:1]
-        first = SEMICOLON.join([*repairs[:1], *slowdowns[:1]]) or next(self._describe_failed_runs(), fine)
-        one_sided = _("`{}` was not compared, because the workload has it on only one side")
-        remarks = [*repairs[1:], *slowdowns[1:], *map(one_sided.format, self.latency.added_or_removed_operations)]
-        return [*map(mask_secrets, (SEMICOLON.join([*no_way_back, first]), *remarks))]
+            return [*map(mask_secrets, (first, *problems[1:]))]
+        caveats = (text for text in (*self.unexercised, *self._list_caveats()) if isinstance(text, Caveat))
+        briefs = [*no_way_back, *dict.fromkeys(caveat.brief for caveat in caveats)]
+        fine = _("no problems found, but some parts were not tried") if self.unexercised else _("no problems found")
+        return [mask_secrets(SEMICOLON.join(briefs) or fine)]
 
     @property
     def untested_parts(self) -> list[str]:
         """Messages about the parts of the change that were not applied, not used, or not tried as on Oracle."""
         left_out = [LEFT_OUT.format(COMMA.join(self.left_out))] if self.left_out else []
-        parts = (*self.unexercised, *self.engine_differences, *self.not_offered, *left_out, *self.schema_notes)
+        parts = [*self.unexercised, *self.engine_differences, *self.not_offered, *left_out, *self.schema_notes]
+        if self.latency.is_skipped:
+            parts.append(LATENCY_SKIPPED)
         return [*map(mask_secrets, parts)]
 
     @property
     def modifications(self) -> list[StepComparison]:
         """Applying and rolling back, as far as they were run, each compared with serving without a fault."""
         return [
-            StepComparison(name, self.latency.before, [run], times_decide=self.latency.times_decide)
+            StepComparison(name, self.latency.before, [run], can_repeat=False, times_decide=self.latency.times_decide)
             for name, run in ((APPLYING, self.applied), (ROLLING_BACK, self.taken_back))
             if run
         ]
@@ -213,17 +208,23 @@ class ChangeVerificationReport:
     def is_machine_too_busy(self) -> bool:
         """Whether overload has spoiled the runs without a fault and without the change, so that no GO is possible."""
         runs = self.latency.before
-        return is_spoiled(runs) or any(run.overloaded and _has_outage(run) for run in runs)
+        is_spoiled = len(runs) >= MAX_RUNS and not select_reliable(runs)
+        return is_spoiled or any(run.overloaded and _has_outage(run) for run in runs)
 
     @property
     def must_stop(self) -> bool:
-        """Whether further steps are useless. A longer time is not enough, because the third series must confirm it."""
+        """Whether further steps with the change are useless. A control may still be needed."""
         if self.is_machine_too_busy:
             return True
         broke_off = any(run and ABORT in run.failures for run in (self.applied, self.taken_back))
-        is_broken = any(step.breakage for step in (*self.fallbacks, self.latency, *self.compared))
-        problems = (self.refused, self.rollback_error, self.servers_left_down, self.doubts, broke_off, is_broken)
-        return any((*problems, *self._list_objections(), *(step.reason_to_reject for step in self.modifications)))
+        has_ended = any(step.ends_trial for step in (self.latency, *self.compared))
+        problems = (self.refused, self.rollback_error, self.servers_left_down, self.doubts, broke_off, has_ended)
+        return any((*problems, *self._list_objections(), *(step.reason_to_reject for step in self._steps)))
+
+    @property
+    def needs_control(self) -> bool:
+        """Whether the answer depends on a run on a new replica without the change."""
+        return not self.reasons_to_reject_change and any(step.needs_run("control") for step in self.measured_steps)
 
     @property
     def skipped_steps(self) -> list[str]:
@@ -233,7 +234,8 @@ class ChangeVerificationReport:
         was_run = {
             **{step.name: step.after for step in self.fallbacks},
             APPLYING: not has_steps or (self.applied and self.applied.has_begun),
-            **{step.name: step.before and step.after for step in (self.latency, *self.compared)},
+            self.latency.name: self.latency.before and (self.latency.after or self.latency.is_skipped),
+            **{step.name: step.after and (step.before or not step.is_first) for step in self.compared},
             ROLLING_BACK: not has_rollback or (self.taken_back and self.taken_back.has_begun),
         }
         return [name for name, done in was_run.items() if not done]
@@ -253,9 +255,6 @@ class ChangeVerificationReport:
             return []
         failed_actions: dict[str, str] = {APPLYING: self.refused, ROLLING_BACK: self.rollback_error}
         places = [(s.lost_data if failed_actions.get(s.name) else s.reason_to_reject, s.name) for s in self._steps]
-        for step in (self.latency, *self.compared) if self.taken_back else ():
-            harm = StepComparison(step.name, step.before, step.again).breakage
-            places.append((harm, COLON.join((SERIES_NAMES["again"], step.name))))
         places.append(("" if self.doubts else self.rollback_error, ROLLING_BACK))
         reasons: list[str] = [CAUSE_AND_PLACE.format(text, place) for text, place in places if text]
         return reasons and [*reasons, self.refused] if self.refused else [*reasons, *self._list_objections()]
@@ -273,18 +272,7 @@ class ChangeVerificationReport:
         reasons = [*self.doubts, *(CAUSE_AND_PLACE.format(text, place) for text, place in places if text)]
         if self.is_machine_too_busy:
             reasons.append(_("stop other work on this machine, and run the command again"))
-        missing = [_("a measurement is missing: {}").format(name) for name in self.skipped_steps]
-        unconfirmed = _("the change looked harmful, but the third series did not confirm that")
-        stoppers = [
-            step.name for step in (self.latency, *self.compared) if missing and replace(step, again=[]).looks_harmful
-        ]
-        return reasons or [*(CAUSE_AND_PLACE.format(unconfirmed, name) for name in stoppers), *missing]
-
-    @property
-    def unrelated_failure_notes(self) -> list[str]:
-        """Messages about runs that were overloaded or did not pass, in rehearsals that speak for the change."""
-        fine = (s for s in self.compared if s.after and not (s.reason_to_reject or s.repaired_failure or s.doubt))
-        return [COLON.join((step.name, mask_secrets(text))) for step in fine for text in _describe_odd_runs(step)]
+        return reasons or [_("a measurement is missing: {}").format(name) for name in self.skipped_steps]
 
     def as_dict(self) -> dict[str, Any]:
         """Return the decision, its reasons and the measurements as a dict that can be written as JSON."""
@@ -293,7 +281,7 @@ class ChangeVerificationReport:
             "engine": self.settings.engine,
             "decision": self.decision,
             "reasons": self.reasons,
-            "remarks": [*self.advice, *self.unrelated_failure_notes],
+            "remarks": self.advice,
             "unexercised": self.untested_parts,
             "variables": {group: dict(values) for group, values in self.settings.variables.items()},
             "compared": [
@@ -316,19 +304,38 @@ class ChangeVerificationReport:
     def _steps(self) -> list[StepComparison]:
         return [*self.fallbacks, *self.modifications[:1], self.latency, *self.compared, *self.modifications[1:]]
 
-    @property
-    def _repairs(self) -> list[str]:
-        repairs = [(step.repaired_failure, step.name) for step in (*self.compared, self.latency)]
-        message = _("the change repairs a failure: {}")
-        return [CAUSE_AND_PLACE.format(message.format(failure), name) for failure, name in repairs if failure]
+    def _list_caveats(self) -> Iterator[Caveat]:
+        """Yield what a GO must name, the most important first."""
+        if self.removed_for_good:
+            message = _("the change removes or renames data: {}").format(COMMA.join(self.removed_for_good))
+            yield Caveat.of(_("it removes {}").format(join_first(self.removed_for_good)), message)
+        if self.empty_tables:
+            message = _("{} has no rows here, so it takes any ALTER; get some with `rows:` in site.yml")
+            brief = _("{} has no rows (see `rows:`)").format(join_first(self.empty_tables))
+            yield Caveat.of(brief, message.format(COMMA.join(self.empty_tables)))
+        if self.added_load:
+            yield Caveat.of(_("it loads the servers"), self.added_load)
+        slower = [operation for operation in self.latency.operations if operation.slowdown]
+        for operation in slower:
+            yield Caveat.of(_("`{}` is slower").format(slower[0].name), operation.slowdown)
+        if unindexed := [str(key) for key in self.new_keys if not key.has_index]:
+            message = _("a new foreign key has no index, so Oracle locks its table when a parent row is deleted: {}")
+            yield Caveat.of(_("a new foreign key has no index"), message.format(COMMA.join(unindexed)))
+        for step in self.measured_steps:
+            failed = [run for run in step.after if run.failures]
+            if step.repaired_failure:
+                message = _("this failure occurred only before the change: {}").format(step.repaired_failure)
+                yield Caveat.of(_("it may repair a failure"), CAUSE_AND_PLACE.format(message, step.name))
+            elif failed and not (step.reason_to_reject or step.doubt):
+                message = FAILED_RUNS.format(WITH_CHANGE, len(failed), len(step.after), failed[0].reason)
+                yield Caveat.of(_("a run passed only when repeated"), CAUSE_AND_PLACE.format(message, step.name))
 
     @property
     def outage_without_fault(self) -> str:
         """A message if the unchanged replica had an outage without a fault that the change does not repair."""
-        late = [run for run in self.latency.baseline if _has_outage(run)]
-        is_repaired = self.latency.after and self.latency.may_be_repaired and late == self.latency.baseline
+        late = [run for run in self.latency.before if _has_outage(run)]
         message = _("the replica has an outage without a fault and without the change, so no time decides: {}")
-        return message.format(late[0].reason) if late and not is_repaired else ""
+        return message.format(late[0].reason) if late and not self.latency.repaired_failure else ""
 
     def _name_keys_behind(self, problem: str) -> Iterator[str]:
         """Name the table and columns of a violated new key. A copy has other generated names than its source."""
@@ -338,10 +345,6 @@ class ChangeVerificationReport:
                 keys = [key for key in self.new_keys if key.name.startswith(GENERATED_NAME)]
             if keys:
                 yield _("the change adds the foreign key {}").format(COMMA.join(map(str, keys)))
-
-    def _describe_failed_runs(self) -> Iterator[str]:
-        for step in (*self.fallbacks, *self.compared, self.latency):
-            yield from (CAUSE_AND_PLACE.format(text, step.name) for text in _describe_failures(step))
 
     def _list_objections(self) -> Iterator[str]:
         yield from self.objections
@@ -357,15 +360,3 @@ def _has_outage(run: Measurement) -> bool:
 
 def _fails_only_as_before(step: StepComparison) -> bool:
     return step.after[0].failures.keys() <= {check for run in step.before for check in run.failures}
-
-
-def _describe_failures(step: StepComparison) -> Iterator[str]:
-    for side, runs in ((WITH_CHANGE, step.after), (WITHOUT_CHANGE, step.baseline)):
-        if failed := [run for run in runs if run.failures]:
-            yield FAILED_RUNS.format(side, len(failed), len(runs), failed[0].reason)
-
-
-def _describe_odd_runs(step: StepComparison) -> Iterator[str]:
-    yield from _describe_failures(step)
-    if overloaded := sum(run.overloaded for run in (*step.baseline, *step.after)):
-        yield _("runs whose times were not compared because the machine was overloaded: {}").format(overloaded)

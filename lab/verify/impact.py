@@ -28,7 +28,6 @@ USUAL_GROUPS = (DATABASE, "appservers")  # if it is not known which servers a ch
 
 def plan_rehearsals(
     change: PlannedProductionChange,
-    max_runs: int,
     procedures: Sequence[str] = (),
     trigger: str | None = None,
     *,
@@ -47,7 +46,7 @@ def plan_rehearsals(
     scenarios = [rehearsal for rehearsal in selected if rehearsal.procedure not in covered]
     if change.is_only_sql and not procedures:
         scenarios = scenarios[:1]
-    return BeforeAfterRehearsalPlan(scenarios, max_runs, fallbacks=fallbacks, is_first_timed=not change.is_only_sql)
+    return BeforeAfterRehearsalPlan(scenarios, fallbacks=fallbacks)
 
 
 def describe_missing_fallbacks(change: PlannedProductionChange, site: Site) -> list[str]:

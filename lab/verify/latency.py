@@ -2,22 +2,32 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import cached_property
-from statistics import median
+from functools import cache, cached_property
+from itertools import accumulate, count
+from math import comb, inf, sqrt
+from statistics import NormalDist, median
 from typing import Any
 
 from lab.core.text import _
-from lab.verify.comparison import MIN_ANSWERS, estimate_shift
-from lab.verify.measurement import Measurement
-from lab.verify.series import Series, StepComparison, describe_overload, select_reliable
+from lab.verify.comparison import (
+    MAX_RUNS,
+    Runs,
+    Series,
+    StepComparison,
+    describe_overload,
+    needs_reliable_run,
+    select_reliable,
+)
 
 # Each is a share of the median before, and milliseconds. The larger of the two applies.
-NOISE = (0.1, 10.0)  # two runs of one replica may differ by this much
-DRIFT = (0.2, 20.0)  # a slowdown against only one of the series without the change is named above this
+NOISE = (0.2, 20.0)  # two runs of one replica, some minutes apart, may differ by this much
 LIMIT = (0.5, 100.0)  # a user notices a larger slowdown
 MIN_NEW_ERRORS = 3  # fewer may be time-outs on a busy machine
-MAX_RUNS = 3
+MIN_ANSWERS = 4  # on each side; with fewer, there is no 95 % interval
+SIGNIFICANCE = 0.025  # of each bound of that interval
+MAX_EXACT = 200  # differences; with more, the normal distribution is close enough
 
 
 @dataclass(frozen=True)
@@ -25,14 +35,13 @@ class OperationLatency:
     """The response times and errors of one operation. Each pair of values is (without the change, with it)."""
 
     name: str
-    before: list[Measurement]
-    after: list[Measurement]
-    again: list[Measurement]
+    before: Runs
+    after: Runs
 
     @cached_property
     def times_ms(self) -> list[list[float]]:
         """The response times of the successful requests on each side."""
-        return [self._list_times_ms(runs) for runs in (self.before + self.again, self.after)]
+        return [self._list_times_ms(self.before), self._list_times_ms(self.after)]
 
     @property
     def medians_ms(self) -> list[float | None]:
@@ -42,7 +51,7 @@ class OperationLatency:
     @property
     def errors(self) -> list[int | None]:
         """The number of failed requests on each side, or None for a side without a request."""
-        sides = (self.before + self.again, self.after)
+        sides = (self.before, self.after)
         counts = ([run.errors[self.name] for run in runs if self.name in run.errors] for runs in sides)
         return [sum(side) if side else None for side in counts]
 
@@ -55,22 +64,15 @@ class OperationLatency:
     @property
     def slowdown(self) -> str:
         """A message with the figures if the operation is certainly slower with the change, or else ""."""
-        if self.shift_ms and self._certain_shift_ms > min(self._threshold_ms(*NOISE), self._limit_ms):
+        if self.shift_ms and self.shift_ms[1] > min(self._threshold_ms(*NOISE), self._limit_ms):
             return _("`{}` is slower: {}").format(self.name, self._describe_times(self.shift_ms))
         return ""
 
     @property
-    def possible_slowdown(self) -> str:
-        """A message if the operation is slower than in only one of the series without the change, or else ""."""
-        if self.slowdown or len(self._shifts_by_series_ms) < 2:
-            return ""
-        lower_bound_ms = max(lower for _estimate, lower, _upper in self._shifts_by_series_ms)
-        return self._describe_drift() if lower_bound_ms > self._threshold_ms(*DRIFT) else ""
-
-    @property
-    def largest_shift_ms(self) -> float:
-        """The time that the change adds, compared with the faster series without it. 0 with too few answers."""
-        return max((estimate for estimate, _lower, _upper in self._shifts_by_series_ms), default=0.0)
+    def differs(self) -> bool:
+        """Whether the operation is slower or faster with the change, or may be."""
+        is_faster = self.shift_ms and self.shift_ms[2] < -self._threshold_ms(*NOISE)
+        return bool(self.slowdown or self.inconclusive_reason or is_faster)
 
     @property
     def reason_to_reject(self) -> str:
@@ -78,7 +80,7 @@ class OperationLatency:
         before, after = self.errors
         if before is not None and after is not None and after >= 2 * before * self._ratio_of_runs + MIN_NEW_ERRORS:
             return self._describe_errors()
-        return self.slowdown if self.shift_ms and self._certain_shift_ms > self._limit_ms else ""
+        return self.slowdown if self.shift_ms and self.shift_ms[1] > self._limit_ms else ""
 
     @property
     def inconclusive_reason(self) -> str:
@@ -89,8 +91,6 @@ class OperationLatency:
             return message.format(self.name, *map(len, self.times_ms))
         if self.shift_ms[2] > self._limit_ms:
             return _("`{}` may be too slow: {}").format(self.name, self._describe_times(self.shift_ms))
-        if self.largest_shift_ms > self._limit_ms:
-            return self._describe_drift()
         return self._describe_errors() if after > before * self._ratio_of_runs else ""
 
     def as_dict(self) -> dict[str, Any]:
@@ -105,22 +105,10 @@ class OperationLatency:
 
     @property
     def _ratio_of_runs(self) -> float:
-        return len(self.after) / len(self.before + self.again)
+        return len(self.after) / len(self.before)
 
-    def _list_times_ms(self, runs: list[Measurement]) -> list[float]:
+    def _list_times_ms(self, runs: Runs) -> list[float]:
         return [time for run in runs for time in run.times_ms.get(self.name, ())]
-
-    @cached_property
-    def _certain_shift_ms(self) -> float:
-        """The least that the change adds. A slowdown that stays after the rollback may be the machine's."""
-        assert self.shift_ms
-        return min(self.shift_ms[1], *(estimate for estimate, _lower, _upper in self._shifts_by_series_ms))
-
-    @cached_property
-    def _shifts_by_series_ms(self) -> list[tuple[float, float, float]]:
-        """Like `shift_ms`, against the first and the third series separately. The machine may be slow in either."""
-        series = filter(None, map(self._list_times_ms, (self.before, self.again)))
-        return [estimate_shift(times, self.times_ms[1]) for times in series] if self.shift_ms else []
 
     @property
     def _limit_ms(self) -> float:
@@ -133,58 +121,100 @@ class OperationLatency:
         message = _("{:.0f} ms before, {:.0f} ms after, {:+.0f} ms ({:+.0f} to {:+.0f}), limit {:+.0f} ms")
         return message.format(*self.medians_ms, *shift_ms, self._limit_ms)
 
-    def _describe_drift(self) -> str:
-        medians = [median(self._list_times_ms(runs)) for runs in (self.before, self.after, self.again)]
-        message = _("`{}` may be slower: {:.0f} ms before, {:.0f} ms after, {:.0f} ms without it again")
-        return message.format(self.name, *medians)
-
     def _describe_errors(self) -> str:
         return _("`{}` fails without a fault: {} errors before, {} after").format(self.name, *self.errors)
 
 
+@dataclass
 class LatencyComparison(StepComparison):
-    """The runs in which the replica served clients without a fault, and the response times in them."""
+    """The runs in which the replica served clients without a fault, and the response times in them.
+
+    An operation over its limit is treated like a late run: it is measured once more, and then gets a control.
+
+    Attributes:
+        is_skipped: Whether nothing is measured with the change, because a playbook left the database untouched.
+    """
+
+    is_skipped: bool = False
 
     @property
     def added_or_removed_operations(self) -> list[str]:
         """The operations that the workload has on only one side, and that therefore cannot be compared."""
-        old, new = ({name for run in runs for name in run.times_ms} for runs in (self.baseline, self.after))
+        old, new = ({name for run in runs for name in run.times_ms} for runs in (self.before, self.after))
         return sorted(old ^ new) if old and new else []
 
     @property
     def operations(self) -> list[OperationLatency]:
         """Each operation in the runs that were not overloaded. The largest slowdown comes first."""
-        before, after, again = map(select_reliable, self.series.values())
-        names = dict.fromkeys(name for run in before + again for name in run.times_ms) if after else {}
-        operations = [
-            OperationLatency(name, before, after, again)
-            for name in names
-            if name not in self.added_or_removed_operations
-        ]
-        return sorted(
-            operations, key=lambda item: -item.largest_shift_ms if item.slowdown or item.possible_slowdown else 0
-        )
+        operations = self._compare_with(self.before)
+        return sorted(operations, key=lambda item: -item.shift_ms[0] if item.shift_ms and item.slowdown else 0)
+
+    def needs_run(self, series: Series) -> bool:
+        """Tell whether the rule, or the response times, ask for a further run in this series."""
+        if series == "before":
+            return needs_reliable_run(self.before)
+        if self.is_skipped:
+            return False
+        if super().needs_run(series):
+            return True
+        if any(run.has_damage for run in self.after[-1:]):
+            return False
+        if series == "control":
+            return bool(self._harmed_operations) and needs_reliable_run(self.control)
+        is_unclear = self.times_decide and any(item.inconclusive_reason for item in self.operations)
+        return needs_reliable_run(self.after) or (is_unclear and len(self.after) < MAX_RUNS)
 
     @property
     def reason_to_reject(self) -> str:
-        """A failed check, or else an operation that fails or is too slow, or else ""."""
-        reasons = (item.reason_to_reject for item in self.operations if self.times_decide)
-        return super().reason_to_reject or next(map(self.prefix_with_new_oracle_error, filter(None, reasons)), "")
+        """A failed check, or else an operation that also fails or is too slow compared with the control, or else ""."""
+        confirmed = {item.name for item in self._compare_with(self.control) if item.reason_to_reject}
+        reasons = [item.reason_to_reject for item in self._harmed_operations if item.name in confirmed]
+        return super().reason_to_reject or next(map(self.prefix_with_new_oracle_error, reasons), "")
+
+    @property
+    def suspicion(self) -> str:
+        """What is wrong with an operation, or else with the runs."""
+        harmed = [] if any(run.failures for run in self.after) else self._harmed_operations
+        return harmed[0].reason_to_reject if harmed else super().suspicion
 
     @property
     def doubt(self) -> str:
         """Why these runs cannot support a GO, or "" if they can."""
-        spoiled = (describe_overload(runs) for runs in self.series.values() if not select_reliable(runs))
-        reasons = (*spoiled, super().doubt, *(item.inconclusive_reason for item in self.operations))
+        overload = describe_overload(self.after) if self.after and not select_reliable(self.after) else ""
+        reasons = (super().doubt, overload, *(item.inconclusive_reason for item in self.operations))
         return next(filter(None, reasons), "")
 
-    def needs_run(self, series: Series, max_runs: int) -> bool:
-        """Measure every series, because drift can hide a slowdown, and go on while an operation is unclear."""
-        runs, operations = self.series[series], self.operations if self.times_decide else []
-        if super().needs_run(series, MAX_RUNS):
-            return True
-        if series == "before" or len(runs) >= MAX_RUNS or self.breakage or super().doubt:
-            return False
-        if not select_reliable(runs) and operations:
-            return True
-        return not self.reason_to_reject and any(item.inconclusive_reason for item in operations)
+    @property
+    def _harmed_operations(self) -> list[OperationLatency]:
+        is_repeated = self.times_decide and len(select_reliable(self.after)) >= MAX_RUNS
+        return [item for item in self.operations if item.reason_to_reject] if is_repeated else []
+
+    def _compare_with(self, runs: Runs) -> list[OperationLatency]:
+        before = select_reliable(runs)
+        after = select_reliable(self.after)
+        names = dict.fromkeys(name for run in before for name in run.times_ms) if after else {}
+        return [OperationLatency(name, before, after) for name in names if name not in self.added_or_removed_operations]
+
+
+def estimate_shift(before: Sequence[float], after: Sequence[float]) -> tuple[float, float, float]:
+    """Estimate how much larger the values `after` are, as (estimate, lower bound, upper bound).
+
+    Each bound is wrong with the probability SIGNIFICANCE at most, and infinite if there are too few values.
+    Raise StatisticsError if a side has none. Source: Hodges and Lehmann (1963).
+    """
+    differences, m, n = sorted(new - old for new in after for old in before), len(before), len(after)
+    if m * n > MAX_EXACT:
+        rank = int(NormalDist(m * n / 2, sqrt(m * n * (m + n + 1) / 12)).inv_cdf(SIGNIFICANCE))
+    else:
+        tails = accumulate(_count_orders(m, n, inversions) for inversions in count())
+        rank = next(rank for rank, orders in enumerate(tails) if orders > SIGNIFICANCE * comb(m + n, n))
+    lower, upper = (differences[rank - 1], differences[-rank]) if rank > 0 else (-inf, inf)
+    return median(differences), lower, upper
+
+
+@cache
+def _count_orders(m: int, n: int, inversions: int) -> int:
+    """Count the orders of m old and n new values in which so many pairs have the new value first."""
+    if inversions <= 0 or not (m and n):
+        return int(inversions == 0)
+    return _count_orders(m - 1, n, inversions - n) + _count_orders(m, n - 1, inversions)

@@ -14,9 +14,11 @@ from lab.core.errors import StepFailed
 from lab.core.text import Text, _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.rehearsal.states import list_compared_parts, read_servers_and_dictionary
+from lab.replica.large_tables import read_group_sums
 from lab.replica.provision import Lab
 from lab.replica.site.application import INSTALL_FOLDER
 from lab.results.state_diff import DELETED, Facts, diff_replica_snapshots, list_unread_views
+from lab.services.emergency.row_hash import read_columns
 from lab.services.emergency.tables import list_transaction_tables
 
 ROWS = "ROWS"
@@ -49,7 +51,8 @@ PACKAGE_RECORD = re.compile(r"^/var/lib/dpkg/info/([^:]+)(:\w+)?\.(list|md5sums)
 STRUCTURE_QUERIES = {
     "COLUMN": """SELECT table_name || '.' || column_name,
                         data_type || ' ' || data_length || ' ' || data_precision || ' ' || data_scale || nullable
-                 FROM user_tab_columns""",
+                 FROM user_tab_columns WHERE table_name NOT IN
+                   (SELECT object_name FROM user_objects WHERE object_type = 'VIEW' AND status = 'INVALID')""",
     "INDEX": "SELECT table_name || '.' || index_name, uniqueness || ' ' || status FROM user_indexes",
     "CONSTRAINT": """SELECT table_name || '.' || constraint_name, constraint_type || ' ' || status
                      FROM user_constraints""",
@@ -102,6 +105,18 @@ def read_schema(lab: Lab) -> ConfigSnapshot:
         raise StepFailed(str(error).splitlines()[0]) from None
 
 
+def find_empty_tables(connection: oracledb.Connection, schema: ConfigSnapshot) -> set[str]:
+    """Return the tables without rows. The snapshot lacks the rows of transaction tables. Raise oracledb.Error."""
+    empty = set()
+    with connection.cursor() as cursor:
+        for table in (item.name for item in schema if item.kind == "TABLE"):
+            rows = schema.get(DbObjectOrSettingId(ROWS, table))
+            query = f'SELECT 1 FROM "{table}" WHERE ROWNUM = 1'
+            if rows.startswith("0 ") if rows else not cursor.execute(query).fetchall():
+                empty.add(table)
+    return empty
+
+
 def diff_servers(before: Facts, after: Facts, site_version: str = "") -> dict[DbObjectOrSettingId, Text]:
     """Map each file, package, setting and database object that differs to GONE, NEW or CHANGED. Packages come first.
 
@@ -150,11 +165,11 @@ def snapshot_database_schema(connection: oracledb.Connection) -> ConfigSnapshot:
         for (kind, name), lines in groupby(cursor.execute(SOURCE).fetchall(), lambda row: row[:2]):
             for thing, text in _split_into_subprograms(kind, name, "".join(text or "" for *_unused, text in lines)):
                 items[thing] += f"{text.strip()}\n"
-        for table in sorted(
-            {item.name for item in items if item.kind == "TABLE"} - set(list_transaction_tables(connection))
-        ):
-            rows = sorted(map(repr, cursor.execute(f'SELECT * FROM "{table}"', fetch_lobs=False)))
-            items[DbObjectOrSettingId(ROWS, table)] = f"{len(rows)} {hash(tuple(rows))}"
+        tables = {item.name for item in items if item.kind == "TABLE"}
+        columns = read_columns(cursor)
+        for table in sorted(tables - set(list_transaction_tables(connection))):
+            rows, checksum = read_group_sums(cursor, table, columns[table], 1)[0]
+            items[DbObjectOrSettingId(ROWS, table)] = f"{rows} {checksum}"
     return dict(items)
 
 

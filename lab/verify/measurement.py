@@ -21,9 +21,10 @@ from lab.replica.faults.catalogue import load_fault_definitions
 from lab.results.checkers.attempts import attempts_from_ledger, pair_attempts_with_first_send_time
 from lab.results.checkers.checker import CHANGE, CheckerCategory, get_run_purpose
 from lab.results.checkers.judge import CHECKERS
+from lab.results.checkers.locked_out import without_lock_waits
 from lab.results.checkers.overload import OVERLOAD, cpu_pressure_between, explain_miss
 from lab.results.history import ClientRequestState
-from lab.results.report.phases import seconds_from_fault_to_each_event
+from lab.results.report.phases import EVENT_NAMES, seconds_from_fault_to_each_event
 from lab.results.run_data import RunData, load_run_data
 from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Miss, Outcome, Verdict
@@ -52,7 +53,7 @@ ORACLE_ERROR = re.compile(
 
 
 class FailureKind(StrEnum):
-    """What failed. DATA counts under any load, STATE in one reliable run, TIME in most of them, and UNKNOWN never."""
+    """What failed. DATA counts under any load, STATE in one reliable run, TIME in two, and UNKNOWN never."""
 
     DATA = "data"
     STATE = "state"
@@ -72,6 +73,8 @@ class Measurement:
             It is also None if some clients were never served again.
         cpu_pressure: The machine's CPU pressure (0 to 1) during a wait above the RTO, or else during the fault.
         overloaded: Whether the machine's load or slowness may explain the run's times and failures.
+        excess_s: For each checker that missed a limit in seconds, by how much.
+        active_node: The database node that was active when the run began.
         has_begun: Whether the run reached its fault, or the change that it was to make.
         failed_step: The id of the plan's step that failed, if one did.
         oracle_errors: How often the clients got each error, the most frequent first.
@@ -86,6 +89,8 @@ class Measurement:
     outage_limit_s: float | None = None
     cpu_pressure: float | None = None
     overloaded: bool = False
+    excess_s: dict[str, float] = field(default_factory=dict)
+    active_node: str = ""
     has_begun: bool = True
     failed_step: str = ""
     diagnosis: str = ""
@@ -109,6 +114,16 @@ class Measurement:
     def is_complete(self) -> bool:
         """Whether the run came to its end, has an outage figure, and could be checked."""
         return not (self.outage_s is None or ABORT in self.failures or self.list_failed_checks(FailureKind.UNKNOWN))
+
+    @property
+    def has_damage(self) -> bool:
+        """Whether the run may have left the replica unfit for another one."""
+        return not self.is_complete or bool(self.list_failed_checks(FailureKind.DATA, FailureKind.STATE))
+
+    @property
+    def fenced_s(self) -> float | None:
+        """The seconds from the fault until a node was fenced, or None if none was."""
+        return self.phases_s.get(EVENT_NAMES["fenced"])
 
     @property
     def never_recovered(self) -> bool:
@@ -136,7 +151,7 @@ def read_measurement(run: RunResult) -> Measurement:
     """
     data, verdict = load_run_data(run.path), run.verdict
     failures, outage_s = dict(_list_failures(verdict, data)), verdict.figures.get("outage_s")
-    attempts = pair_attempts_with_first_send_time(data.history)
+    attempts = pair_attempts_with_first_send_time(without_lock_waits(data).history)
     waits = [(min(attempt.ended, data.end) - begun, begun, attempt.operation) for begun, attempt in attempts]
     wait_s, wait_begin, operation = max(waits, default=(0.0, 0.0, ""))
     if (is_late := wait_s > data.limits.rto_s) and get_run_purpose(data) == CHANGE:
@@ -162,6 +177,8 @@ def read_measurement(run: RunResult) -> Measurement:
         cpu_pressure=cpu_pressure_between(data, timed.start, timed.end),
         overloaded=verdict.starved
         or (is_about_time and verdict.verdict is not Outcome.FAIL and bool(explain_miss(data, timed))),
+        excess_s=dict(_list_excesses(verdict)),
+        active_node=next((entry.detail.active or "" for entry in data.timeline_entries(Kind.STEADY)), ""),
         has_begun=bool(data.timeline_entries(Kind.FAULT)),
         failed_step=next((step.clause for step in data.performed_steps if step.detail.status == "failed"), ""),
         diagnosis=next(iter(verdict.diagnosis), "") if failures else "",
@@ -169,6 +186,14 @@ def read_measurement(run: RunResult) -> Measurement:
         phases_s=phases,
     )
     return _add_response_times(result, data) if verdict.trigger == WITHOUT_FAULT and result.has_begun else result
+
+
+def _list_excesses(verdict: Verdict) -> Iterator[tuple[str, float]]:
+    for finding in verdict.findings:
+        excesses = [miss.end - miss.start - miss.limit_s for miss in finding.misses if miss.limit_s is not None]
+        is_about_seconds = finding.checker != "no-failures"  # its limit is a number of attempts
+        if is_about_seconds and excesses and len(excesses) == len(finding.misses):
+            yield finding.checker, round(max(excesses), 2)
 
 
 def _list_waits_for_broken_program(data: RunData) -> list[float]:

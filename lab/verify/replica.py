@@ -24,17 +24,20 @@ from lab.rehearsal.context import MIN_ACKNOWLEDGED
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
 from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.steady_state import STEADY_SECONDS
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.pressure import read_cpu_seconds_of_containers
+from lab.replica.faults.catalogue import load_fault_definitions
+from lab.replica.images.engines.registry import get_engine
 from lab.replica.provision import Lab
 from lab.replica.site.site import Site
 from lab.replica.workload.config import RateAndTimeouts
 from lab.results.checkers.checker import CHANGE
 from lab.results.run_data import load_run_data
 from lab.results.timeline import Kind
-from lab.verify.comparison import MIN_ANSWERS
+from lab.verify.latency import MIN_ANSWERS
 from lab.verify.measurement import WITHOUT_FAULT
 
 T = TypeVar("T")
@@ -48,8 +51,8 @@ MIN_MEASURING_S, MAX_MEASURING_S = 10, 45  # of one run without a fault
 class ComparedReplica(Protocol):
     """The interface of a replica on which `lab verify` runs rehearsals, with or without the tested change."""
 
-    def rehearse(self, rehearsal: Rehearsal) -> RunResult:
-        """Run a rehearsal once on this replica, and return its result. Raise LabError if it cannot run."""
+    def rehearse(self, rehearsal: Rehearsal, active_node: str = "") -> RunResult:
+        """Run a rehearsal once, with the database on `active_node` if one is named. Raise LabError if it cannot run."""
 
     def serve_without_fault(self, scenario: Scenario) -> RunResult:
         """Serve the scenario's clients long enough to measure response times. Raise LabError if it cannot run."""
@@ -86,8 +89,9 @@ class LocallyBuiltReplica:
         self.workload.close()
         Lab(self.settings).down()
 
-    def rehearse(self, rehearsal: Rehearsal) -> RunResult:
-        """Run a rehearsal once on this replica, and return its result. Raise LabBusy if the replica is in use."""
+    def rehearse(self, rehearsal: Rehearsal, active_node: str = "") -> RunResult:
+        """Run a rehearsal once, with the database on `active_node` if one is named. Raise LabError if it cannot run."""
+        move_database(self.lab, active_node, self.workload, self.say)
         return self.run_rehearsal_function(rehearsal.call_test_function, rehearsal)
 
     def serve_without_fault(self, scenario: Scenario) -> RunResult:
@@ -119,6 +123,26 @@ def temporary_replica(
         stack.callback(replica.workload.close if keep else replica.remove)
         replica.build()
         yield replica
+
+
+def move_database(lab: Lab, node: str, workload: SimulatedClientsManager, say: Say) -> None:
+    """Switch the database over to a node, unless it is there or no node is named. Raise LabError.
+
+    A failover leaves it on the other node, where a repetition would miss a harm that only one direction has.
+    """
+    active = lab.find_active_node() if node else None
+    if active is None or active == node:  # without an active node, the run's own health check says what is wrong
+        return
+    say(_("moving the database back to {}").format(node))
+    workload.close()  # the next run needs new connections and a new snapshot
+    switchover = load_fault_definitions()["switchover"]
+    switchover.inject(lab, active)
+    try:
+        timeout_s = STEADY_SECONDS + get_engine(lab.settings.engine).default_timeouts["start"]
+        what = _("the cluster to start the database")
+        wait_until(lambda: lab.find_active_node() == node, timeout_s, what, interval=0.5)
+    finally:
+        switchover.heal(lab, active)
 
 
 def raise_cpu_priority(lab: Lab) -> None:
@@ -160,12 +184,9 @@ def reduce_scenario_load_for_comparison(scenario: S, seed: int) -> S:
     """Return a copy of the scenario with less load, so that its failover does not overload two cores.
 
     Each type of operation has to succeed only once. A scenario that forbids failover keeps its full
-    load, because otherwise too few requests would be affected by an application fault. Repetitions
-    (`seed` above 1) are there to measure the outage, and end with the quick health checks only.
+    load, because otherwise too few requests would be affected by an application fault.
     """
-    scenario = replace(
-        scenario, seed=seed, limits=replace(scenario.limits, min_operations=1), quick_final_check=seed > 1
-    )
+    scenario = replace(scenario, seed=seed, limits=replace(scenario.limits, min_operations=1))
     if scenario.limits.takeover is FailoverExpectation.FORBIDDEN:
         return replace(scenario, served=MIN_ACKNOWLEDGED)
     fewer = replace(scenario.pace, visits_per_second=LOAD * scenario.pace.visits_per_second)

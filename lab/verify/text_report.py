@@ -24,10 +24,10 @@ from lab.results.history import ClientRequestState
 from lab.results.report.table import wide_console
 from lab.results.run_data import load_run_data
 from lab.results.store import write_atomically
-from lab.verify.comparison import SpeedComparisonOutcome, estimate_shift
+from lab.verify.comparison import FENCING_MARGIN_S, SERIES_NAMES, StepComparison, outage_margin_s
 from lab.verify.decision import ROLLING_BACK, ChangeVerificationReport
+from lab.verify.latency import OperationLatency
 from lab.verify.measurement import Measurement
-from lab.verify.series import SERIES_NAMES, StepComparison
 
 HEAD = (_("longest outage or wait"), *SERIES_NAMES.values(), _("runs", context="verify"), "")
 LATENCY_HEAD = (
@@ -47,14 +47,16 @@ LEAD_S, POINTS = 2, 120  # of the curves: seconds before the fault, and points o
 def format_report_for_terminal(report: ChangeVerificationReport) -> Iterator[str]:
     """Yield the lines of text that `lab verify` prints, in the user's language.
 
-    The decision to accept or reject the change comes first, followed by the measurements and notes.
+    The decision to accept or reject the change comes first, followed by advice, the measurements and notes.
     """
     yield from (f"{local(report.decision)}  {local(reason)}" for reason in report.reasons)
-    for head, rows in ((HEAD, _comparison_table_rows(report)), (LATENCY_HEAD, _latency_table_rows(report))):
-        yield from _format_table(head, list(rows))
+    yield from (local(COLON.join((NOTE, text))) for text in report.advice)
+    yield from _format_table(HEAD, list(_comparison_table_rows(report)))
+    differing = [operation for operation in report.latency.operations if operation.differs]
+    yield from _format_table(LATENCY_HEAD, list(_latency_table_rows(differing)))
     yield ""
     yield from (local(COLON.join((NOT_TRIED, text))) for text in _list_untested_items(report))
-    notes = (*report.advice, *report.unrelated_failure_notes, _describe_test_conditions(report))
+    notes = (*_describe_sensitivity(report), _describe_test_conditions(report))
     yield from (local(COLON.join((NOTE, text))) for text in notes)
 
 
@@ -65,8 +67,8 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
     """
     pages = jinja2.Environment(loader=jinja2.PackageLoader("lab.verify", "."), autoescape=True, finalize=local)
     tried = (step for step in report.compared if step.after)
-    shown = max(tried, key=lambda step: (bool(step.reason_to_reject), len(step.after)), default=None)
-    span = math.ceil(max([*shown.outages.baseline_s, *shown.outages.after_s, 4]) + 2) if shown else 0
+    shown = max(tried, key=lambda step: (bool(step.reason_to_reject), bool(step.without_change)), default=None)
+    span = math.ceil(max(4, *(seconds or 0 for seconds in shown.medians_s)) + 2) if shown else 0
     scripts = report.change.read_scripts(read_site(report.settings.site)) if report.change.script_paths else {}
     page = pages.get_template("decision.html.j2").render(
         _=_,
@@ -77,14 +79,15 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
         head=HEAD,
         rows=list(_comparison_table_rows(report)),
         latency_head=LATENCY_HEAD,
-        latency_rows=list(_latency_table_rows(report)),
+        latency_rows=list(_latency_table_rows(report.latency.operations)),
+        sensitivity=list(_describe_sensitivity(report)),
         scripts=[(path.name, mask_secrets(text)) for path, text in scripts.items()],
         not_tried=list(_list_untested_items(report)),
         conditions=_describe_test_conditions(report),
         shown=shown,
         lead=LEAD_S,
         span=span,
-        curves=[_mean_cumulative_successes_curve(runs, span) for runs in (shown.baseline, shown.after)]
+        curves=[_mean_cumulative_successes_curve(runs, span) for runs in (shown.without_change, shown.after)]
         if shown
         else [],
     )
@@ -120,8 +123,8 @@ def _format_figure(template: str, value: float | None) -> str:
     return MISSING if value is None else template.format(value)
 
 
-def _latency_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str, ...]]:
-    for operation in report.latency.operations:
+def _latency_table_rows(operations: Sequence[OperationLatency]) -> Iterator[tuple[str, ...]]:
+    for operation in operations:
         unclear = operation.inconclusive_reason and _("cannot tell")
         yield (
             operation.name,
@@ -153,20 +156,27 @@ def _describe_modification(report: ChangeVerificationReport, step: str) -> Itera
 
 
 def _describe_comparison_outcome(step: StepComparison) -> str:
-    if step.breakage or step.missed_limit:
+    if step.breakage:
         return _("BROKEN")
-    if step.repaired_failure:
-        return _("repaired", context="verify")
-    if step.times_decide and step.outages.conclusion in (SpeedComparisonOutcome.SLOWER, SpeedComparisonOutcome.FASTER):
-        shift, *bounds = estimate_shift(step.outages.baseline_s, step.outages.after_s)
-        amount = _("{} by {:.1f} s ({:+.1f} to {:+.1f})").format(
-            _("SLOWER") if shift > 0 else _("faster"), abs(shift), *bounds
-        )
+    if step.reason_to_reject:
         phases = COMMA.join(_("{} {:+.1f} s").format(*phase) for phase in step.phase_time_differences)
-        return COLON.join(filter(None, (amount, phases)))
+        return COLON.join(filter(None, (_("SLOWER"), phases)))
     if step.doubt or not step.times_decide:
         return _("cannot tell")
-    return _("same") if step.is_timed else _("works")
+    return _("not slower") if step.baseline else _("works")
+
+
+def _describe_sensitivity(report: ChangeVerificationReport) -> Iterator[str]:
+    """Say how small a delay the comparison could see, and where it saw none."""
+    rehearsed = [step for step in (*report.compared, *report.fallbacks) if step.after]
+    for step in rehearsed:
+        if step.baseline and step.baseline.fenced_s is not None:
+            message = _("{} shows a delay of {:.1f} s in the outage, or of {:.1f} s until fencing")
+            yield message.format(step.name, outage_margin_s(step.baseline), FENCING_MARGIN_S)
+        elif step.baseline:
+            yield _("{} shows a delay of {:.1f} s in the outage").format(step.name, outage_margin_s(step.baseline))
+    if not all(step.baseline for step in rehearsed):
+        yield _("a rehearsal without a figure before the change was only held to its limits")
 
 
 def _list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:

@@ -1,4 +1,4 @@
-"""The steps of `lab verify`: measure, apply the change, measure, roll it back, and measure again.
+"""The steps of `lab verify`: measure, apply the change, reboot, rehearse, roll it back, and compare.
 
 Only one replica works at a time, because two overload a machine with two cores.
 """
@@ -6,7 +6,7 @@ Only one replica works at a time, because two overload a machine with two cores.
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
@@ -22,6 +22,7 @@ from lab.core.text import COLON, Say, Text, _
 from lab.rehearsal.control import read_control_result
 from lab.rehearsal.final_reads import connect_as_schema_owner, fail_permanently_if_logon_denied
 from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.runner import RunResult
 from lab.rehearsal.states import without_changes_by_application
 from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs
 from lab.replica.docker.engine import connect
@@ -44,12 +45,20 @@ from lab.verify.checks.coverage import describe_untested_parts, list_altered_emp
 from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.foreign_keys import query_foreign_keys
 from lab.verify.checks.schema_versions import (
-    refuse_if_change_needs_left_out,
+    COLUMN_TOO_NARROW_ERRORS,
+    find_unmet_need,
 )
 from lab.verify.checks.timeouts import describe_timeouts_above_rto
+from lab.verify.comparison import (
+    ALSO_WITHOUT_CHANGE,
+    CAUSE_AND_PLACE,
+    OVERLOADED,
+    SERIES_NAMES,
+    Series,
+    StepComparison,
+)
 from lab.verify.decision import (
     APPLYING,
-    COLUMN_TOO_NARROW_ERRORS,
     ROLLING_BACK,
     BeforeAfterRehearsalPlan,
     ChangeVerificationReport,
@@ -63,12 +72,13 @@ from lab.verify.leftovers import (
     ReplicaSnapshot,
     diff_schemas,
     diff_servers,
+    find_empty_tables,
     find_tables_that_lost_rows,
     read_schema,
     snapshot_replica,
 )
 from lab.verify.maintenance import measure_time_without_redundancy, simulate_staff_who_move_clients
-from lab.verify.measurement import ORACLE_ERROR, WITHOUT_FAULT, FailureKind, Measurement, measure
+from lab.verify.measurement import ORACLE_ERROR, WITHOUT_FAULT, Measurement, measure
 from lab.verify.reboots import ServerStateTracker
 from lab.verify.replica import (
     ComparedReplica,
@@ -77,15 +87,6 @@ from lab.verify.replica import (
     reduce_scenario_load_for_comparison,
     run_at_low_priority,
     temporary_replica,
-)
-from lab.verify.series import (
-    ALSO_WITHOUT_CHANGE,
-    CAUSE_AND_PLACE,
-    LONGER_OUTAGE,
-    OVERLOADED,
-    SERIES_NAMES,
-    Series,
-    StepComparison,
 )
 from lab.verify.trace import NOTHING_DONE, find_harmless_files, find_restarts, read_starts
 
@@ -114,7 +115,8 @@ def verify_change_and_rollback(
         prepare_machine(report, say)
         own = settings.settings_for_second_lab("after")
         with temporary_replica(own, report.folder / "before", say, keep=keep_replicas) as replica:
-            refuse_if_change_needs_left_out(report, replica.lab.hospital)
+            report.note_schema_gaps(replica.lab.hospital.read_schema_load())
+            report.refused = find_unmet_need(change, replica.lab.hospital)
             if report.fallbacks and not report.must_stop:
                 try_fallbacks(report, replica, say, keep=keep_replicas)
                 if report.must_stop:
@@ -140,13 +142,19 @@ def try_fallbacks(report: ChangeVerificationReport, replica: LocallyBuiltReplica
     else:
         report.compare_foreign_keys(keys, query_foreign_keys(replica.lab))
         if not report.must_stop:
-            measure_fallbacks(report, replica, "after", say)
-    if any(step.is_broken_with_change for step in report.fallbacks):
-        with _replica_without_change(report, replica, keep=keep) as unchanged:
-            measure_fallbacks(report, unchanged, "again", say)
+            measure_steps(report, replica, "after", report.fallbacks, say)
+    measure_control(report, replica, keep=keep)
     if not report.must_stop:
         replica.runs = report.folder / "before"
         replica.build()
+
+
+def measure_control(report: ChangeVerificationReport, changed: LocallyBuiltReplica, *, keep: bool) -> None:
+    """Run the step that looks harmful, if there is one, on a new replica without the change."""
+    if report.needs_control:
+        with _replica_without_change(report, changed, keep=keep) as unchanged:
+            unchanged.may_start_unhealthy = changed.may_start_unhealthy
+            measure_steps(report, unchanged, "control", report.measured_steps, changed.say)
 
 
 def _replica_without_change(
@@ -155,7 +163,7 @@ def _replica_without_change(
     """Provide a new replica as a control. It replaces the changed one, unless that is to be kept."""
     changed.workload.close()
     settings = report.settings.settings_for_second_lab("before" if keep else "after")
-    return temporary_replica(settings, report.folder / "again", changed.say)
+    return temporary_replica(settings, report.folder / "control", changed.say)
 
 
 def _announce_harm(harm: str, step: str, say: Say) -> None:
@@ -183,43 +191,40 @@ def _apply_without_measuring(change: PlannedProductionChange, replica: LocallyBu
     install_release_on_emergency_server(lab, change)
 
 
-def measure_response_times(
-    report: ChangeVerificationReport, replica: ComparedReplica, series: Series, say: Say
+def measure_steps(
+    report: ChangeVerificationReport,
+    replica: ComparedReplica,
+    series: Series,
+    steps: Sequence[StepComparison],
+    say: Say,
 ) -> None:
-    """Add this series' runs without a fault to the report. Raise LabError if a run is not possible."""
-    scenario = make_scenario_without_fault(read_site(report.settings.site), WITHOUT_FAULT, rate=1)
-    for seed in _count_needed_runs(report, report.latency, series, say):
-        run = partial(replica.serve_without_fault, replace(scenario, seed=seed))
-        report.add_run(report.latency, series, measure(run))
-    if series == "before" and report.outage_without_fault and not report.must_stop:
-        say(_("warning: {}").format(ONLY_A_REPAIR.format(report.outage_without_fault)))
-    if series == "after" and report.latency.reason_to_reject and not report.must_stop:
-        _announce_harm(report.latency.reason_to_reject, report.latency.name, say)
-
-
-def measure_rehearsals(report: ChangeVerificationReport, replica: ComparedReplica, series: Series, say: Say) -> None:
-    """Add this series' runs of each rehearsal to the report, until one shows harm. Raise LabError."""
-    for rehearsal, step in zip(report.programme.rehearsals, report.compared, strict=True):
-        if report.must_stop or report.latency.reason_to_reject:
+    """Add to the report the runs of this series that the rule asks for, until a step looks harmful. Raise LabError."""
+    for step in steps:
+        if series != "control" and report.must_stop:
             return
-        for seed in _count_needed_runs(report, step, series, say):
-            run = partial(replica.rehearse, reduce_scenario_load_for_comparison(rehearsal, seed))
-            report.add_run(step, series, measure(run))
-        if series == "after" and step.looks_harmful and not report.must_stop:
-            _announce_harm(step.reason_to_reject or LONGER_OUTAGE.format(*step.medians_s), step.name, say)
-        if step.reason_to_reject or (series == "after" and step.looks_harmful):
+        while step.needs_run(series):
+            number = len(step.series[series]) + 1
+            say(_("== {}: {}, run {}").format(SERIES_NAMES[series], step.name, number))
+            report.add_run(step, series, measure(partial(_perform, report, replica, step, number)))
+        if series == "before" and step is report.latency and report.outage_without_fault and not report.must_stop:
+            say(_("warning: {}").format(ONLY_A_REPAIR.format(report.outage_without_fault)))
+        if series == "after" and step.ends_trial:
+            if report.needs_control:
+                _announce_harm(step.suspicion, step.name, say)
             return
 
 
-def measure_fallbacks(report: ChangeVerificationReport, replica: ComparedReplica, series: Series, say: Say) -> None:
-    """Add this series' runs of the fallback systems to the report, until one is broken. Raise LabError."""
-    for rehearsal, step in zip(report.programme.fallbacks, report.fallbacks, strict=True):
-        for _number in _count_needed_runs(report, step, series, say):
-            report.add_run(step, series, measure(partial(replica.rehearse, rehearsal)))
-        if step.is_broken_with_change:  # it may have left the replica unfit for the next one
-            if series == "after":
-                _announce_harm(step.doubt, step.name, say)
-            return
+def _perform(report: ChangeVerificationReport, replica: ComparedReplica, step: StepComparison, seed: int) -> RunResult:
+    """Make one run of a step. A repetition and a control begin with the same active node as its first run."""
+    if step is report.latency:
+        site = read_site(report.settings.site)
+        return replica.serve_without_fault(make_scenario_without_fault(site, WITHOUT_FAULT, seed, rate=1))
+    plan = report.programme
+    pairs = zip((*report.fallbacks, *report.compared), (*plan.fallbacks, *plan.rehearsals), strict=True)
+    rehearsal = next(item for its_step, item in pairs if its_step is step)
+    if not step.is_fallback:
+        rehearsal = reduce_scenario_load_for_comparison(rehearsal, seed)
+    return replica.rehearse(rehearsal, step.after[0].active_node if step.after else "")
 
 
 def create_comparison_folder() -> Path:
@@ -243,18 +248,6 @@ def prepare_machine(report: ChangeVerificationReport, say: Say) -> None:
     say(DURATION_NOTE.format(report.programme.estimated_minutes))
 
 
-def _count_needed_runs(
-    report: ChangeVerificationReport, step: StepComparison, series: Series, say: Say
-) -> Iterator[int]:
-    """Yield the number of each further run that a series needs. It is also the seed of the run's patients."""
-    while step.needs_run(series, report.programme.max_repetitions):
-        if step.series[series] or series == "again":
-            logger.debug("repeating %s: %s", step.name, step.explain_repetition(series))
-        number = len(step.after if series == "after" else step.baseline) + 1
-        say(_("== {}: {}, run {}").format(SERIES_NAMES[series], step.name, len(step.series[series]) + 1))
-        yield number
-
-
 @dataclass
 class ChangeTrial:
     """The steps for a change's file, on a new replica. The results go into `report`; `keep` preserves the replica."""
@@ -275,43 +268,40 @@ class ChangeTrial:
         if not self._measure_baseline():
             return
         self._apply()
-        steps: list[Callable[[], None]] = [self._reboot, partial(self._measure, self.replica, "after")]
-        if self.report.change.is_irreversible:
-            steps.append(self._measure_new_replica)
-        else:
-            steps += [self._roll_back, self._find_leftovers, partial(self._measure, self.replica, "again")]
-        for step in steps:
-            try:
+        steps = [self._reboot, self._rehearse]
+        if not self.report.change.is_irreversible:
+            steps += [self._roll_back, self._find_leftovers]
+        try:
+            for step in steps:
                 if not self.report.must_stop:
                     step()
-            except (StepFailed, TimedOut) as error:  # what was found so far still gets its answer
-                self.report.doubts.append(mask_data_in_error(error.format_one_line()))
+            measure_control(self.report, self.replica, keep=self.keep)
+        except (StepFailed, TimedOut) as error:  # what was found so far still gets its answer
+            self.report.doubts.append(mask_data_in_error(error.format_one_line()))
 
-    def _measure(self, replica: LocallyBuiltReplica, series: Series) -> None:
-        replica.runs = self.report.folder / series
-        measure_response_times(self.report, replica, series, self.say)
-        measure_rehearsals(self.report, replica, series, self.say)
-
-    def _measure_new_replica(self) -> None:
-        """Measure the third series of a change that has no way back, unless it cannot alter the answer."""
-        report = self.report
-        steps = (report.latency, *report.compared)
-        if any(step.needs_run("again", report.programme.max_repetitions) for step in steps):
-            with _replica_without_change(report, self.replica, keep=self.keep) as unchanged:
-                self._measure(unchanged, "again")
+    def _rehearse(self) -> None:
+        """Make the runs with the change. Only the first rehearsal has shown, without it, which tables it writes."""
+        report, lab = self.report, self.replica.lab
+        measure_steps(report, self.replica, "after", [report.latency, *report.compared[:1]], self.say)
+        if report.must_stop or not report.compared[1:]:
+            return
+        first = read_schema(lab)
+        measure_steps(report, self.replica, "after", report.compared[1:], self.say)
+        if not report.must_stop:
+            written = diff_schemas(first, read_schema(lab)).keys() - diff_schemas(self._original.schema, first).keys()
+            self._changed_by_workload.update(written)
 
     def _measure_baseline(self) -> bool:
         """Measure the unchanged replica, and learn what its workload alters. Return whether the trial can go on."""
         report, lab = self.report, self.replica.lab
         self._tracker, self._schema_as_built = ServerStateTracker(lab), read_schema(lab)
-        measure_response_times(report, self.replica, "before", self.say)
+        measure_steps(report, self.replica, "before", [report.latency], self.say)
         if not report.latency.before[-1].has_begun or report.is_machine_too_busy:
             return False
         self._changed_by_workload |= self._tracker.read_differences()
         self._note_tables_that_workload_writes()
-        measure_rehearsals(report, self.replica, "before", self.say)
-        runs = [run for step in report.compared for run in step.before]
-        if any(not run.is_complete or run.list_failed_checks(FailureKind.DATA, FailureKind.STATE) for run in runs):
+        measure_steps(report, self.replica, "before", report.compared, self.say)
+        if any(run.has_damage for step in report.compared for run in step.before):
             self.replica.build()  # what these runs have damaged would be blamed on the change
         else:
             self._note_tables_that_workload_writes()
@@ -327,6 +317,8 @@ class ChangeTrial:
         self._tracker, self._original = ServerStateTracker(lab), snapshot_replica(lab, {})
         self.replica.is_unchanged, self.replica.runs = False, report.folder / "after"
         keys, down = query_foreign_keys(lab), list[str]()
+        with connect_as_schema_owner(lab) as connection:
+            empty_tables = find_empty_tables(connection, self._original.schema)
         starts = read_starts(lab) if report.change.playbook else {}
 
         def apply(variables: Mapping[str, str]) -> None:
@@ -351,7 +343,10 @@ class ChangeTrial:
             report.unexercised += describe_untested_parts(
                 report.change, lab.hospital.site, parts, now.schema, lab.settings.engine
             )
-            report.empty_tables = list_altered_empty_tables(changed, self._original.schema, now.schema)
+            report.empty_tables = list_altered_empty_tables(changed, empty_tables, now.schema)
+            has_touched_database = any(item.kind == "database" or item.kind.isupper() for item in changed)
+            may_repair = any(run.failures for run in report.latency.before)
+            report.latency.is_skipped = report.change.is_only_playbook and not (has_touched_database or may_repair)
             if report.change.playbook and not (changed or report.change.programs or self._has_left_trace(starts, now)):
                 report.doubts.append(NOTHING_DONE)
             if report.change.is_irreversible:  # otherwise the comparison after the rollback finds these

@@ -26,7 +26,6 @@ from lab.results.run_data import load_run_data
 from lab.results.store import find_run, stored_runs
 from lab.results.verdict import EXIT_STATUS
 from tests.bench import alarms as alarms_bench
-from tests.bench import comparisons as comparisons_bench
 from tests.bench import emergency as emergency_bench
 from tests.bench import incidents as incidents_bench
 from tests.bench import nightly as nightly_bench
@@ -296,31 +295,6 @@ def alarms(options: Options, minutes: float, busy: int, production: bool, record
     if record:
         record_output(alarms_bench.lines(watched), lab.settings.engine)
     return 0 if watched.quiet else 1
-
-
-@command.command(epilog="Example: lab bench verify --comparisons 20")
-@click.option(
-    "--comparisons", type=click.IntRange(1, 100), default=5, show_default=True, help="Comparisons of equal builds."
-)
-@RECORD_OPTION
-@add_common_options("new", "json")
-def verify(options: Options, comparisons: int, record: bool) -> int:
-    """Measure how far `lab verify` can be trusted on this machine.
-
-    Compares the power losses of an unchanged replica again and again, six runs or more each time; then
-    makes one takeover 1.2 times as long. The cluster has production's time-outs.
-
-    Exit status: 0 no false alarm, at most a tenth undecided, and the slower takeover was found; 1 otherwise."""
-    lost = takeover_bench.takeover_scenarios("power-loss")[0]
-    settings = replace(options.settings_for_new_lab(), variables=production_timeout_variables(options.inventory))
-    with progress(quiet=options.json) as say:
-        trust = comparisons_bench.measure(settings, lost, comparisons, say)
-        stored = store("comparisons", trust.as_dict(), settings)
-    click.echo(json.dumps(trust.as_dict(), indent=1) if options.json else "\n".join(comparisons_bench.lines(trust)))
-    click.echo(f"figures: {stored}", err=True)
-    if record:
-        record_output(comparisons_bench.lines(trust), settings.engine)
-    return 0 if trust.sound else 1
 
 
 @command.command(epilog="Example: lab bench soak --faults 50 --seed 4711")

@@ -97,7 +97,6 @@ BENCHMARKS = {
     "pools": "lab bench pools --only crash",
     "incidents": "lab bench incidents --pairs 1",
     "alarms": "lab bench alarms --minutes 0.2 --busy 0",
-    "verify": "lab down\nlab bench verify --comparisons 1",
     "soak": "lab bench soak --faults 1 --seed 1",
 }
 

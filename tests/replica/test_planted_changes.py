@@ -14,7 +14,7 @@ from lab.core.settings import PROJECT, make_settings
 from lab.replica.site.production import production_timeout_variables
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.checks.coverage import NO_TRACE
-from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import GO, NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.impact import select_rehearsals_for_change
 from lab.verify.verification import verify_change_and_rollback
 from tests.conftest import say
@@ -36,12 +36,13 @@ NAME = "planted"
 def verified(
     change: PlannedProductionChange, procedure: str, trigger: str, *, time_limits: bool = True
 ) -> ChangeVerificationReport:
-    """Verify a change with one run per side."""
+    """Verify a change with one rehearsal."""
     settings = replace(make_settings(NAME), variables=production_timeout_variables(None))
     rehearsals = select_rehearsals_for_change(change, [procedure], trigger)
+    plan = BeforeAfterRehearsalPlan(rehearsals)
     if not time_limits:
-        rehearsals = [rehearsal.without_time_limits() for rehearsal in rehearsals]
-    return verify_change_and_rollback(change, BeforeAfterRehearsalPlan(rehearsals, 1), settings, say)
+        plan = BeforeAfterRehearsalPlan([], once=[rehearsal.without_time_limits() for rehearsal in rehearsals])
+    return verify_change_and_rollback(change, plan, settings, say)
 
 
 def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: str) -> None:
@@ -72,11 +73,10 @@ def test_a_harmless_migration_is_go(tool: str, tmp_path: Path, capfd) -> None:
 
 
 def test_a_new_table_and_index_are_not_refused() -> None:
-    """One run per side cannot show whether it is slower."""
     report = verified(read_planned_change_file(CHANGES / "new-table.yml"), "3.1-one-node", "power-loss")
     assert "TABLE RECALLS" in report.unexercised[0]
     assert report.reasons_to_reject_change == [] and report.looked_at > 100
-    assert report.decision == UNDECIDED and "too few outages to compare" in report.inconclusive_reasons[0]
+    assert report.decision == GO, report.reasons
 
 
 def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
@@ -94,7 +94,7 @@ def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("name", ["token", "index", "logons"])
 def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> None:
-    """The longer token brings the outage close to its limit, and a NO-GO would skip the rollback."""
+    """The longer token delays the failover, and a NO-GO would skip the rollback."""
     save_examples("docs/how-to/verify.md", tmp_path)
     report = verified(
         read_planned_change_file(tmp_path / f"{name}.yml"), "3.1-one-node", "power-loss", time_limits=False

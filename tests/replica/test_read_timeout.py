@@ -48,14 +48,13 @@ def test_the_read_timeout_that_the_report_names_gets_a_go(site: Path) -> None:
     command += ["--rehearse", "3.1-one-node", "--trigger", "power-loss"]
     environment = {**os.environ, "LAB_NAME": f"{NAME[:10]}-pool", "LAB_RUNS": str(site / "runs")}
     answer = json.loads(subprocess.run(command, env=environment, stdout=subprocess.PIPE, check=False).stdout)
-    assert answer["decision"] == "GO" and "the change repairs a failure" in answer["reasons"][0], answer["reasons"]
-    before, after, again = (
+    assert answer["decision"] == "GO" and "may repair a failure" in answer["reasons"][0], answer["reasons"]
+    before, after, _control = (
         {Path(run): json.loads(Path(run, "verdict.json").read_text()) for run in runs}
         for runs in answer["compared"][0]["runs"].values()
     )
-    before |= again
     red_reports = [(run / "report.html").read_text() for run in before if before[run]["verdict"] == "fail"]
-    assert len(red_reports) >= 2
+    assert red_reports
     assert all(f"HikariCP: {SETTING}); no such setting was found" in report for report in red_reports)
     for run, verdict in after.items():
         assert verdict["verdict"] == "pass" and verdict["diagnosis"][0].startswith("the database was back after")

@@ -36,7 +36,6 @@ from lab.verify.against.site_versions import (
 )
 from lab.verify.against.versions import compare_site_versions, compare_working_tree_with_commit
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
-from lab.verify.comparison import MIN_RUNS
 from lab.verify.decision import GO, NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.impact import (
     add_second_site_if_needed,
@@ -53,8 +52,8 @@ from lab.verify.verification import (
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.
 
-    CHANGE is a file that says what changes (docs/how-to/verify.md). A new replica gets the same faults before the
-    change, with it, and after its rollback. The change is applied and rolled back under load.
+    CHANGE is a file that says what changes (docs/how-to/verify.md). A new replica gets one fault before the
+    change, and all that the change can affect with it. The change is applied and rolled back under load.
 
     Exit status: 0 go, 1 no-go, 2 cannot tell or bad input.""")
 
@@ -68,13 +67,6 @@ HELP = _("""Tell whether a change is safe, and whether it slows failover.
 @option("--rehearse", "procedures", multiple=True, metavar="PROCEDURE", help=_("Only this procedure; may be repeated."))
 @option("--trigger", metavar="FAULT", help=_("Only rehearsals with this fault."))
 @option("--all", "everything", is_flag=True, help=_("Also try every other procedure of the plan once."))
-@option(
-    "--runs",
-    type=click.IntRange(1, 100),
-    default=2 * MIN_RUNS,
-    show_default=True,
-    help=_("The most runs of a rehearsal in each series."),
-)
 @option("--quick-timeouts", is_flag=True, help=_("Use the lab's cluster time-outs, not production's."))
 @option("--keep", is_flag=True, help=_("Leave the replica up until the next comparison or `lab down`."))
 @option(
@@ -115,7 +107,6 @@ class Verifier:
     procedures: tuple[str, ...]
     trigger: str | None
     everything: bool
-    runs: int
     quick_timeouts: bool
     keep: bool
     undecided: int
@@ -198,7 +189,7 @@ class Verifier:
         self, change: PlannedProductionChange, settings: LabSettings
     ) -> tuple[BeforeAfterRehearsalPlan, LabSettings]:
         """Return the rehearsals for a change, and the settings with the second site if they need it."""
-        plan = plan_rehearsals(change, self.runs, self.procedures, self.trigger, standby=settings.keep_standby)
+        plan = plan_rehearsals(change, self.procedures, self.trigger, standby=settings.keep_standby)
         if self.everything:
             plan = replace(plan, once=rehearsals_for_untested_procedures([*plan.fallbacks, *plan.scenarios]))
         return plan, add_second_site_if_needed(settings, change, plan.rehearsals)

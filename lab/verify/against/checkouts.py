@@ -79,12 +79,13 @@ class ComparedGitCheckout:
         finally:
             self._remove_replica()
 
-    def rehearse(self, rehearsal: Rehearsal) -> RunResult:
+    def rehearse(self, rehearsal: Rehearsal, active_node: str = "") -> RunResult:
         """Run this checkout's version of the rehearsal, and evaluate the run with the current code.
 
         Raise StepFailed if the checkout's subprocess reports an error or exits.
         """
         request = {"procedure": rehearsal.procedure, "trigger": rehearsal.trigger, "target": rehearsal.target}
+        request["active_node"] = active_node  # older commits ignore it
         return self._run_and_evaluate(
             {**request, "timing": rehearsal.timing} if self.is_told_timing else request, rehearsal
         )

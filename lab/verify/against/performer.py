@@ -26,6 +26,7 @@ from lab.replica.provision import Lab
 from lab.verify.measurement import WITHOUT_FAULT
 from lab.verify.replica import (
     make_scenario_without_fault,
+    move_database,
     raise_cpu_priority,
     reduce_scenario_load_for_comparison,
     wait_for_enough_answers,
@@ -79,6 +80,7 @@ def main() -> None:
         with closing(SimulatedClientsManager(reuse_clients=True)) as workload:
             for line in sys.stdin:
                 request = json.loads(line)
+                move_database(lab, request.get("active_node", ""), workload, send_progress)
                 scenario, body = _read_request(lab, request)
                 scenario = replace(scenario, load_share=request.get("load_share", 1.0))
                 run = run_and_store_rehearsal(lab, scenario, body, send_progress, workload)

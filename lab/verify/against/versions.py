@@ -1,4 +1,4 @@
-"""`lab verify --against`: build and measure the old version, the new one, and the old one again."""
+"""`lab verify --against`: build and measure the old version and the new one."""
 
 from __future__ import annotations
 
@@ -21,18 +21,16 @@ from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.foreign_keys import query_foreign_keys
 from lab.verify.checks.schema_versions import (
     LoadedSchema,
+    check_new_version,
     read_loaded_schema,
-    refuse_what_does_not_load,
 )
 from lab.verify.checks.timeouts import describe_site_timeouts_above_rto
+from lab.verify.comparison import SERIES_NAMES, Series
 from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.measurement import ORACLE_ERROR
-from lab.verify.series import SERIES_NAMES, Series
 from lab.verify.verification import (
     create_comparison_folder,
-    measure_fallbacks,
-    measure_rehearsals,
-    measure_response_times,
+    measure_steps,
     prepare_machine,
 )
 
@@ -80,14 +78,13 @@ def compare_site_versions(
 def _compare_versions(
     report: ChangeVerificationReport, old_code: Path, old_settings: LabSettings, say: Say, *, keep: bool
 ) -> None:
-    """Build and measure the old version, the new one, and the old one again. With `keep`, the new one stays."""
+    """Build and measure the old version, the new one, and the old one as a control. With `keep`, the new one stays."""
     prepare_machine(report, say)
     have_same_timing = read_site(old_settings.site).timing == read_site(report.settings.site).timing
     schemas: dict[Series, LoadedSchema] = {}
     load_share = choose_load_share()
     for series, name in SERIES_NAMES.items():
-        steps = (*report.fallbacks, report.latency, *report.compared)
-        if report.must_stop or not any(step.needs_run(series, report.programme.max_repetitions) for step in steps):
+        if not report.needs_control if series == "control" else report.must_stop:
             return
         code, settings = (PROJECT, report.settings) if (is_new := series == "after") else (old_code, old_settings)
         settings, runs = settings.settings_for_second_lab("after" if is_new else "before"), report.folder / series
@@ -107,15 +104,15 @@ def _compare_versions(
             if settings.site:
                 schemas[series] = read_loaded_schema(Lab(settings).hospital, query_foreign_keys(Lab(settings)))
             if settings.site and is_new:
-                refuse_what_does_not_load(report, schemas["before"], schemas["after"])
-            _measure_version(report, version, series, say)
+                _compare_schemas(report, schemas["before"], schemas["after"])
+            steps = report.measured_steps
+            if not version.can_serve_without_fault:
+                steps.remove(report.latency)
+            measure_steps(report, version, series, steps, say)
 
 
-def _measure_version(report: ChangeVerificationReport, version: ComparedGitCheckout, series: Series, say: Say) -> None:
-    if not report.must_stop:
-        measure_fallbacks(report, version, series, say)
-    if report.must_stop or any(step.is_broken_with_change for step in report.fallbacks):
-        return
-    if version.can_serve_without_fault:
-        measure_response_times(report, version, series, say)
-    measure_rehearsals(report, version, series, say)
+def _compare_schemas(report: ChangeVerificationReport, old: LoadedSchema, new: LoadedSchema) -> None:
+    report.note_schema_gaps(new.load)
+    report.compare_foreign_keys(old.foreign_keys, new.foreign_keys)
+    report.refused, notes = check_new_version(old, new)
+    report.unexercised += notes

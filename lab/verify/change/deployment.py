@@ -25,6 +25,7 @@ from lab.replica.provision import Lab
 from lab.replica.site.export_runner import predict_error, run_statements_strictly
 from lab.replica.site.loader import read_site
 from lab.replica.statements import require_nothing_newly_invalid
+from lab.verify.caveat import Caveat
 from lab.verify.change.inventory import list_inventory_names, temporary_inventory
 from lab.verify.change.migrations import apply_migration, roll_back_last_liquibase_update
 from lab.verify.change.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
@@ -194,12 +195,12 @@ def _run_playbook(
         todo = _("Check its `hosts` and `when`")
         raise StepFailed(_("No task ran on any server"), where=playbook.name, todo=todo)
     idle = _list_plays_and_tasks_that_never_ran(events)
-    # A role can skip dozens of tasks, and the first message is quoted in the answer's first line.
     message = _("a part of {} ran on no server: {}")
-    notes: list[str] = [message.format(playbook.name, SEMICOLON.join(names)) for names in (idle[:3], idle[3:]) if names]
+    notes: list[str] = [message.format(playbook.name, SEMICOLON.join(idle))] if idle else []
     if ignored := list_ignored_failures(events):
         message = _("a part of {} failed on every server, and that was ignored: {}")
-        notes.insert(0, message.format(playbook.name, SEMICOLON.join(ignored)))
+        brief = _("the task `{}` failed on every server").format(ignored[0])
+        notes.insert(0, Caveat.of(brief, message.format(playbook.name, SEMICOLON.join(ignored))))
     return notes
 
 

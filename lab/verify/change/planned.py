@@ -87,6 +87,11 @@ class PlannedProductionChange:
         return self.site_parts == ("schema",) or bool((self.sql or self.migration) and not touches_servers)
 
     @property
+    def is_only_playbook(self) -> bool:
+        """Whether it has a playbook, and no variables, SQL or release."""
+        return bool(self.playbook) and not (self.variables or self.can_break_fallbacks)
+
+    @property
     def ansible_environment(self) -> dict[str, str]:
         """The environment variables with which Ansible finds the playbooks' roles."""
         return self.project.environment if self.project else {}

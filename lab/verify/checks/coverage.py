@@ -7,16 +7,18 @@ reach. What is reported was certainly not used; the rest may still lie in a bran
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Set
+from pathlib import PurePath
 
 from lab.core.archives import read_text_of_files_and_archives
 from lab.core.capabilities import CAPABILITIES
 from lab.core.text import COMMA, _
 from lab.replica.site.site import Site
 from lab.services.dbclient.script import remove_comments
+from lab.verify.caveat import Caveat
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.impact import describe_untested_settings
-from lab.verify.leftovers import GONE, ROWS, ConfigSnapshot, DbObjectOrSettingId
+from lab.verify.leftovers import GONE, ConfigSnapshot, DbObjectOrSettingId
 
 WORD = re.compile(r"[\w$#]+")
 WRITTEN = re.compile(r'\b(?:INTO|UPDATE|DELETE(?:\s+FROM)?)\s+(?:[\w$#"]+\.)?"?([\w$#]+)')
@@ -54,7 +56,8 @@ def describe_untested_parts(
         yield NO_TRACE
     unread = [] if CAPABILITIES[engine].reads_oracle_files else sorted(set(_list_oracle_files(changed_items)))
     if unread:
-        yield ONLY_ORACLE_READS.format(COMMA.join(unread))
+        brief = _("only Oracle reads {}").format(COMMA.join(PurePath(name).name for name in unread))
+        yield Caveat.of(brief, ONLY_ORACLE_READS.format(COMMA.join(unread)))
     statements = [text for operation in site.operations for text, _ in operation.statements]
     programs = (
         read_text_of_files_and_archives(site.list_release_files(change.programs)).values()
@@ -64,7 +67,7 @@ def describe_untested_parts(
     for thing in find_changed_but_unused_db_objects(
         changed_items, snapshot, "\n".join([*map(remove_comments, statements), *programs])
     ):
-        table, _, part = thing.name.partition(".")
+        table, _dot, part = thing.name.partition(".")
         yield UNUSED.format(
             thing.display_name, USES.get(thing.kind, "SELECT … FROM {1}").format(thing.name, table, part)
         )
@@ -82,11 +85,10 @@ def _list_oracle_files(changed_items: Iterable[DbObjectOrSettingId]) -> Iterator
 
 
 def list_altered_empty_tables(
-    changed_items: Iterable[DbObjectOrSettingId], before: ConfigSnapshot, after: ConfigSnapshot
+    changed_items: Iterable[DbObjectOrSettingId], empty: Set[str], after: ConfigSnapshot
 ) -> list[str]:
-    """List the tables without rows whose columns, constraints or indexes have changed. They accept any ALTER."""
+    """List the `empty` tables whose columns, constraints or indexes have changed. They accept any ALTER."""
     tables = {item.name.partition(".")[0] for item in changed_items if item.kind in ("COLUMN", "CONSTRAINT", "INDEX")}
-    empty = {item.name for item, rows in before.items() if item.kind == ROWS and rows.startswith("0 ")}
     return sorted(table for table in tables & empty if DbObjectOrSettingId("TABLE", table) in after)
 
 

@@ -14,7 +14,7 @@ from lab.services.dbclient.script import remove_comments
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.hidden_effects import open_session
-from lab.verify.series import WITH_CHANGE
+from lab.verify.comparison import WITH_CHANGE
 
 
 def list_repairs(change: PlannedProductionChange, database: HospitalDatabase) -> list[LeftOut]:

@@ -10,14 +10,15 @@ from lab.core.text import COLON, SEMICOLON, _
 from lab.replica.site.export_reader import PASSED_OVER, ExportedStatement, format_notes
 from lab.replica.site.export_runner import REPLICAS_LIMITS
 from lab.replica.site.hospital import HospitalDatabase
-from lab.replica.site.left_out import LeftOut, SchemaLoad, list_titles
+from lab.replica.site.left_out import LeftOut, SchemaLoad
+from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.foreign_keys import ForeignKey
 from lab.verify.checks.hidden_effects import Names, find_altered_incomplete_tables, find_hidden_effects, read_names
 from lab.verify.checks.repairs import list_repairs
-from lab.verify.decision import COLUMN_TOO_NARROW_ERRORS, ChangeVerificationReport
 
 MAX_ERRORS_SHOWN = 10
+COLUMN_TOO_NARROW_ERRORS = ("ORA-01441", "ORA-12899")
 
 
 @dataclass(frozen=True)
@@ -37,14 +38,13 @@ def read_loaded_schema(database: HospitalDatabase, foreign_keys: Set[ForeignKey]
     )
 
 
-def refuse_if_change_needs_left_out(report: ChangeVerificationReport, database: HospitalDatabase) -> None:
-    """Note what the replica's schema lacks, and refuse a change that needs it. Raises StepFailed."""
+def find_unmet_need(change: PlannedProductionChange, database: HospitalDatabase) -> str:
+    """Return a message if the change needs something that the replica's schema lacks, or "". Raises StepFailed."""
     load = database.read_schema_load()
-    _note_gaps(report, load)
-    repairs = list_repairs(report.change, database)
+    repairs = list_repairs(change, database)
     left_out = [item for item in load.left_out if item not in repairs]
-    scripts = report.change.read_scripts(database.site)
-    if back := report.change.back_sql:  # the old version of a repaired program may need what is left out
+    scripts = change.read_scripts(database.site)
+    if back := change.back_sql:  # the old version of a repaired program may need what is left out
         repaired = {(item.kind, item.name) for item in repairs}
         statements = read_change_script(back, database.site)
         scripts[back] = "\n;".join(statement.sql for statement in statements if statement.subject not in repaired)
@@ -52,21 +52,22 @@ def refuse_if_change_needs_left_out(report: ChangeVerificationReport, database: 
     for path, text in scripts.items():
         problems += database.site.find_unmet_needs(left_out, {path.name: text})
     problems += find_altered_incomplete_tables(scripts.values(), set(), left_out)
-    report.refused = next(iter(problems), "")
+    return next(iter(problems), "")
 
 
-def refuse_what_does_not_load(report: ChangeVerificationReport, old: LoadedSchema, new: LoadedSchema) -> None:
-    """Refuse a site's new version if the engine rejected a statement, or left an object invalid, only there."""
-    _note_gaps(report, new.load)
-    report.compare_foreign_keys(old.foreign_keys, new.foreign_keys)
+def check_new_version(old: LoadedSchema, new: LoadedSchema) -> tuple[str, list[str]]:
+    """Find the statements that the engine rejected, and the objects that it left invalid, only in the new version.
+
+    Return the reason to refuse that version or "", and messages about what was not run as written.
+    """
     old_sql = {statement.sql for statement in old.statements}
     added = [statement for statement in new.statements if statement.sql not in old_sql]
     never_run = [(item, PASSED_OVER.format(item.reason_not_to_run)) for item in added if item.reason_not_to_run]
-    report.unexercised += format_notes(never_run)
+    notes = list(format_notes(never_run))
     failures = []
     for item in _subtract(new.load.rejected, old.load.rejected):
         if item.error.startswith(REPLICAS_LIMITS):  # if something is missing for that reason, it is found below
-            report.unexercised.append(_("not run as written: {}").format(item.describe()))
+            notes.append(_("not run as written: {}").format(item.describe()))
         else:
             failures.append(item)
     places = {item.place for item in failures}
@@ -81,7 +82,7 @@ def refuse_what_does_not_load(report: ChangeVerificationReport, old: LoadedSchem
     problems += find_hidden_effects(old.names - new.names, new.load.left_out, new.statements)
     if len(problems) > MAX_ERRORS_SHOWN:
         problems[MAX_ERRORS_SHOWN:] = [_("and {} more").format(len(problems) - MAX_ERRORS_SHOWN)]
-    report.refused = SEMICOLON.join(problems)
+    return SEMICOLON.join(problems), notes
 
 
 def _find_new_ambiguities(old: Sequence[ExportedStatement], new: Sequence[ExportedStatement]) -> Iterator[str]:
@@ -92,11 +93,6 @@ def _find_new_ambiguities(old: Sequence[ExportedStatement], new: Sequence[Export
             known[item.sql] -= 1
             if known[item.sql] < 0:
                 yield COLON.join((item.place, item.ambiguity))
-
-
-def _note_gaps(report: ChangeVerificationReport, load: SchemaLoad) -> None:
-    report.left_out = list_titles(load.left_out)
-    report.schema_notes = load.describe()
 
 
 def _subtract(new: Sequence[LeftOut], old: Sequence[LeftOut]) -> list[LeftOut]:

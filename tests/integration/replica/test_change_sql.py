@@ -15,10 +15,11 @@ from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.hidden_effects import read_names
 from lab.verify.checks.schema_versions import (
     LoadedSchema,
+    check_new_version,
+    find_unmet_need,
     read_loaded_schema,
-    refuse_if_change_needs_left_out,
-    refuse_what_does_not_load,
 )
+from lab.verify.leftovers import diff_schemas, find_empty_tables, snapshot_database_schema
 
 from .test_exports import MakeSite, count, make_site
 
@@ -90,6 +91,8 @@ REFUSED = {
     "GRANT SELEKT ON wards TO PUBLIC": "ORA-",
     "INSERT INTO later VALUES (1); CREATE TABLE later (n NUMBER)": "ORA-00942",
     "CREATE TABLE twice (n NUMBER);\nCREATE TABLE twice (n NUMBER)": "ORA-00955.*change.sql:2",
+    "ALTER TABLE wards MODIFY (name CLOB)": "ORA-22858",
+    "CREATE TABLE beds (n DATE CONSTRAINT c UNIQUE); ALTER TABLE wards ADD CONSTRAINT c CHECK (id > 0)": "ORA-02264",
     "CREATE TABLE typo (n NUMBER) TABELSPACE users": "ORA-",
     "ALTER TABLE lis.wards ADD n NUMBER": "ORA-",
     "ALTER PROFILE default LIMIT FAILED_LOGIN_ATTEMPTS 1": "ORA-01031",
@@ -114,9 +117,8 @@ def apply(database: SiteDatabase, sql: str, back: str = "COMMIT") -> tuple[Plann
         (folder / f"{name}.sql").write_text(text, "gbk")
     change = PlannedProductionChange(sql=folder / "change.sql", back_sql=folder / "back.sql")
     require_valid_sql_and_playbooks(change, LabSettings(site=str(database.site.folder)))
-    refuse_if_change_needs_left_out(report := Mock(change=change), database)
-    if report.refused:
-        raise StepFailed(report.refused)
+    if refused := find_unmet_need(change, database):
+        raise StepFailed(refused)
     return change, "\n".join(apply_change_to_replica(Mock(hospital=database), change))
 
 
@@ -205,8 +207,8 @@ def test_against_refuses_a_new_ambiguous_slash_and_a_new_alter_of_an_incomplete_
         twice: "V2.sql:2: the `/`",
         "ALTER TABLE scans ADD taken DATE;": "alters SCANS, which was loaded without ALTER TABLE SCANS",
     }.items():
-        refuse_what_does_not_load(report := Mock(objections=[], unexercised=[]), old, load_version(migration))
-        assert refusal in report.refused and bool(refusal) == bool(report.refused), migration
+        refused, _notes = check_new_version(old, load_version(migration))
+        assert refusal in refused and bool(refusal) == bool(refused), migration
 
 
 def test_an_alter_of_an_incomplete_table_is_refused(make_site: MakeSite) -> None:
@@ -219,3 +221,17 @@ def test_an_alter_of_an_incomplete_table_is_refused(make_site: MakeSite) -> None
         with pytest.raises(StepFailed, match=r"without ALTER TABLE SCANS \(schema/a.sql:2"):
             apply(database, sql)
     apply(database, "ALTER TABLE wards ADD scans NUMBER")
+
+
+def test_the_snapshot_sees_one_changed_value_and_every_empty_table(make_site: MakeSite) -> None:
+    tables = "CREATE TABLE allergies (id NUMBER(9)); CREATE TABLE refunds (id NUMBER(9), op_key VARCHAR2(40));"
+    notes = "CREATE TABLE notes (text CLOB); INSERT INTO notes VALUES ('a');"
+    database = load(make_site, tables + notes)
+    with database.connect() as connection:
+        before = snapshot_database_schema(connection)
+        assert {"ALLERGIES", "REFUNDS", "WARDS", "NOTES"} & find_empty_tables(connection, before) == {
+            "ALLERGIES",
+            "REFUNDS",
+        }
+        apply(database, "UPDATE wards SET id = 2; UPDATE notes SET text = 'b';")
+        assert set(diff_schemas(before, snapshot_database_schema(connection))) == {("ROWS", "WARDS"), ("ROWS", "NOTES")}

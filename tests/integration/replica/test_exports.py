@@ -26,9 +26,9 @@ from lab.verify.change.deployment import apply_change_to_replica
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.schema_versions import (
+    check_new_version,
+    find_unmet_need,
     read_loaded_schema,
-    refuse_if_change_needs_left_out,
-    refuse_what_does_not_load,
 )
 from standin.tests.wire.server_thread import ServerThread
 
@@ -263,15 +263,14 @@ def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSit
     database = make_site({"export.sql": TABLE + INCOMPLETE})
     database.ensure_schema(recreate_outdated=False)
     script = tmp_path / "change.sql"
-    report = Mock(change=PlannedProductionChange(sql=script))
     for sql, name in {
         "DROP INDEX by_id": "BY_ID",
         "CREATE TABLE scans (n DATE)": "SCANS",
         "DROP VIEW totals": "",
     }.items():
         script.write_text(sql)
-        refuse_if_change_needs_left_out(report, database)
-        assert name in report.refused and bool(name) == bool(report.refused)
+        refused = find_unmet_need(PlannedProductionChange(sql=script), database)
+        assert name in refused and bool(name) == bool(refused)
     lab = Mock(hospital=database)
     for sql, error in {
         "ALTER TABLE orders ADD (a DATE, b DATE); ALTER TABLE orders MODIFY n NUMBER(20)": "",
@@ -395,13 +394,12 @@ def test_every_new_statement_must_succeed_and_leave_nothing_invalid(make_site: M
         return read_loaded_schema(database)
 
     before = load({"V1.sql": old})
-    report = Mock(objections=[], unexercised=[])
-    refuse_what_does_not_load(
-        report, before, load({"V1.sql": "\n" + old, "V2.sql": TABLE + "CREATE ROLE clerk; GRANT SELECT ON t TO clerk;"})
+    refused, notes = check_new_version(
+        before, load({"V1.sql": "\n" + old, "V2.sql": TABLE + "CREATE ROLE clerk; GRANT SELECT ON t TO clerk;"})
     )
-    assert not report.refused and "ROLE clerk" in report.unexercised[0]
-    refuse_what_does_not_load(report, before, load({"V2.sql": "\n".join(mistakes)}))
-    assert [word for word in mistakes.values() if word not in report.refused] == []
+    assert not refused and "ROLE clerk" in notes[0]
+    refused, notes = check_new_version(before, load({"V2.sql": "\n".join(mistakes)}))
+    assert [word for word in mistakes.values() if word not in refused] == []
 
 
 def test_an_operation_that_changes_no_row_is_found_although_others_write_its_table(make_site: MakeSite) -> None:

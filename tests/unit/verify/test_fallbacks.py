@@ -5,15 +5,14 @@ from pathlib import Path
 
 import pytest
 
-from lab.core.settings import LabSettings
 from lab.rehearsal.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import EXAMPLE
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.decision import GO, NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import GO, NO_GO, UNDECIDED, BeforeAfterRehearsalPlan
 from lab.verify.impact import describe_missing_fallbacks, plan_rehearsals
 from lab.verify.measurement import FailureKind, Measurement
-from tests.unit.verify.test_latency import measured
+from tests.unit.verify.test_comparison import decide
 
 SQL = PlannedProductionChange(sql=Path("a.sql"))
 PASSED = Measurement(outage_s=20)
@@ -34,22 +33,16 @@ LOST = replace(PASSED, failures={"emergency-merged": (FailureKind.DATA, "3 missi
         ([REJECTED, TIMED_OUT, TIMED_OUT], UNDECIDED, "Waited 60 s"),
         ([LOST, PASSED], NO_GO, "3 missing"),
         ([replace(TIMED_OUT, overloaded=False)] * 2 + [PASSED], NO_GO, "Waited 60 s"),
-        ([LATE], UNDECIDED, "too long"),
-        ([TIMED_OUT, PASSED], GO, "did not pass 1 of 2"),
+        ([LATE, LATE, PASSED], UNDECIDED, "too long"),
+        ([TIMED_OUT, PASSED], GO, "passed only when repeated"),
         ([TIMED_OUT, TIMED_OUT], UNDECIDED, "overloaded"),
     ],
 )
-def test_exactly_these_runs_give_the_answer(tmp_path: Path, runs: list, decision: str, reason: str) -> None:
-    plan = BeforeAfterRehearsalPlan([], 6, fallbacks=[Scenario("3.2.1-emergency-server", "power-loss")])
-    report = ChangeVerificationReport(PlannedProductionChange(), LabSettings(), plan, tmp_path)
-    report.latency = measured(tmp_path)
-    assert report.decision == UNDECIDED
-    (step,) = report.fallbacks
-    remaining = list(runs)
-    for series in step.series:
-        while step.needs_run(series, 6):
-            report.add_run(step, series, remaining.pop(0))
-    assert (report.decision, remaining) == (decision, [])
+def test_exactly_these_runs_give_the_answer(runs: list, decision: str, reason: str) -> None:
+    plan = BeforeAfterRehearsalPlan([], fallbacks=[Scenario("3.2.1-emergency-server", "power-loss")])
+    remaining = iter(runs)
+    report = decide(remaining, plan=plan)
+    assert (report.decision, list(remaining)) == (decision, [])
     assert reason in report.reasons[0]
 
 
@@ -57,16 +50,16 @@ def test_exactly_these_runs_give_the_answer(tmp_path: Path, runs: list, decision
 @pytest.mark.parametrize(
     ("change", "procedures", "expected"),
     [
-        (SQL, [], (2, 1, False)),
-        (SQL, ["3.3.1-desktop"], (1, 0, False)),
-        (PlannedProductionChange(release=Path()), [], (2, 3, True)),
-        (PlannedProductionChange(variables={"dbservers": {}}), [], (0, 3, True)),
-        (PlannedProductionChange(variables={"dbservers": {}}, site_parts=("schema",)), [], (2, 1, False)),
+        (SQL, [], (2, 1)),
+        (SQL, ["3.3.1-desktop"], (1, 0)),
+        (PlannedProductionChange(release=Path()), [], (2, 3)),
+        (PlannedProductionChange(variables={"dbservers": {}}), [], (0, 3)),
+        (PlannedProductionChange(variables={"dbservers": {}}, site_parts=("schema",)), [], (2, 1)),
     ],
 )
 def test_rehearsals_follow_what_a_change_can_break(change, procedures: list, expected: tuple) -> None:
-    plan = plan_rehearsals(change, 6, procedures)
-    assert (len(plan.fallbacks), len(plan.scenarios), plan.is_first_timed) == expected
+    plan = plan_rehearsals(change, procedures)
+    assert (len(plan.fallbacks), len(plan.scenarios)) == expected
 
 
 def test_what_a_site_does_not_offer_is_named() -> None:

@@ -25,7 +25,7 @@ def find_keys_without_index(keys: list, indexes: list) -> set[str]:
 
 
 def compare(before: set[ForeignKey], after: set[ForeignKey]) -> ChangeVerificationReport:
-    report = ChangeVerificationReport(PlannedProductionChange(), LabSettings(), BeforeAfterRehearsalPlan([], 1), Path())
+    report = ChangeVerificationReport(PlannedProductionChange(), LabSettings(), BeforeAfterRehearsalPlan([]), Path())
     report.compare_foreign_keys(before, after)
     return report
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
+from math import inf
 from pathlib import Path
 
 import pytest
@@ -11,9 +12,11 @@ import pytest
 from lab.plan.limits import Limits
 from lab.rehearsal.runner import RunResult
 from lab.results.verdict import Finding, Outcome, Verdict
-from lab.verify.latency import LatencyComparison
+from lab.verify.latency import LatencyComparison, estimate_shift
 from lab.verify.measurement import WITHOUT_FAULT, Measurement, read_measurement
+from lab.verify.text_report import format_report_for_terminal, write_decision_html
 from tests.stored_values import make_state
+from tests.unit.verify.test_comparison import decide, parse
 
 
 def stored(folder: Path, charge_s: float, *, errors: int = 0, charges: int = 40) -> RunResult:
@@ -68,20 +71,40 @@ def test_what_was_not_measured_is_not_zero(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("after", "needed"), [({}, ["again"]), ({"charges": 2}, ["after", "again"]), ({"charge_s": 0.3}, ["again"])]
+    ("charges", "first_line"),
+    [
+        ([{"charge_s": 0.01}], "GO  no problems found"),
+        ([{"charge_s": 0.045}], "GO  no problems found"),
+        ([{"charge_s": 0.08}], "GO  `charge` is slower"),
+        ([{"charge_s": 0.13}] * 2, "CANNOT TELL  `charge` may be too slow"),
+        ([{"charge_s": 0.3}] * 2 + [{}], "NO-GO  `charge` is slower: "),
+        ([{"charge_s": 0.3}] * 3, "CANNOT TELL  `charge` may be too slow"),
+        ([{"charges": 1}] * 2, "CANNOT TELL  `charge` has too few answers"),
+        ([{"charges": 2}, {}], "GO  no problems found"),
+        ([{"errors": 1}, {}], "CANNOT TELL  `charge` fails without a fault: 0 errors before, 1 after"),
+        ([{"errors": 5}] * 2 + [{}], "NO-GO  ORA-04098; `charge` fails without a fault: 0 errors before, 10 after"),
+    ],
 )
-def test_the_third_series_is_always_measured_and_the_second_while_unclear(
-    tmp_path: Path, after: dict, needed: list
-) -> None:
-    comparison = measured(tmp_path, **after)
-    assert [series for series in comparison.series if comparison.needs_run(series, 6)] == needed
+def test_exactly_these_runs_after_the_baseline_give_the_answer(tmp_path: Path, charges: list, first_line: str) -> None:
+    options = ({"charge_s": 0.03, **changed} for changed in ({}, *charges))
+    served = (read(stored(tmp_path / str(number), **values)) for number, values in enumerate(options))
+    report = decide(parse("5 | 5 | 5"), served)
+    assert next(format_report_for_terminal(report)).startswith(first_line)
+    assert list(served) == []
 
 
-def test_a_slowdown_that_stays_after_the_rollback_decides_nothing(tmp_path: Path) -> None:
-    comparison = measured(tmp_path, 0.3)
-    comparison.before *= 9
-    comparison.again += comparison.after
-    assert not comparison.reason_to_reject and "may be too slow" in comparison.doubt
+def test_the_terminal_shows_only_the_operations_that_differ(tmp_path: Path) -> None:
+    served = measured(tmp_path, 0.08)
+    report = decide(parse("5 | 5 | 5"), iter([*served.before, *served.after]), folder=tmp_path)
+    rows = [line.split()[0] for line in format_report_for_terminal(report) if " ms  " in line]
+    assert rows == ["charge"]
+    assert "register" in write_decision_html(report, "").read_text()
+
+
+@pytest.mark.parametrize(("m", "n", "critical_u"), [(3, 4, None), (4, 4, 0), (5, 5, 2), (6, 8, 8), (10, 10, 23)])
+def test_the_bounds_agree_with_the_published_table_for_five_percent(m: int, n: int, critical_u: int | None) -> None:
+    lower = estimate_shift([-old for old in range(m)], [m * new for new in range(n)])[1]  # the differences: 0, 1, 2, …
+    assert lower == (-inf if critical_u is None else critical_u)
 
 
 @pytest.mark.parametrize(

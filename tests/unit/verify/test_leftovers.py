@@ -1,9 +1,10 @@
 """What a rollback must restore, and what it may leave."""
 
-from unittest.mock import MagicMock
+from unittest.mock import MagicMock, patch
 
 import pytest
 
+from lab.verify import verification
 from lab.verify.leftovers import ROWS, DbObjectOrSettingId, ReplicaSnapshot, diff_servers, find_tables_that_lost_rows
 from lab.verify.verification import ChangeTrial
 
@@ -44,3 +45,15 @@ def test_rows_that_the_workload_writes_and_a_migrations_history_are_no_leftovers
     trial = ChangeTrial(report, replica, print, _changed_by_workload={tables[0]})
     trial._original, trial._schema_as_built = ReplicaSnapshot({}, dict.fromkeys(tables, "1 a")), {}
     assert list(trial._compare_with_original(ReplicaSnapshot({}, dict.fromkeys(tables, "2 b")))) == [tables[1]]
+
+
+@pytest.mark.parametrize(("counts", "is_excused"), [("1 1 2", True), ("1 2 3", False), ("1 2 2", False)])
+def test_only_rows_that_a_later_rehearsal_alone_has_written_are_excused(counts: str, is_excused: bool) -> None:
+    """The counts are those before the change, after the first rehearsal, and after the others."""
+    table = DbObjectOrSettingId(ROWS, "MERGED_OPERATIONS")
+    original, *later = ({table: f"{count} a"} for count in counts.split())
+    trial = ChangeTrial(MagicMock(must_stop=False, compared=["first", "later"]), MagicMock(), print)
+    trial._original = ReplicaSnapshot({}, original)
+    with patch.multiple(verification, measure_steps=MagicMock(), read_schema=MagicMock(side_effect=later)):
+        trial._rehearse()
+    assert (table in trial._changed_by_workload) is is_excused

@@ -23,16 +23,16 @@ from lab.cli.commands import verify
 from lab.core.settings import PROJECT, LabSettings
 from lab.rehearsal.scenario import Scenario
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.decision import GO, NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 
-MEASUREMENTS = PROJECT / "docs/measurements.md"
 RECORDINGS = Path(__file__).with_name("recorded")
 RECORDED = sorted(path.name.partition(".")[0] for path in RECORDINGS.glob("*.json.xz"))
 FIRST_LINES = {
     "slow-trigger": "GO  `register` is slower",
     "rolling-patch": "GO  no problems found",
-    "token-6s": "NO-GO  the outage is (longer|too long)",
+    "token-6s": "NO-GO  the (outage is too long|failed node is fenced later)",
+    "token-3s": "NO-GO  the failed node is fenced later",
     "harmless-unit": "GO  no problems found",
     "harmful-unit": "NO-GO  .*quorum device.*rebooting",
     "edited-agent": "NO-GO  rolling it back leaves .*IPaddr2",
@@ -59,8 +59,6 @@ FIRST_LINES = {
     "merge-approver": "NO-GO  step 3.2.1-P fails: ORA-01400",
     "known-sources": "NO-GO  step 3.3.1-H fails: .*ORA-02290",
 }
-# The first answers that were not the right ones. They stay counted, although the recording is of a later run.
-FIRST_ANSWERS = {"slow-trigger": NO_GO, "new-package": UNDECIDED, "online-column": UNDECIDED}
 FIELDS: dict[str, TypeAdapter[Any]] = {
     name: TypeAdapter(kind)
     for name, kind in get_type_hints(ChangeVerificationReport).items()
@@ -96,10 +94,21 @@ def read_values(name: str) -> dict[str, Any]:
 def read_recording(name: str) -> ChangeVerificationReport:
     """Return the report of a live case, which has measurements but no decision."""
     values = read_values(name)
-    plan = BeforeAfterRehearsalPlan([Scenario(*step["name"].split(": ")) for step in values["compared"]], 1)
+    plan = BeforeAfterRehearsalPlan([Scenario(*step["name"].split(": ")) for step in values["compared"]])
     report = ChangeVerificationReport(read_planned_change_file(find_change(name)), LabSettings(), plan, RECORDINGS)
     vars(report).update({key: FIELDS[key].validate_python(value) for key, value in values.items() if key in FIELDS})
     return report
+
+
+@pytest.mark.parametrize("name", RECORDED)
+def test_a_recording_has_exactly_the_runs_that_the_rule_asks_for(name: str) -> None:
+    for step in read_recording(name).measured_steps:
+        replayed = replace(step, before=[], after=[], control=[])
+        for series, runs in step.series.items():
+            for run in runs:
+                assert replayed.needs_run(series), (step.name, series)
+                replayed.series[series].append(run)
+            assert not (runs and replayed.needs_run(series)), (step.name, series)
 
 
 @pytest.mark.parametrize("name", RECORDED)
@@ -110,24 +119,15 @@ def test_the_first_line_begins_with_the_cause(name: str) -> None:
 @pytest.mark.parametrize("name", [name for name in RECORDED if FIRST_LINES[name].startswith("GO")])
 def test_a_machine_that_becomes_slower_with_the_change_gives_no_no_go(name: str) -> None:
     report = read_recording(name)
-    for runs in (runs for step in (report.latency, *report.compared) for runs in (step.after, step.again)):
-        runs[:] = [replace(run, outage_s=(run.outage_s or 0) + 2) for run in runs]
+    for step in report.compared:
+        step.after = [replace(run, outage_s=(run.outage_s or 0) + 2) for run in step.after * 2]
+        step.control = step.after[:1]
     assert report.decision != NO_GO, report.reasons
 
 
 def test_every_change_has_a_recording_of_the_present_method() -> None:
     present = {name for name in RECORDED if "recorded" in read_values(name)}
     assert present == FIRST_LINES.keys()
-
-
-@pytest.mark.parametrize(("kind", "right", "wrong"), [("harmless", GO, NO_GO), ("harmful", NO_GO, GO)])
-def test_the_page_of_measurements_counts_the_first_answers(kind: str, right: str, wrong: str) -> None:
-    names = {name for name, line in FIRST_LINES.items() if line.startswith(right)}
-    answers = []
-    for name in names:
-        answers.append(FIRST_ANSWERS.get(name) or read_values(name)["recorded"]["first_line"].partition("  ")[0])
-    cells = [kind, len(names), *map(answers.count, (right, wrong, UNDECIDED))]
-    assert f"| {' | '.join(map(str, cells))} |" in MEASUREMENTS.read_text()
 
 
 def test_the_guide_shows_the_recorded_answer() -> None:

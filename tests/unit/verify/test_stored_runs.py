@@ -55,6 +55,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     monkeypatch.setattr(measurement, "is_machine_busy", lambda lab_name: False)
     monkeypatch.setattr(verification, "snapshot_replica", lambda *others: ReplicaSnapshot({}, {}))
     monkeypatch.setattr(verification, "read_schema", lambda lab: {})
+    monkeypatch.setattr(verification, "connect_as_schema_owner", MagicMock())
     monkeypatch.setattr("lab.results.run_data.RunData.cpu_pressure", 0.3)
     monkeypatch.setattr(verification, "query_foreign_keys", lambda lab: set())
     (tmp_path / "it.sql").write_text("COMMIT;")
@@ -63,7 +64,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
 
     def run_command(choose: Callable[[str, Scenario], RunResult], *, fallbacks: bool = False) -> tuple[int, str]:
         def run(lab: object, scenario: Any, *others: object) -> RunResult:
-            chosen = choose(scenario.runs.name.replace("again", "before"), scenario)
+            chosen = choose(scenario.runs.name.replace("control", "before"), scenario)
             if scenario.trigger != measurement.WITHOUT_FAULT or chosen.verdict.finding_of_checker("completed"):
                 return chosen
             return replace(without_fault, verdict=replace(without_fault.verdict, findings=chosen.verdict.findings))
@@ -95,7 +96,10 @@ def test_a_denied_logon_comes_first_and_ends_the_comparison(verify, tmp_path: Pa
 
 @pytest.mark.parametrize(
     ("repairs", "first"),
-    [(True, "GO  the change repairs a failure: fencing is off"), (False, "CANNOT TELL  fencing is off")],
+    [
+        (True, "GO  it may repair a failure"),
+        (False, "CANNOT TELL  fencing is off"),
+    ],
 )
 def test_an_unhealthy_baseline_is_a_go_only_if_repaired(verify, tmp_path: Path, repairs: bool, first: str) -> None:
     green, red = store_run(tmp_path / "green"), store_run(tmp_path / "red", unhealthy="fencing is off")
@@ -118,9 +122,7 @@ def test_data_that_are_lost_while_the_replica_is_changed_are_a_no_go(verify, tmp
     assert answer.startswith(f"NO-GO  13 lost (lost-operations) [{step}]"), answer
 
 
-def test_without_a_way_back_all_is_rehearsed_and_the_control_is_a_new_replica(
-    verify, tmp_path: Path, monkeypatch
-) -> None:
+def test_without_a_way_back_all_is_rehearsed_and_nothing_is_rolled_back(verify, tmp_path: Path, monkeypatch) -> None:
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
     run = store_run(tmp_path / "green")
     events = []
@@ -138,9 +140,9 @@ def test_without_a_way_back_all_is_rehearsed_and_the_control_is_a_new_replica(
     monkeypatch.setattr(verification, "query_foreign_keys", MagicMock(side_effect=[set(), {BARE}] * 2))
     monkeypatch.setattr(verification, "apply_change_to_replica", MagicMock())
     status, answer = verify(note_run, fallbacks=True)
-    assert status == 0 and re.match("GO  the change has no way back; .*EMPLOYEES_GRADE_FK", answer), answer
+    assert status == 0 and re.match("GO  the change has no way back; .*\nnote: .*EMPLOYEES_GRADE_FK", answer), answer
     assert events[:4] == ["build", "after: power-loss", "after: power-loss", "build"]
-    assert events[-3:] == ["after: power-loss", "build", "again: serving without a fault"]
+    assert events[-2:] == ["after: serving without a fault", "after: power-loss"]
     assert ROLLING_BACK not in answer
 
 
@@ -152,7 +154,7 @@ def test_data_that_go_without_a_way_back_are_named(verify, tmp_path: Path, monke
     monkeypatch.setattr(verification, "read_schema", lambda lab: before)
     monkeypatch.setattr(verification, "snapshot_replica", MagicMock(side_effect=snapshots))
     run = store_run(tmp_path / "green")
-    assert "rows of DRUGS, COLUMN DRUGS.FORM" in verify(lambda side, scenario: run)[1].splitlines()[0]
+    assert "rows of DRUGS; COLUMN DRUGS.FORM" in verify(lambda side, scenario: run)[1].splitlines()[0]
 
 
 def test_a_harm_comes_before_the_checkers_name_and_without_its_statistics() -> None:
@@ -164,3 +166,19 @@ def test_the_answer_names_a_difference_of_the_standin(verify, tmp_path: Path) ->
     (tmp_path / "it.sql").write_text("SELECT ROWID FROM patients;")
     run = store_run(tmp_path / "green")
     assert "it.sql uses ROWID" in verify(lambda side, scenario: run)[1]
+
+
+@pytest.mark.parametrize(("part", "is_measured"), [("dbserver-a", False), ("database", True)])
+def test_response_times_are_measured_again_only_if_a_playbook_touched_the_database(
+    verify, tmp_path: Path, monkeypatch, part: str, is_measured: bool
+) -> None:
+    (tmp_path / "play.yml").write_text("- {hosts: dbservers, tasks: [command: date]}")
+    (tmp_path / "change.yml").write_text("{playbook: play.yml, back: none}")
+    for name in ("check_change_and_fetch_packages", "offer_packages_of_change", "read_starts"):
+        monkeypatch.setattr(verification, name, MagicMock(return_value=None))
+    snapshots = (ReplicaSnapshot({part: {"PARAMETER a": value}}, {}) for value in "12")
+    monkeypatch.setattr(verification, "snapshot_replica", lambda *others: next(snapshots))
+    run = store_run(tmp_path / "green")
+    status, answer = verify(lambda side, scenario: run)
+    assert status == 0, answer
+    assert ("not tried: the response times" not in answer) is is_measured

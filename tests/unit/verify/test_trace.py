@@ -7,7 +7,7 @@ from lab.results.state_diff import NOTE
 from lab.verify.change.deployment import list_ignored_failures
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
-from lab.verify.leftovers import CHANGED, ROWS, DbObjectOrSettingId
+from lab.verify.leftovers import CHANGED, DbObjectOrSettingId
 from lab.verify.trace import find_harmless_files, find_restarts
 
 
@@ -48,8 +48,6 @@ def test_a_file_that_only_oracle_reads_is_named_on_the_standin() -> None:
 
 
 def test_only_an_altered_table_without_rows_is_named() -> None:
-    rows = {"EMPTY": "0 1", "FULL": "10 1", "UNTOUCHED": "0 1", "DROPPED": "0 1"}
-    before = {DbObjectOrSettingId(ROWS, table): value for table, value in rows.items()}
     after = {DbObjectOrSettingId("TABLE", table): "" for table in ("EMPTY", "FULL", "UNTOUCHED", "NEW")}
     changed = [DbObjectOrSettingId("COLUMN", f"{table}.X") for table in ("EMPTY", "FULL", "DROPPED", "NEW")]
-    assert list_altered_empty_tables(changed, before, after) == ["EMPTY"]
+    assert list_altered_empty_tables(changed, {"EMPTY", "UNTOUCHED", "DROPPED"}, after) == ["EMPTY"]
