@@ -16,7 +16,6 @@ from lab.results.verdict import verdict_from_dict
 from tests.bench import commands, recording, takeover
 from tests.bench.rehearsals import format_newest_runs
 
-NOT_MEASURED = ("verify",)  # for this release; every other benchmark must have a section
 OTHER_SECTION = "<!-- lab bench soak -->\nkept\n<!-- end -->\n"
 
 
@@ -42,7 +41,7 @@ def test_every_benchmark_can_record() -> None:
 def test_every_section_is_of_a_benchmark_and_states_its_conditions() -> None:
     sections = re.findall(r"(?s)<!-- lab bench (\w+) -->(.*?)<!-- end -->", recording.PAGE.read_text("utf-8"))
     assert len(dict(sections)) == len(sections)
-    assert {*dict(sections), *NOT_MEASURED} == {*commands.command.commands}
+    assert {*dict(sections)} == {*commands.command.commands}
     for name, text in sections:
         conditions = re.findall(r"(?m)^- (Date|Version|Engine|Machine): ", text)
         assert len(conditions) == 4, name
