@@ -1,14 +1,14 @@
 -- Two mistakes of a migration that Oracle refuses even in an empty table.
 SET search_path TO sys, pg_catalog;
 
--- MODIFY makes a LOB only of a LONG or a LONG RAW, and nothing else of a LOB
+-- MODIFY makes a CLOB only of a LONG, a BLOB only of a LONG RAW, and nothing else of a LOB
 CREATE FUNCTION refuse_lob_change(target text, name text, kind text) RETURNS void LANGUAGE plpgsql STABLE AS $$
 DECLARE old regtype := (SELECT atttypid FROM pg_attribute WHERE attrelid = target::regclass AND attname = name AND NOT attisdropped);
   lobs regtype[] := '{sys.clob, sys.nclob, sys.blob}';
 BEGIN
   IF old = ANY (lobs) AND old <> kind::regtype THEN
     PERFORM sys.raise_ora(22859, 'invalid modification of columns');
-  ELSIF kind::regtype = ANY (lobs) AND old NOT IN (kind::regtype, 'sys.long'::regtype, 'sys.longraw'::regtype) THEN
+  ELSIF kind::regtype = ANY (lobs) AND old NOT IN (kind::regtype, (CASE kind WHEN 'sys.blob' THEN 'sys.longraw' ELSE 'sys.long' END)::regtype) THEN
     PERFORM sys.raise_ora(22858, 'invalid alteration of datatype');
   END IF;
 END $$;

@@ -77,6 +77,7 @@ REFUSED = {
         "alter table t modify a clob",
         "alter table t modify b nclob",
     ],
+    "ORA-22858 long": ["create table t (a long)", "alter table t modify a blob"],
     "ORA-22859": ["create table t (a clob)", "alter table t modify a varchar2(9)"],
     "ORA-02266": [
         "create table t (a number primary key)",
