@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
+from itertools import product
 from math import inf
 from statistics import median
 from typing import Any, Literal
@@ -77,6 +78,11 @@ class StepComparison:
         """The outage of each series, as the answer shows it. Overloaded runs count only if there are no others."""
         return [_median([run.outage_s for run in select_reliable(runs) or runs]) for runs in self.series.values()]
 
+    @property
+    def late_runs(self) -> list[Measurement]:
+        """The runs with the change that missed a limit or a threshold, and were not overloaded."""
+        return [run for run in select_reliable(self.after) if self._is_late(run)]
+
     def needs_run(self, series: Series) -> bool:
         """Tell whether the rule asks for a further run in this series."""
         if series == "before":
@@ -87,7 +93,7 @@ class StepComparison:
         if not self.after:
             return True
         run = self.after[-1]
-        if self._is_broken or len(self._late_runs) >= MAX_RUNS:
+        if self._is_broken or len(self.late_runs) >= MAX_RUNS:
             return False
         if run.overloaded and (run.failures or self._is_late(run)):
             return sum(run.overloaded for run in self.after) < MAX_RUNS
@@ -114,15 +120,16 @@ class StepComparison:
         """The harm that the change does in this step, or ""."""
         if self.breakage or not self._is_late_twice:
             return self.breakage
-        late = self._late_runs
+        late = self.late_runs
         reference = _find_reference(self.control if self.can_repeat else self.before)
-        is_confirmed = reference and all(_is_clearly_worse(run, reference) for run in late)
+        others = [reference, *(run for run in select_reliable(self.before) if run.failures)] if reference else []
+        is_confirmed = others and all(_is_clearly_worse(run, other) for run, other in product(late, others))
         return self.suspicion if is_confirmed or all(map(self._is_fenced_later, late)) else ""
 
     @property
     def suspicion(self) -> str:
         """What is wrong with the runs with the change, whatever the cause is. There must be such a run."""
-        run = next((run for run in reversed(self._late_runs) if run.failures), self.after[-1])
+        run = next((run for run in reversed(self.late_runs) if run.failures), self.after[-1])
         if certain := self._list_certain_failures(self.after[-1]):
             return self._describe(self.after[-1], certain[0])
         before_s, after_s, control_s = self.medians_s
@@ -204,12 +211,8 @@ class StepComparison:
         return any(map(self._list_certain_failures, self.after[-1:]))
 
     @property
-    def _late_runs(self) -> list[Measurement]:
-        return [run for run in select_reliable(self.after) if self._is_late(run)]
-
-    @property
     def _is_late_twice(self) -> bool:
-        return self.times_decide and len(self._late_runs) >= (MAX_RUNS if self.can_repeat else 1)
+        return self.times_decide and len(self.late_runs) >= (MAX_RUNS if self.can_repeat else 1)
 
     def _is_late(self, run: Measurement) -> bool:
         is_longer = self.baseline and _is_longer(run, self.baseline)
@@ -297,6 +300,8 @@ def _is_longer(run: Measurement, reference: Measurement) -> bool:
 
 def _is_clearly_worse(run: Measurement, reference: Measurement) -> bool:
     """Tell whether a late run's outage is longer by the margin, or it alone misses another limit by that much."""
+    if reference.never_recovered:
+        return False
     missed = set(run.list_failed_checks(FailureKind.TIME)) - {OUTAGE, WAIT, *reference.failures}
     misses_clearly = any(run.excess_s.get(check, inf) >= OUTAGE_MARGIN_S for check in missed)
     return run.never_recovered or misses_clearly or _is_longer(run, reference)

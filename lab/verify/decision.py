@@ -158,6 +158,9 @@ class ChangeVerificationReport:
         """Messages about what the change board should know, whatever the decision is."""
         one_sided = _("`{}` was not compared, because the workload has it on only one side")
         messages = [*self._list_caveats(), *map(one_sided.format, self.latency.added_or_removed_operations)]
+        for step in self.compared:
+            if len(step.late_runs) == 1 and not (step.late_runs[0].failures or step.doubt):
+                messages.append(CAUSE_AND_PLACE.format(_("one run was late, but its repetition was not"), step.name))
         return [*map(mask_secrets, messages)]
 
     @property
@@ -359,4 +362,5 @@ def _has_outage(run: Measurement) -> bool:
 
 
 def _fails_only_as_before(step: StepComparison) -> bool:
-    return step.after[0].failures.keys() <= {check for run in step.before for check in run.failures}
+    usual = {check for run in step.before for check in run.failures}
+    return not step.after[0].overloaded and step.after[0].failures.keys() <= usual

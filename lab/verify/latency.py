@@ -20,6 +20,7 @@ from lab.verify.comparison import (
     needs_reliable_run,
     select_reliable,
 )
+from lab.verify.measurement import Measurement
 
 # Each is a share of the median before, and milliseconds. The larger of the two applies.
 NOISE = (0.2, 20.0)  # two runs of one replica, some minutes apart, may differ by this much
@@ -146,7 +147,7 @@ class LatencyComparison(StepComparison):
     @property
     def operations(self) -> list[OperationLatency]:
         """Each operation in the runs that were not overloaded. The largest slowdown comes first."""
-        operations = self._compare_with(self.before)
+        operations = self._compare(self.before, self.after)
         return sorted(operations, key=lambda item: -item.shift_ms[0] if item.shift_ms and item.slowdown else 0)
 
     def needs_run(self, series: Series) -> bool:
@@ -160,40 +161,54 @@ class LatencyComparison(StepComparison):
         if any(run.has_damage for run in self.after[-1:]):
             return False
         if series == "control":
-            return bool(self._harmed_operations) and needs_reliable_run(self.control)
+            return bool(self._find_harm(self.before)) and needs_reliable_run(self.control)
+        measured = _select_measured(self.after)
         is_unclear = self.times_decide and any(item.inconclusive_reason for item in self.operations)
-        return needs_reliable_run(self.after) or (is_unclear and len(self.after) < MAX_RUNS)
+        may_repeat = max(len(measured), len(self.after) - len(measured)) < MAX_RUNS
+        return may_repeat and (is_unclear or not measured)
 
     @property
     def reason_to_reject(self) -> str:
         """A failed check, or else an operation that also fails or is too slow compared with the control, or else ""."""
-        confirmed = {item.name for item in self._compare_with(self.control) if item.reason_to_reject}
-        reasons = [item.reason_to_reject for item in self._harmed_operations if item.name in confirmed]
-        return super().reason_to_reject or next(map(self.prefix_with_new_oracle_error, reasons), "")
+        harm = self._find_harm(self.before)
+        confirmed = [harm[name] for name in self._find_harm(self.control) if name in harm]
+        return super().reason_to_reject or next(map(self.prefix_with_new_oracle_error, confirmed), "")
 
     @property
     def suspicion(self) -> str:
         """What is wrong with an operation, or else with the runs."""
-        harmed = [] if any(run.failures for run in self.after) else self._harmed_operations
-        return harmed[0].reason_to_reject if harmed else super().suspicion
+        harm = {} if any(run.failures for run in self.after) else self._find_harm(self.before)
+        return next(iter(harm.values()), "") or super().suspicion
 
     @property
     def doubt(self) -> str:
-        """Why these runs cannot support a GO, or "" if they can."""
-        overload = describe_overload(self.after) if self.after and not select_reliable(self.after) else ""
-        reasons = (super().doubt, overload, *(item.inconclusive_reason for item in self.operations))
+        """Why these runs cannot support a GO, or "" if they can. Together, two runs may hide what one has shown."""
+        reasons = [super().doubt]
+        if self.after and not select_reliable(self.after):
+            reasons.append(describe_overload(self.after))
+        reasons += (item.inconclusive_reason for item in self.operations)
+        for run in self.after:
+            reasons += (item.reason_to_reject for item in self._compare(self.before, [run]))
         return next(filter(None, reasons), "")
 
-    @property
-    def _harmed_operations(self) -> list[OperationLatency]:
-        is_repeated = self.times_decide and len(select_reliable(self.after)) >= MAX_RUNS
-        return [item for item in self.operations if item.reason_to_reject] if is_repeated else []
+    def _find_harm(self, without_change: Runs) -> dict[str, str]:
+        """Return a message for each operation that fails or is too slow in both runs with the change, by its name."""
+        runs = _select_measured(self.after)
+        if len(runs) < MAX_RUNS or not self.times_decide:
+            return {}
+        first, second = (self._compare(without_change, [run]) for run in runs[-MAX_RUNS:])
+        pairs = zip(first, second, strict=True)
+        return {old.name: new.reason_to_reject for old, new in pairs if old.reason_to_reject and new.reason_to_reject}
 
-    def _compare_with(self, runs: Runs) -> list[OperationLatency]:
-        before = select_reliable(runs)
-        after = select_reliable(self.after)
+    def _compare(self, without_change: Runs, with_change: Runs) -> list[OperationLatency]:
+        before = _select_measured(without_change)
+        after = _select_measured(with_change)
         names = dict.fromkeys(name for run in before for name in run.times_ms) if after else {}
         return [OperationLatency(name, before, after) for name in names if name not in self.added_or_removed_operations]
+
+
+def _select_measured(runs: Runs) -> list[Measurement]:
+    return [run for run in select_reliable(runs) if run.has_begun]
 
 
 def estimate_shift(before: Sequence[float], after: Sequence[float]) -> tuple[float, float, float]:

@@ -205,7 +205,13 @@ def measure_steps(
         while step.needs_run(series):
             number = len(step.series[series]) + 1
             say(_("== {}: {}, run {}").format(SERIES_NAMES[series], step.name, number))
-            report.add_run(step, series, measure(partial(_perform, report, replica, step, number)))
+            try:
+                report.add_run(step, series, measure(partial(_perform, report, replica, step, number)))
+            except (StepFailed, TimedOut) as error:
+                if series == "before":
+                    raise
+                report.doubts.append(mask_data_in_error(error.format_one_line()))  # the runs so far get their answer
+                return
         if series == "before" and step is report.latency and report.outage_without_fault and not report.must_stop:
             say(_("warning: {}").format(ONLY_A_REPAIR.format(report.outage_without_fault)))
         if series == "after" and step.ends_trial:
@@ -215,7 +221,7 @@ def measure_steps(
 
 
 def _perform(report: ChangeVerificationReport, replica: ComparedReplica, step: StepComparison, seed: int) -> RunResult:
-    """Make one run of a step. A repetition and a control begin with the same active node as its first run."""
+    """Make one run of a step. All its runs begin with the same active node."""
     if step is report.latency:
         site = read_site(report.settings.site)
         return replica.serve_without_fault(make_scenario_without_fault(site, WITHOUT_FAULT, seed, rate=1))
@@ -224,7 +230,8 @@ def _perform(report: ChangeVerificationReport, replica: ComparedReplica, step: S
     rehearsal = next(item for its_step, item in pairs if its_step is step)
     if not step.is_fallback:
         rehearsal = reduce_scenario_load_for_comparison(rehearsal, seed)
-    return replica.rehearse(rehearsal, step.after[0].active_node if step.after else "")
+    earlier = [*step.before, *step.after]
+    return replica.rehearse(rehearsal, earlier[0].active_node if earlier else "")
 
 
 def create_comparison_folder() -> Path:
@@ -288,7 +295,9 @@ class ChangeTrial:
         first = read_schema(lab)
         measure_steps(report, self.replica, "after", report.compared[1:], self.say)
         if not report.must_stop:
-            written = diff_schemas(first, read_schema(lab)).keys() - diff_schemas(self._original.schema, first).keys()
+            written = {item for item in diff_schemas(first, read_schema(lab)) if item.kind == ROWS}
+            message = _("{} were not compared after the rollback, because a rehearsal writes them")
+            report.unexercised += (message.format(item.display_name) for item in written - self._changed_by_workload)
             self._changed_by_workload.update(written)
 
     def _measure_baseline(self) -> bool:

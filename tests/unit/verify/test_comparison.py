@@ -13,6 +13,7 @@ from unittest.mock import patch
 
 import pytest
 
+from lab.core.errors import TimedOut
 from lab.core.settings import make_settings
 from lab.rehearsal.scenario import Scenario
 from lab.results.report.phases import EVENT_NAMES
@@ -84,6 +85,8 @@ def parse(text: str) -> Iterator[Measurement]:
         ("5 | 5 | 12 12 | 9", "NO-GO  the outage is too long: 9.0 s before, 12.0 s after, limit 10 s [3.1-one-node: f"),
         ("5 | 5 | 10.1 10.1 | 9.9", "CANNOT TELL  the outage is too long"),
         ("12 | 12.2 12.2 | | 12", "CANNOT TELL  the outage is too long: 12.0 s before, 12.2 s after, limit 10 s; this"),
+        ("12 | 12 12 | | 9", "CANNOT TELL  the outage is too long"),
+        ("never | never never | | 5", "CANNOT TELL  Waited 60 s; this happens without the change"),
         ("12 | 22 22 | | 12", "NO-GO  the outage is too long"),
         ("5 | 15 5 | 5", "CANNOT TELL  the replica with the change did not pass 1 of 2 runs"),
         ("5 | 5 | 15 5", "CANNOT TELL  the replica with the change did not pass 1 of 2 runs"),
@@ -136,7 +139,7 @@ def test_a_long_start_widens_the_margin_and_a_long_time_out_does_not(fenced_s: f
     assert decide(runs).decision == decision
 
 
-def test_a_repetition_and_its_control_begin_on_the_same_node() -> None:
+def test_all_runs_of_a_rehearsal_begin_on_the_same_node() -> None:
     runs = (replace(run, active_node=node) for run, node in zip(parse("5 | 8 8 | | 5"), "abbb", strict=True))
     asked = []
 
@@ -148,7 +151,19 @@ def test_a_repetition_and_its_control_begin_on_the_same_node() -> None:
     with patch.object(verification, "measure", lambda run: run()):
         for series in ("before", "after", "control"):
             verification.measure_steps(report, SimpleNamespace(rehearse=rehearse), series, report.compared, print)
-    assert asked == ["", "", "b", "b"]
+    assert asked == ["", "a", "a", "a"]
+
+
+def test_a_run_that_cannot_be_made_leaves_an_answer() -> None:
+    def runs() -> Iterator[Measurement]:
+        yield from parse("5 | 8")
+        raise TimedOut("the database did not move")
+
+    assert decide(runs()).reasons[0].startswith("the database did not move")
+
+
+def test_a_run_that_was_late_only_once_is_named() -> None:
+    assert "one run was late" in decide(parse("5/3 | 9.9/8 5/3 | 5")).advice[0]
 
 
 def test_the_answer_says_how_small_a_delay_it_can_see() -> None:

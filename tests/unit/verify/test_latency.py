@@ -79,10 +79,13 @@ def test_what_was_not_measured_is_not_zero(tmp_path: Path) -> None:
         ([{"charge_s": 0.13}] * 2, "CANNOT TELL  `charge` may be too slow"),
         ([{"charge_s": 0.3}] * 2 + [{}], "NO-GO  `charge` is slower: "),
         ([{"charge_s": 0.3}] * 3, "CANNOT TELL  `charge` may be too slow"),
+        ([{"charge_s": 0.5, "charges": 4}, {}], "CANNOT TELL  `charge` "),
+        ([{"charge_s": 0.5}, {"charges": 4}], "CANNOT TELL  `charge` "),
+        ([{"errors": 5}, {}], "CANNOT TELL  `charge` fails"),
         ([{"charges": 1}] * 2, "CANNOT TELL  `charge` has too few answers"),
         ([{"charges": 2}, {}], "GO  no problems found"),
         ([{"errors": 1}, {}], "CANNOT TELL  `charge` fails without a fault: 0 errors before, 1 after"),
-        ([{"errors": 5}] * 2 + [{}], "NO-GO  ORA-04098; `charge` fails without a fault: 0 errors before, 10 after"),
+        ([{"errors": 5}] * 2 + [{}], "NO-GO  ORA-04098; `charge` fails without a fault: 0 errors before, 5 after"),
     ],
 )
 def test_exactly_these_runs_after_the_baseline_give_the_answer(tmp_path: Path, charges: list, first_line: str) -> None:

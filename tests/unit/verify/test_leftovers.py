@@ -47,13 +47,12 @@ def test_rows_that_the_workload_writes_and_a_migrations_history_are_no_leftovers
     assert list(trial._compare_with_original(ReplicaSnapshot({}, dict.fromkeys(tables, "2 b")))) == [tables[1]]
 
 
-@pytest.mark.parametrize(("counts", "is_excused"), [("1 1 2", True), ("1 2 3", False), ("1 2 2", False)])
-def test_only_rows_that_a_later_rehearsal_alone_has_written_are_excused(counts: str, is_excused: bool) -> None:
-    """The counts are those before the change, after the first rehearsal, and after the others."""
-    table = DbObjectOrSettingId(ROWS, "MERGED_OPERATIONS")
-    original, *later = ({table: f"{count} a"} for count in counts.split())
-    trial = ChangeTrial(MagicMock(must_stop=False, compared=["first", "later"]), MagicMock(), print)
-    trial._original = ReplicaSnapshot({}, original)
-    with patch.multiple(verification, measure_steps=MagicMock(), read_schema=MagicMock(side_effect=later)):
+def test_only_rows_that_a_later_rehearsal_writes_are_excused_and_named() -> None:
+    items = [DbObjectOrSettingId(*item) for item in ((ROWS, "MERGED"), ("INDEX", "BY_DAY"), (ROWS, "PRICES"))]
+    first = dict.fromkeys(items, "1 a")
+    snapshots = [first, first | dict.fromkeys(items[:2], "2 b")]
+    trial = ChangeTrial(MagicMock(must_stop=False, compared=["first", "later"], unexercised=[]), MagicMock(), print)
+    with patch.multiple(verification, measure_steps=MagicMock(), read_schema=MagicMock(side_effect=snapshots)):
         trial._rehearse()
-    assert (table in trial._changed_by_workload) is is_excused
+    assert trial._changed_by_workload == {items[0]}
+    assert trial.report.unexercised[0].startswith("rows of MERGED were not compared")
