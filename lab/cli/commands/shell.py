@@ -12,6 +12,7 @@ import click
 from lab.cli.options import Options, add_common_options
 from lab.core.errors import BadInput, LabNotRunning
 from lab.core.text import _
+from lab.rehearsal.targets import Target, resolve_target_to_host_names
 from lab.replica.provision import Lab
 from lab.training.drills.shells import HISTORY
 from lab.training.drills.state import DrillState
@@ -28,11 +29,11 @@ LOG_AND_EXEC = '{ printf "#%(%s)T\\n%s" -1 "$0" >>"$HISTFILE"; } 2>/dev/null; ex
     context_settings={"ignore_unknown_options": True, "help_option_names": ["--help"]},
     help=_(
         "Open a shell on a server, as root, or run one command there.\n\n"
-        "As with ssh, the server gets all input, including lines that you paste after this command. "
-        "With -n before HOST it gets none, and those lines run on this machine."
+        "HOST is a server's name, `active` or `passive`.\n\n"
+        "Do not paste further lines together with this command: bash may keep them, and run them on this machine. "
+        "In a block of commands, write -n before HOST. The server then reads no input."
     ),
-    epilog="\b\nExample:\n  lab shell dbserver-a\n  lab shell appserver-1 journalctl -n 50\n"
-    "  lab shell -n appserver-1 uptime",
+    epilog="\b\nExample:\n  lab shell -n appserver-1 journalctl -n 50\n  lab shell active",
 )
 @click.argument("host", metavar="[-n] HOST")
 @click.argument("words", metavar="[COMMAND]...", nargs=-1, type=click.UNPROCESSED)
@@ -46,7 +47,10 @@ def command(options: Options, host: str, words: tuple[str, ...]) -> int:
         input_options = []
         host = words[0]
         words = words[1:]
-    container = Lab(options.load_saved_lab_settings()).container(host)
+    lab = Lab(options.load_saved_lab_settings())
+    if host in (Target.ACTIVE, Target.PASSIVE):
+        (host,) = resolve_target_to_host_names(lab.topology, host, _require_active_node(lab))
+    container = lab.container(host)
     if container.status != "running":
         raise LabNotRunning(_("{} does not answer").format(host), todo=_("Check that it is switched on"))
     if (drill_state := DrillState.for_lab(options.load_saved_lab_settings())).is_process_active():
@@ -56,6 +60,12 @@ def command(options: Options, host: str, words: tuple[str, ...]) -> int:
     return subprocess.run(
         [*docker_exec, *bash_command_with_history_logging(words, has_terminal="-t" in input_options)]
     ).returncode
+
+
+def _require_active_node(lab: Lab) -> str:
+    if active := lab.find_active_node():
+        return active
+    raise LabNotRunning(_("No database node is active"), todo=_("Name a server; `lab status` lists them"))
 
 
 def bash_command_with_history_logging(command: Sequence[str], *, has_terminal: bool) -> list[str]:
