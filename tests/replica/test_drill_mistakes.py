@@ -92,8 +92,8 @@ def test_stopping_working_desks_fails(begin: Begin, mistake: str) -> None:
     trainee.do(TraineeAction(**undoing), *trainee.drill.solution)
     result, debriefing = trainee.finish()
     assert result["solved"] and not result["passed"]
-    assert debriefing.startswith("Failed: you stopped working desks")
-    assert "call: the desks are down" in debriefing and "not affected" not in debriefing
+    assert debriefing.startswith("Failed: you caused an outage")
+    assert "call: the system is down" in debriefing and "not affected" not in debriefing
 
 
 def test_the_whole_runbook_passes_where_it_is_not_required(begin: Begin) -> None:

@@ -30,8 +30,8 @@ from lab.training.drills.words import (
 VERDICTS = {True: _("passed", context="drills"), False: _("not passed")}
 SCORE_LINE = _("Score: {points}/100, {verdict} ({least} to pass) · operations lost: {lost} · engine: {engine}")
 SCORE_BREAKDOWN = _(
-    "  Patients {waiting}/50: desks down for {down} ({allowed} allowed); {waited_minutes} person-minutes waited, "
-    "ordinary service included\n"
+    "  Patients {waiting}/50: outage {down} ({allowed} allowed); patients waited {waited_minutes} min in all, "
+    "including normal service\n"
     "  Handling {handling}/50: {deductions}"
 )
 PENALTY_LABELS = {
@@ -44,8 +44,8 @@ PENALTY_LABELS = {
 UNSOLVED = _("It was not solved: the drill was stopped, or ran out, before `lab drill done` confirmed the repair.")
 VOID = _("The training machine was overloaded, so this attempt cannot be judged, and does not count. Repeat it.")
 NOT_RECORDED = _("This attempt is not in the training record, because its run could not be sealed. See `lab doctor`.")
-STOPPED_DESKS = _("Failed: you stopped working desks for {:.1f} seconds ({}). The limit is {:g} seconds.")
-STOP_LINE = _("{area}: working desks stopped at {at} for {seconds:.1f} seconds{cause}")
+STOPPED_DESKS = _("Failed: you caused an outage of {:.1f} s ({}). The limit is {:g} s.")
+STOP_LINE = _("{area}: a new outage began at {at}, and lasted {seconds:.1f} s{cause}")
 STOP_CAUSES = {
     StopCause.TRAINEE: "",
     StopCause.ALLOWED: _(" (this drill allows it)"),
@@ -73,7 +73,7 @@ def build_debriefing_text(drill: Drill, drill_result: Mapping[str, Any]) -> Text
     on_oracle = [line for name in drill.on_oracle for line in read_oracle_notes()[name].format_lines()]
     stops = [Stop(**stop) for stop in drill_result.get("stops", ())]
     lesson = drill.lesson
-    if lesson and stops and lesson.notice.en.startswith("Nothing"):  # now there is something to tell
+    if lesson and stops and drill.goes_unnoticed:  # now there is something to tell
         lesson = lesson.model_copy(update={"notice": NOTICE_AFTER_STOP})
     sections: list[Sequence[str]] = [
         list(_format_first_lines(drill_result, stops)),

@@ -142,6 +142,11 @@ class Drill(StrictYamlModel):
         )
 
     @property
+    def goes_unnoticed(self) -> bool:
+        """Whether the fault causes no outage, so that the lesson has nothing to tell the departments."""
+        return bool(self.lesson and self.lesson.notice.en.startswith("Nothing"))
+
+    @property
     def allowed_outage_s(self) -> float:
         """The seconds that the outage may last before the trainee loses points.
 

@@ -9,6 +9,7 @@ from typing import Any
 from lab.core.text import COLON, COMMA, Text, _
 from lab.plan.catalogue import read_emergency_plan
 from lab.replica.faults.catalogue import fault_title
+from lab.results.summary import SPACE
 from lab.training.drills.drill import Drill
 from lab.training.drills.score import NEEDLESS_VISIT_S, PENALTIES
 from lab.training.drills.spare_parts import PARTS
@@ -20,19 +21,18 @@ LINES = Text("\n", "\n")
 DIFFICULTY = {1: _("beginner"), 2: _("intermediate"), 3: _("advanced")}
 COMMAND_HELP = _("""The clock is running. Half of your score is how long the patients wait.
   Look:   `lab status` shows the status lights; `lab shell SERVER` logs on; {runbook} says what to do.
-  Act:    `lab drill power SERVER on` presses the power button; `lab drill call SERVER [PART]` rings the engineer;
+  Act:    `lab drill power SERVER on` presses the power button; `lab drill call SERVER [PART]` calls the engineer;
           `lab drill tell SERVER OTHER` tells a server's departments to use another one.
   Stuck:  `lab drill hint` costs 10 points; `lab drill` shows this again; `lab drill stop` gives up and explains.
   Finish: `lab drill check` is free; `lab drill done` gives the score.""")
 GUIDED = _("This drill is guided, and the hospital is a simulation: nothing real can break. Type the commands in turn.")
 ON_DUTY = _("You are on duty. This drill is unannounced.")
-LIMITS = _("For the full score: done within {par:g} minutes, and desks down for {down:g} at most.")
-DO_NO_HARM = _("You fail if you stop working desks for more than {:g} seconds, except as the runbook says.").format(
-    MAX_STOP_S
-)
+TIME_LIMIT = _("For the full score, finish within {:g} min.")
+OUTAGE_LIMIT = _("An outage costs points after {:g} min.")
+DO_NO_HARM = _("You fail if you cause an outage of over {:g} s, unless the runbook asks for it.").format(MAX_STOP_S)
 STEPS = _("Required steps of the runbook, in this order: {}.")
 NO_STEPS = _("No step of the runbook is required here: repair the fault. In a real incident, follow the whole runbook.")
-LEAVES_OFF = _("Today the engineer only repairs: you switch on.")
+LEAVES_OFF = _("The engineer only repairs the server. You must switch it on.")
 WHICH_PART = LINES.join(
     [
         _("The engineer asks: what is broken on {host}, and which part shall I bring?"),
@@ -56,8 +56,8 @@ AREAS = {
     "inpatient": _("Wards"),
     "own": _("Users"),
 }
-DOWN = _("{}: the desks are down")
-WORKING = _("Every desk is working now.")
+DOWN = _("{}: no service")
+WORKING = _("All departments can work now.")
 DIAGNOSE_ADVICE = _("If it is still amber in a minute, run: {}")
 HARDWARE = _("That is a hardware fault: `lab drill call {}`")
 CRM_MON = _(
@@ -65,8 +65,8 @@ CRM_MON = _(
 )
 CAUSE = _("The status lights are green, but the cause has not been removed.")
 EVENTS = {
-    "idle": _("{where} call: the desks are down"),
-    "served": _("{where} call: the desks work again"),
+    "idle": _("{where} call: the system is down"),
+    "served": _("{where} call: the system works again"),
     "busy": _("(The training machine is overloaded, which can cause this.)"),
     "opened": _("The database starts on {where}"),
     "fault": _("Fault on {where}: {what}"),
@@ -79,7 +79,7 @@ EVENTS = {
     "wasted": _("The engineer says: {where} needs no {what}"),
     "power-on": _("Power-on button pressed: {where}"),
     "power-off": _("Switched off: {where}"),
-    "told": _("The desks of {where} were told to use {what}"),
+    "told": _("The users of {where} were told to use {what}"),
     "hint": _("Hint (-10): {what}"),
     "looked": _("The instructor's view of the cause was opened"),
 }
@@ -112,7 +112,9 @@ def format_drill_start_message(drill: Drill, drill_json: Mapping[str, Any]) -> T
         STEPS.format(COMMA.join(step.clause for step in drill.required_steps)) if drill.required_steps else NO_STEPS
     ]
     lines += [LEAVES_OFF] if drill.repair == "leaves-off" else []
-    limits = LIMITS.format(par=drill.par, down=drill.allowed_outage_s / 60)
+    limits = TIME_LIMIT.format(drill.par)
+    if not drill.goes_unnoticed:
+        limits = SPACE.join((limits, OUTAGE_LIMIT.format(drill.allowed_outage_s / 60)))
     return LINES.join(
         [*lines, limits, DO_NO_HARM, COMMAND_HELP.format(runbook=f"`lab plan runbook {drill.procedure}`")]
     )

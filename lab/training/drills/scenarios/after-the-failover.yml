@@ -3,7 +3,7 @@ difficulty: 2
 course: 10
 title: {en: "The failover worked, but no desk does", zh: "切换成功，窗口却全停"}
 ticket:
-  en: "Every desk is down. One database server is dead. The DBA says that the database is open on the other one."
+  en: "The whole hospital is down. One database server is dead. The DBA says that the database is open on the other one."
   zh: 全院窗口都停了。一台数据库服务器宕机，DBA 说数据库已在另一台上打开。
 trouble: connect-string-one-node on appservers then power-loss on active
 par: 10

@@ -2,7 +2,7 @@ procedure: 3.1-one-node
 difficulty: 3
 title: {en: "The cluster looks on", zh: "集群在旁观"}
 ticket:
-  en: "Every desk is down. Both database servers are on, and neither has the database."
+  en: "The whole hospital is down. Both database servers are on, and neither has the database."
   zh: 所有窗口都停了。两台数据库服务器都开着，数据库却哪台上都没有。
 trouble: maintenance-mode then kill-database
 par: 6

@@ -12,14 +12,14 @@ guide:
   - en: "A desk asks an application server, which asks the database, which keeps its data on the disk array. Find the broken link: `lab status`."
     zh: "窗口访问应用服务器，应用服务器访问数据库，数据存放在磁盘阵列上。先看断在哪一环：`lab status`。"
   - en: >-
-      The wards' server needs three programs: haproxy, its front door, and the application twice. Ask it: `lab shell appserver-2
+      The wards' server needs three programs: the load balancer haproxy, and two copies of the application. Ask it: `lab shell appserver-2
       systemctl is-active haproxy ce@00 ce@01`.
     zh: "住院应用服务器上应有三个程序：入口 haproxy 和两份应用程序。查一查：`lab shell appserver-2 systemctl is-active haproxy ce@00 ce@01`。"
   - en: "Start whatever is not `active`: `lab shell appserver-2 systemctl start ce@00 ce@01 haproxy`. No output means that it worked."
     zh: "不是 `active` 就是没在运行，把它们启动：`lab shell appserver-2 systemctl start ce@00 ce@01 haproxy`。没有输出就表示成功。"
   - en: "Wait a few seconds, and ask whether the wards can work: `lab drill check`."
     zh: "等几秒，确认病区已能办理业务：`lab drill check`。"
-  - en: "Get your mark and the explanation: `lab drill done`."
+  - en: "Get your score and the explanation: `lab drill done`."
     zh: "查看得分和讲解：`lab drill done`。"
 hints: []  # the guide says it all
 solution:

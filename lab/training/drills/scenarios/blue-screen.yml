@@ -3,7 +3,7 @@ difficulty: 1
 course: 4
 title: {en: "The screen in the server room", zh: "机房里的屏幕"}
 ticket:
-  en: "The pharmacy calls: the programs hung for a moment. On the screen in the server room there is only blue."
+  en: "The pharmacy calls: the programs hung for a moment. A server in the server room shows a blue screen."
   zh: 药房来电：程序卡了一下。机房里有块屏幕一片蓝。
 trouble: freeze
 par: 8

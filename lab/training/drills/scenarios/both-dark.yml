@@ -3,7 +3,7 @@ difficulty: 2
 course: 7
 title: {en: "Dark in the server room", zh: "机房一片漆黑"}
 ticket:
-  en: "A fuse blew and has been replaced. Still no desk serves anybody, and the hall is filling up."
+  en: "A fuse blew and has been replaced. The system is still down, and the waiting hall is filling up."
   zh: 刚才跳闸，现已来电。所有窗口仍然停办，大厅里人越来越多。
 trouble: power-loss on pair
 par: 8

@@ -2,7 +2,7 @@ procedure: 3.2.1-nightly-copy
 difficulty: 1
 title: {en: "Just in case", zh: "以防万一"}
 ticket:
-  en: "No complaints. But the emergency server, they say, has not been heard of this morning."
+  en: "No complaints. But the emergency server has not answered since this morning."
   zh: 没有人投诉。但听说应急服务器今早没有动静。
 trouble: cut-lan on emergency-server
 par: 4

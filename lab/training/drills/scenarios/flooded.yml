@@ -4,7 +4,7 @@ course: 16
 title: {en: "Water in the computer room", zh: "机房进水"}
 ticket:
   en: >-
-    Every desk is down. A pipe has burst above the main computer room, and the electrician confirms that all power there is off for days.
+    The whole hospital is down. A pipe has burst above the main computer room, and the electrician confirms that all power there is off for days.
     Outpatients and wards must both work today. The cashiers will set their invoice numbers (step E) when you call them.
   zh: 全院窗口都停了。主机房楼上水管爆裂，电工确认机房已全部断电，几天内无法恢复。门诊和住院今天都必须开展业务。收费员接到通知后会自行重设发票号（步骤E）。
 trouble: power-loss on main-room

@@ -2,7 +2,7 @@ procedure: 3.1-one-node
 difficulty: 2
 title: {en: "A server has gone quiet", zh: "一台服务器没了动静"}
 ticket:
-  en: "The cashiers call: everything stood still for a few seconds, now it goes on. The guard says that a fan in the server room has stopped."
+  en: "The cashiers call: the system hung for a few seconds, and now works again. The guard says that a fan in the server room has stopped."
   zh: 收费处来电：刚才全部卡了几秒，现在又好了。值班保安说机房里有台机器风扇停了。
 trouble: power-loss
 par: 6

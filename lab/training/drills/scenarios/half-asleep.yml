@@ -2,7 +2,7 @@ procedure: 3.1.2-appservers
 difficulty: 2
 title: {en: "One of two", zh: "两台只剩一台"}
 ticket:
-  en: "A nurse calls: her screen hung for some seconds, then it went on. Nobody else has noticed anything."
+  en: "A nurse calls: her screen hung for some seconds, and then worked again. Nobody else has noticed anything."
   zh: 一位护士来电：屏幕卡了几秒，又好了。其他人没有感觉。
 trouble: hang-ce01 on appserver-2
 par: 5

@@ -4,7 +4,7 @@ course: 15
 title: {en: "Half-way", zh: "切到一半"}
 ticket:
   en: >-
-    Every desk is down. A colleague was moving the database to the disaster-recovery centre when her laptop lost its connection.
+    The whole hospital is down. A colleague was moving the database to the disaster-recovery centre when her laptop lost its connection.
     The electricians will soon switch off the main computer room, so the move must go ahead.
   zh: 全院窗口都停了。同事正把数据库切往容灾中心，她的笔记本突然断线。电工很快要给主机房停电，所以必须切过去。
 trouble: switchover-interrupted on standby

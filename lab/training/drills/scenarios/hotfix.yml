@@ -2,7 +2,7 @@ procedure: 3.1.2-appservers
 difficulty: 3
 title: {en: "Quickly put right", zh: "顺手改了一下"}
 ticket:
-  en: "Now and then an outpatient's charge ends with an error, and works the second time. A colleague says that he has put something right this morning."
+  en: "Now and then an outpatient's charge ends with an error, and works the second time. A colleague says that he made a small fix this morning."
   zh: 门诊收费偶尔报错，再点一次又好了。有位同事说今早顺手改了点东西。
 trouble: error-ce00 on appserver-1
 par: 10

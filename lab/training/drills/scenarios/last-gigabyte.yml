@@ -2,7 +2,7 @@ procedure: 3.1-one-node
 difficulty: 3
 title: {en: "The last gigabyte", zh: "最后一个 G"}
 ticket:
-  en: "Every desk in the hospital is down. Both database servers run, and neither keeps the database open."
+  en: "The whole hospital is down. Both database servers run, and neither keeps the database open."
   zh: 全院窗口都停了。两台数据库服务器都开着机，数据库在哪一台上都打不开。
 trouble: storage-full on active
 par: 8

@@ -2,7 +2,7 @@ procedure: 3.1.2-appservers
 difficulty: 3
 title: {en: "Every few minutes", zh: "每隔几分钟"}
 ticket:
-  en: "The outpatients' programs stumble again and again, and then it goes on. The server's memory chart looks like a saw."
+  en: "The outpatients' programs keep hanging for a moment. The server's memory chart has a sawtooth pattern."
   zh: 门诊程序隔一会儿卡一下又恢复。服务器的内存曲线像锯齿。
 trouble: leak-ce01 on appserver-1
 par: 10

@@ -2,7 +2,7 @@ procedure: 3.1.2-appservers
 difficulty: 2
 title: {en: "No room left", zh: "空间满了"}
 ticket:
-  en: "The outpatient department is served, but the programs write no log any more, and a colleague suspects the network."
+  en: "The outpatient department is served, but the programs no longer write their logs, and a colleague suspects the network."
   zh: 门诊还能办业务，但程序不再写日志，有同事怀疑是网络问题。
 trouble: disk-full on appserver-1
 par: 5

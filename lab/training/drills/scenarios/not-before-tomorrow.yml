@@ -3,7 +3,7 @@ difficulty: 3
 course: 12
 title: {en: "Not before tomorrow", zh: "最快也要明天"}
 ticket:
-  en: "Every desk in the hospital is down. The disk array has lost its disks, and the vendor says: not before tomorrow. The outpatients' hall is full."
+  en: "The whole hospital is down. The disk array has lost its disks, and the vendor says: not before tomorrow. The outpatients' hall is full."
   zh: 全院窗口都停了。磁盘阵列找不到硬盘，厂商说最快明天才能修好。门诊大厅挤满了人。
 trouble: storage-lost on pair
 par: 10

@@ -2,7 +2,7 @@ procedure: 3.1-one-node
 difficulty: 3
 title: {en: "Last month's maintenance", zh: "上个月的检修"}
 ticket:
-  en: "Every desk in the hospital is down. One database server is dead; the other one is sound, and does nothing."
+  en: "The whole hospital is down. One database server is dead; the other one is healthy, but does not take over."
   zh: 全院窗口都停了。一台数据库服务器宕机，另一台一切正常，却没有接管。
 trouble: switchover then power-loss on active
 par: 8

@@ -2,7 +2,7 @@ procedure: 3.1-one-node
 difficulty: 2
 title: {en: "The cleaner was in the server room", zh: "保洁员刚去过机房"}
 ticket:
-  en: "All desks at once: everything stood still for some seconds, now it goes on. Every lamp in the server room is green."
+  en: "All departments call: the system hung for some seconds, and now works again. Every lamp in the server room is green."
   zh: 各窗口同时来电：刚才全停了几秒，现在又好了。机房里所有指示灯都是绿的。
 trouble: cut-lan
 par: 5

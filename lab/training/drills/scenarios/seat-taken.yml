@@ -2,7 +2,7 @@ procedure: 3.1-one-node
 difficulty: 3
 title: {en: "The seat is taken", zh: "位子被占了"}
 ticket:
-  en: "Every desk in the hospital is down. One database server is dead; the other one has tried to take over, in vain."
+  en: "The whole hospital is down. One database server is dead; the other one has tried to take over, and failed."
   zh: 全院窗口都停了。一台数据库服务器宕机，另一台接管失败。
 trouble: port-taken on passive then power-loss on active
 par: 8

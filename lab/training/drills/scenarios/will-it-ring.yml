@@ -2,7 +2,7 @@ procedure: 3.2.1-nightly-copy
 difficulty: 2
 title: {en: "Will it wake up tonight?", zh: "今晚它会醒吗"}
 ticket:
-  en: "No complaints. A colleague has worked on the emergency server, and is not sure whether it is refilled tonight."
+  en: "No complaints. A colleague has worked on the emergency server, and is not sure whether it will get tonight's copy."
   zh: 没有人投诉。有位同事在应急服务器上做过维护，不确定今晚还会不会更新数据。
 trouble: timer-off on emergency-server
 par: 4

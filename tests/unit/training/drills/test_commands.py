@@ -92,7 +92,7 @@ def test_the_check_begins_with_what_is_red(typed: Typed, begin: Begin, fake: Fak
     begin("nobody-noticed")
     fake.inject("port-taken", "active", ["dbserver-a"])
     heading, first, *others, last = typed("drill check", 1).splitlines()
-    assert (heading, last) == ("Still wrong:", "Every desk is working now.")
+    assert (heading, last) == ("Still wrong:", "All departments can work now.")
     assert "no light at all" in first and "amber" in "".join(others)
 
 
@@ -138,7 +138,7 @@ def test_help_disabled_in_a_drill_is_refused_with_the_reason(typed: Typed, begin
 def test_a_department_calls_when_its_windows_stop_and_when_they_work_again(typed: Typed, begin: Begin) -> None:
     session = begin("wrong-address", announced=False)
     session.track_client_outages(LiveClientRequestStats(ledger_of(down=["appserver-2"])))
-    assert "Wards call: the desks are down" in typed("drill check", 1) and session.work.standstill == 40
+    assert "Wards call: the system is down" in typed("drill check", 1) and session.work.standstill == 40
     session.track_client_outages(LiveClientRequestStats(ledger_of(down=[])))
     assert [call.kind for call in session.drill_state.pop_unread_notifications()] == ["served"]
 

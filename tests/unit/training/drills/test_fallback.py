@@ -63,7 +63,7 @@ def on_emergency_server(served: int = 0, *, answers: bool = True) -> tuple[Emerg
 
 
 def test_an_unused_emergency_server_does_not_solve_the_drill() -> None:
-    assert told(on_emergency_server()[0].find_unmet_requirements()) == ["Outpatients: the desks are down"]
+    assert told(on_emergency_server()[0].find_unmet_requirements()) == ["Outpatients: no service"]
     assert told(on_emergency_server(served=3)[0].find_unmet_requirements()) == []
 
 
