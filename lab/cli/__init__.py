@@ -56,7 +56,7 @@ GROUPS = {
         "report": _("Show, compare or check stored runs."),
         "plan": _("Show the plan; print its runbooks and paper forms."),
     },
-    _("Repair"): {
+    _("Maintain"): {
         "doctor": _("Check that the lab can run on this machine."),
         "bundle": _("Pack the lab for a machine without a network."),
         "reset": _("Restore the initial data and a healthy replica."),

@@ -69,7 +69,7 @@ from lab.results.details import FaultDetail, HealthDetail, RedirectDetail
 from lab.results.history import LOCUST, LedgerFileWriter
 from lab.results.metadata import WorkloadParameters
 from lab.results.records import require
-from lab.results.summary import describe_rate
+from lab.results.summary import describe_rate, name_servers
 from lab.results.timeline import EntryKind, Kind
 
 MIN_OUTAGE_S = 5.0  # without any answer, before staff make a decision
@@ -389,7 +389,7 @@ class RunContext:
         part = BrokenPart(self.lab, self.clients, self.sampler, definition, targets)
         if kind == Kind.FAULT and not idle and self.scenario.purpose not in WITH_PEOPLE:
             detail = replace(detail, used_by=part.put_to_work())
-        self.record.say(_("{} on {}").format(Text(fault, definition.description), detail.host))
+        self.record.say(_("{} on {}").format(Text(fault, definition.description), name_servers(detail)))
         proof = {}
         is_loss = kind == Kind.LOSS
         with self.bursts.around_fault(fault, targets, self.clients, rush=bool(detail.used_by), is_loss=is_loss):

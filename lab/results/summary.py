@@ -33,6 +33,27 @@ OTHER_DATA = {
 PLACES = {"main-room": _("the whole main computer room")}  # targets with too many servers to list
 MAX_LISTED = 4  # faults in a sentence, and servers of a fault
 SPACE = Text(" ", "")  # between sentences
+STAGED = _("The test staged this loss: it had stopped the redo transport to the standby.")
+# What happened to the servers `{}`. Any other fault is given by its description.
+FAULT_SENTENCES = {
+    "power-loss": _("{} lost power."),
+    "power-supply": _("The power supply of {} failed, and its BMC with it."),
+    "freeze": _("{} froze."),
+    "kill-database": _("The database on {} crashed."),
+    "hang-database": _("The database on {} hung."),
+    "cut-lan": _("The network cable of {} was pulled."),
+    "cut-all-networks": _("All network cables of {} were pulled."),
+    "cut-interconnect": _("The interconnect cable of {} was pulled."),
+    "cut-fabric1": _("{} lost the connection to storage switch 1."),
+    "kill-ce00": _("The application program CE00 on {} crashed."),
+    "hang-ce00": _("The application program CE00 on {} hung."),
+    "disks-lost": _("All data on {} were erased."),
+    "storage-lost": _("The disk array stopped presenting its LUN to {}."),
+    "standby-transport-stopped": _("A firewall stopped the redo transport to {}."),
+    "switchover": _("The database was moved away from {}, as planned."),
+}
+AND = _(" and ", context="enumeration")
+USERS = {"outpatient": _("outpatients"), "inpatient": _("inpatients")}
 
 
 class GroupOutage(NamedTuple):
@@ -85,33 +106,42 @@ def summarise_run(run_data: RunData, findings: Sequence[Finding]) -> dict[str, s
 
 def describe_fault(entry: TimelineEntry[FaultDetail]) -> Text:
     """Describe an injected fault with its servers, or name what a test did in `Hospital.disturbance`."""
-    if not (hosts := [host for host in (entry.detail.host or "").split(", ") if host]):
+    if not entry.detail.host:
         return translate_status_word(entry.name)
+    return _("{} ({})").format(entry.detail.title or entry.name, name_servers(entry.detail))
+
+
+def name_servers(fault: FaultDetail) -> Text:
+    """Name the servers of a fault, or their place, in a few words."""
+    hosts = (fault.host or "").split(", ")
     listed = COMMA.join(hosts[:MAX_LISTED])
     listed = _("{} and {} more").format(listed, len(hosts) - MAX_LISTED) if hosts[MAX_LISTED:] else listed
-    return _("{} ({})").format(entry.detail.title or entry.name, PLACES.get(entry.detail.role or "", listed))
+    return PLACES.get(fault.role or "", listed)
 
 
 def describe_wait_for_repair(groups: Sequence[GroupOutage]) -> Iterator[Text]:
     """Yield a sentence that names the groups whose outage lasted until the test's repair, if there are any."""
-    if names := [group.name for group in groups if group.waited_for_repair]:
-        yield _(
-            "The outage of the {} clients ended only after the test removed the fault; a real repair can take hours."
-        ).format(_(" and ").join(names))
+    if names := [_name_users(group) for group in groups if group.waited_for_repair]:
+        sentence = _("Service for {} returned only when the test removed the fault; a real repair can take hours.")
+        yield sentence.format(AND.join(names))
 
 
 def _describe_what_broke(run_data: RunData) -> Iterator[Text]:
     entries = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE)
-    injected = [entry for entry in entries if entry.detail.host]
-    if not injected:
-        yield _("No fault was injected.")
     for number, entry in enumerate(entries[:MAX_LISTED]):
-        text = _("The test caused a fault: {}.") if entry in injected else _("The test performed this action: {}.")
-        if number:
-            text = _("{1:.0f} s after that: {0}.")
-        yield text.format(describe_fault(entry), entry.time - entries[number - 1].time)
+        if not entry.detail.host:
+            sentence = _("Planned action: {}.").format(translate_status_word(entry.name))
+        elif entry.name in FAULT_SENTENCES:
+            sentence = FAULT_SENTENCES[entry.name].format(name_servers(entry.detail))
+        else:
+            sentence = _("On {}, {}.").format(name_servers(entry.detail), entry.detail.title or entry.name)
+        if sentence.startswith("the "):  # one of PLACES
+            sentence = Text("T" + sentence.en[1:], sentence.zh)
+        yield _("{:.0f} s later: {}").format(entry.time - entries[number - 1].time, sentence) if number else sentence
     if entries[MAX_LISTED:]:
         yield _("The timeline has {} more.").format(len(entries) - MAX_LISTED)
+    if not any(entry.detail.host for entry in entries):
+        yield _("No fault was injected.")
 
 
 def _describe_what_users_noticed(run_data: RunData, findings: Mapping[str, Finding]) -> Iterator[str]:
@@ -124,29 +154,44 @@ def _describe_what_users_noticed(run_data: RunData, findings: Mapping[str, Findi
         if all(group.outage_s == 0 and group.fallback_s is None for group in groups):
             yield _("There was no unplanned outage.")
         else:
-            yield from map(_describe_group_outage, groups)
+            yield from _describe_outages(groups)
             yield from describe_wait_for_repair(groups)
         if len(run_data.timeline_entries(Kind.PLANNED_STOP)) > len(successful_planned_stops(run_data)):
             yield _("Something failed during a planned stop, so all of that stop counts as an outage.")
-        if stops := [_("{0:.2f} s for the {1} clients").format(g.planned_s, g.name) for g in groups if g.planned_s]:
-            sentence = _("The longest planned stop was {} (limit {:g} s).")
-            yield sentence.format(COMMA.join(stops), run_data.limits.planned_stop_s)
-        if findings["outage"].prevents_pass:
-            yield _("This is not allowed: {}.").format(findings["outage"].details[0])
+        if planned_s := max((group.planned_s for group in groups), default=0):
+            limit_s = run_data.limits.planned_stop_s
+            sentence = _("The longest planned stop lasted {} s; the limit is {:g} s.")
+            yield sentence.format(_format_seconds(planned_s, limit_s), limit_s)
+        if planned_s or findings["outage"].figures.get("simulated"):
+            yield _("People's steps were simulated; real staff need longer.")
 
 
-def _describe_group_outage(group: GroupOutage) -> Text:
-    if group.outage_s is None:
-        return _("The service for the {} clients did not come back by itself.").format(group.name)
-    if group.fallback_s is not None:
-        return _(
-            "The {} clients could work again after {:.2f} s, on a fallback; their longest outage was {:.2f} s "
-            "(limit {:g} s)."
-        ).format(group.name, group.fallback_s, group.outage_s, group.limit_s)
-    if not group.outage_s:
-        return _("The {} clients had no unplanned outage.").format(group.name)
-    sentence = _("The longest outage of the {} clients was {:.2f} s (limit {:g} s).")
-    return sentence.format(group.name, group.outage_s, group.limit_s)
+def _describe_outages(groups: Sequence[GroupOutage]) -> Iterator[Text]:
+    """Yield one sentence for all groups whose outages have the same limit, and one for each other case."""
+    by_limit: dict[float, list[Text]] = {}
+    for group in groups:
+        users = _name_users(group)
+        if group.outage_s is None:
+            yield _("Service for {} did not come back by itself.").format(users)
+            continue
+        if group.fallback_s is not None:
+            yield _("After {:.1f} s, a fallback system served {}.").format(group.fallback_s, users)
+        if group.outage_s:
+            seconds = _format_seconds(group.outage_s, group.limit_s)
+            by_limit.setdefault(group.limit_s, []).append(_("{} s for {}").format(seconds, users))
+        elif group.fallback_s is None:
+            yield _("There was no outage for {}.").format(users)
+    for limit_s, outages in by_limit.items():
+        yield _("The longest outage lasted {}; the limit is {:g} s.").format(AND.join(outages), limit_s)
+
+
+def _name_users(group: GroupOutage) -> Text:
+    return USERS.get(group.name, _("the {} clients").format(group.name))
+
+
+def _format_seconds(seconds: float, limit_s: float) -> str:
+    """Round to tenths, unless that would hide on which side of its limit a time is."""
+    return f"{seconds:.2f}" if round(seconds, 1) in (0, limit_s) else f"{seconds:.1f}"
 
 
 def _describe_what_was_lost(run_data: RunData, findings: Mapping[str, Finding]) -> Iterator[str]:
@@ -161,11 +206,8 @@ def _describe_what_was_lost(run_data: RunData, findings: Mapping[str, Finding]) 
     elif not finding.figures["lost"]:
         yield _("None of the {acknowledged:,} acknowledged operations was lost.").format(**finding.figures)
     else:
-        yield _("Of {acknowledged:,} acknowledged operations, the database lost {lost:,}.").format(**finding.figures)
+        yield _("The database lost {lost:,} of {acknowledged:,} acknowledged operations.").format(**finding.figures)
         yield from _describe_loss_in_failover(run_data, finding)
-    if commits and commits.figures:
-        sentence = _("The fault met {acknowledged:,} test commits, and {under_way} operations that were under way.")
-        yield sentence.format(**commits.figures)
     yield from _describe_restore(run_data)
     for name, subject in OTHER_DATA.items():
         if name in findings and findings[name].verdict is Outcome.FAIL:
@@ -189,16 +231,16 @@ def _describe_restore(run_data: RunData) -> Iterator[Text]:
 def _describe_loss_in_failover(run_data: RunData, finding: Finding) -> Iterator[Text]:
     lost = list_operations_lost_in_failovers(run_data)
     if lost and _was_transport_stopped(run_data, lost[-1].time):
-        yield _("The test staged a loss: it had stopped the redo transport to the standby.")
+        yield STAGED
     if finding.verdict is Outcome.PASS:
-        sentence = _("The loss is {:.1f} s of work, within the limit of {:g} s for a failover to the standby.")
+        sentence = _("That is the last {:.1f} s of work; a failover to the standby may lose {:g} s.")
         yield sentence.format(finding.figures["lost_s"], run_data.limits.rpo_s)
-    elif finding.details:
-        yield _("This is not allowed: {}.").format(finding.details[0])
+    else:
+        yield _("That is not allowed.")
     if lost:
         acknowledged = {answer.key for answer in first_success_per_operation(run_data.history)}
         again = sum(idempotency_key_for_reentry(answer.key) in acknowledged for answer in lost)
-        yield _("Entered again: {:,} of {:,}.").format(again, finding.figures["lost"])
+        yield _("Staff entered {:,} of them again.").format(again)
 
 
 def _was_transport_stopped(run_data: RunData, time: float) -> bool:
@@ -215,4 +257,5 @@ def describe_rate(run: RunMetadata) -> str:
     probes = 1 / pace["probe_interval"]
     if run.site:
         return _("{:.3g} probes a second at each server").format(probes)
-    return _("{:g} patients and {:.3g} probes a second at each server").format(pace["visits_per_second"], probes)
+    message = _("each server gets a patient every {:.2g} s, and {:.3g} probes a second")
+    return message.format(1 / pace["visits_per_second"], probes)

@@ -92,7 +92,7 @@ def test_a_dropped_index_fails_despite_noise_and_surprises(runs: Path) -> None:
             own, {"INDEX HIS.CHARGES_INVOICE_IX": ("sql", "DROP INDEX his.charges_invoice_ix")}
         )
     assert verdict.verdict is finding.verdict is Outcome.FAIL
-    assert "database: INDEX HIS.CHARGES_INVOICE_IX is gone" in finding.details and ": 1 differences" in finding.summary
+    assert "database: INDEX HIS.CHARGES_INVOICE_IX is gone" in finding.details and ": 1 difference," in finding.summary
 
 
 @pytest.fixture(scope="module", params=EDITIONS)

@@ -20,7 +20,7 @@ from lab.replica.provision import Lab, convert_docker_errors
 
 @click.command(
     help=_("Remove every container, network and volume of the lab, whatever state it is in."),
-    epilog="\b\nExample:\n  lab down --purge",
+    epilog="\b\nExample:\n  lab down\n  lab down --purge",
 )
 @option("--purge", is_flag=True, help=_("Also remove cached images, secrets and stored settings."))
 @add_common_options("json")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import shutil
 from collections import Counter
 from collections.abc import Iterable, Iterator
@@ -12,6 +13,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 import click
+from click.core import ParameterSource
 
 from lab.cli.bilingual import echo, option
 from lab.cli.commands.stop import SWITCHED_OFF
@@ -19,7 +21,7 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.output import wrap_prose
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, suggest_names
-from lab.core.settings import IS_INSTALLED
+from lab.core.settings import IS_INSTALLED, selected_site_folder
 from lab.core.text import NEWLINE, SEMICOLON, Text, _, local
 from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
@@ -190,8 +192,8 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
         finally:
             progress_line.close()  # on a terminal, the summary would continue that line
             if suite.runs or suite.failed_steps or not suite.error:
-                reporter.print_whole_table()
-                summary = NEWLINE.join(reporter.summary())
+                reporter.print_table_unless_shown()
+                summary = NEWLINE.join(reporter.summary(_format_repeat_command()))
                 echo(wrap_prose(summary), err=as_json)
                 with progress(_("writing the overview"), quiet=as_json):
                     overview = reporter.write_overview_and_name_it()
@@ -204,6 +206,20 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
         rows = [{"run": str(run.path), "report": str(run.report), **run.verdict.as_dict()} for run in reporter.results]
         echo(json.dumps(rows, ensure_ascii=False, indent=1, default=str))
     return EXIT_STATUS[reporter.outcome]
+
+
+def _format_repeat_command() -> str:
+    """Return the command that is running, with `--lf`."""
+    context = click.get_current_context()
+    site = selected_site_folder()
+    words = ["lab", *(("--site", str(site)) if site else ()), "rehearse", *context.params["procedures"]]
+    for parameter in context.command.params:
+        value = context.params.get(parameter.name or "")
+        is_given = context.get_parameter_source(parameter.name or "") is ParameterSource.COMMANDLINE
+        if isinstance(parameter, click.Option) and is_given and value is not None and parameter.name != "last_failed":
+            text = "/".join(map(str, value)) if parameter.name == "shard" else str(value)
+            words += parameter.opts[:1] if parameter.is_flag else [parameter.opts[0], text]
+    return shlex.join([*words, "--lf"])
 
 
 def _print_rehearsals_not_offered(rehearsals: Iterable[Rehearsal], offered_procedures: set[str]) -> None:

@@ -92,6 +92,8 @@ def _list_problems(result: RunResult) -> Iterator[tuple[Cause, str]]:
                 details = SEMICOLON.join(finding.details[:DETAILS_SHOWN])
                 text = _("{} ({})").format(finding.summary, details) if details else finding.summary
                 yield _find_cause(category, finding, result), labelled(finding.checker, text)
+    if result.verdict.verdict is not Outcome.PASS:
+        yield from ((Cause.TIME, sentence) for sentence in result.verdict.diagnosis)
 
 
 def _find_cause(category: CheckerCategory, finding: Finding, result: RunResult) -> Cause:

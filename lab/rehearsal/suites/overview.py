@@ -99,6 +99,11 @@ class OverviewRow:
         return [time.sentence for time in times if time.is_over_limit]
 
     @property
+    def drawn_states(self) -> set[str]:
+        """The states of service that the timeline shows."""
+        return {state for group in self.groups for state, periods in group.periods.items() if periods}
+
+    @property
     def time_axis(self) -> ChartTimeAxis:
         """The time range of the timeline: all faults, and the time in which the service was measured."""
         periods = [period for group in self.groups for periods in group.periods.values() for period in periods]
@@ -148,6 +153,7 @@ def write_overview(
         errors=errors,
         rows=rows,
         others=sorted(others, key=lambda row: row.name),
+        drawn=set().union(*(row.drawn_states for row in rows)),
         plan=plan,
         comparisons=comparisons,
         plan_findings=merge_findings(comparisons),

@@ -11,28 +11,29 @@ import pytest
 
 from lab.core.errors import LabError
 from lab.core.terms import translate_status_word
-from lab.core.text import NEWLINE, _
+from lab.core.text import NEWLINE, _, labelled
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.causes import STANDBY_REMOVE, summarise_by_cause
 from lab.rehearsal.suites.day import RehearsalSuitePlugin
 from lab.rehearsal.suites.overview import write_overview
 from lab.results.checkers.judge import list_failed_queries
-from lab.results.report.table import LEGEND, LiveVerdictTable, footnotes_for_simulated_times
+from lab.results.report.table import VerdictTable, list_table_footnotes, wide_console
 from lab.results.seal.runs import verify_run_signature
-from lab.results.verdict import Outcome, worst_outcome
+from lab.results.verdict import Outcome, Verdict, worst_outcome
 
 
 class ResultTableReporter:
     """A pytest plugin that prints a table with one result row for each finished rehearsal.
 
     It also adds their number to progress messages. With `quiet`, no table is printed.
+    In a log, where progress lines would stand between the rows, the table comes at the end.
     """
 
     def __init__(self, suite: RehearsalSuitePlugin, *, quiet: bool) -> None:
         self._day, self._quiet, self._streams = suite, quiet, (sys.stdout, sys.stderr)
         self._say = suite.say
         suite.say = self._show_progress
-        self._table: LiveVerdictTable | None = None
+        self._has_table = False
         self._begin, self._errors = time.monotonic(), list[str]()
 
     @property
@@ -81,25 +82,32 @@ class ResultTableReporter:
                         report.nodeid, translate_status_word(report.outcome), report.when, reason
                     )
                 )
-        elif not self._quiet:
+        elif not self._quiet and all(stream.isatty() for stream in self._streams):
             with self._bypass_output_capture():
-                self._table = self._table or self._start_table()
-                self._table.add(result.verdict)
+                self._print_row(result.verdict)
+        else:
+            self._show_progress(labelled(_("verdict"), translate_status_word(result.verdict.verdict)))
 
-    def _start_table(self) -> LiveVerdictTable:
-        return LiveVerdictTable([(rehearsal.procedure, rehearsal.label) for rehearsal in self._day.planned])
+    def _print_row(self, verdict: Verdict) -> None:
+        """Print through `sys.stdout`. The console itself would bypass a progress line, and write into it."""
+        console = wide_console()
+        table = VerdictTable([rehearsal.name for rehearsal in self._day.planned], console.width)
+        with console.capture() as captured:
+            for line in (*(() if self._has_table else table.format_head()), *table.format_row(verdict)):
+                console.print(line, soft_wrap=True)
+        print(captured.get(), end="", flush=True)
+        self._has_table = True
 
-    def print_whole_table(self) -> None:
-        """Print the rows again in one piece, if the output is a log: there, progress lines stand between them."""
-        if self._table and len(self._day.runs) > 1 and not all(stream.isatty() for stream in self._streams):
-            self._table.console.print()
-            table = self._start_table()
+    def print_table_unless_shown(self) -> None:
+        """Print the whole table, if its rows were not printed one by one."""
+        if not (self._has_table or self._quiet):
             for result in self.results:
-                table.add(result.verdict)
+                self._print_row(result.verdict)
 
-    def summary(self) -> Iterator[str]:
+    def summary(self, repeat_command: str) -> Iterator[str]:
         """Yield the text lines of the final summary: causes, number of passed tests, duration and report paths.
 
+        `repeat_command` runs only what did not pass.
         If the test session was interrupted, the summary also says how many tests did not run.
         Seals are mentioned only if one is missing, broken or untrusted.
         """
@@ -109,17 +117,16 @@ class ResultTableReporter:
         missing = (
             _(", {} not rehearsed").format(remaining) if (remaining := len(self._day.planned) - len(results)) else ""
         )
-        yield from [LEGEND] if self._table else []
-        yield from footnotes_for_simulated_times(run.verdict.figures for run in results)
+        yield from list_table_footnotes([run.verdict for run in results]) if self._has_table else ()
         yield from self._describe_causes()
         yield from self._errors
         yield _("{} of {} passed{}, in {:.0f} min {:.0f} s").format(
             len(results) - len(failed), len(results), missing, seconds // 60, seconds % 60
         )
         yield from (_("report: {}").format(run.report) for run in (results if len(results) == 1 else failed))
-        yield from self._day.describe_discarded_changes()
         if failed:
-            yield _("To repeat only what did not pass, run `lab rehearse` with the same options and `--lf`.")
+            yield _("To repeat what did not pass: `{}`").format(repeat_command)
+        yield from self._day.describe_discarded_changes()
         seals = (verify_run_signature(run.path, quick=run is not results[-1]) for run in results)
         yield from dict.fromkeys(seal.status_line() for seal in seals if not seal.is_trusted())
 

@@ -194,6 +194,7 @@ def build_minimal_debian_image(
     `script_before` and `script_after` are shell scripts around the installation, which find the image's files in $ROOT.
     """
     programs.install_missing_programs("mmdebstrap", "unshare", programs.DEBIAN_KEYRING, say=say)
+    say(_("installing Debian's packages into the base image"))
     with temporary_apt_config() as apt, tempfile.TemporaryFile("w+") as log:
         command = [
             *IN_MEMORY,

@@ -23,6 +23,7 @@ from lab.results.checkers.locked_out import find_locked_out
 from lab.results.checkers.measurement import judge_measurement
 from lab.results.checkers.overload import explain_by_overload, median_slowness
 from lab.results.checkers.plugin import CheckersPlugin, collect_checkers
+from lab.results.checkers.plurals import with_singulars
 from lab.results.diagnosis.recovery import diagnose_recovery
 from lab.results.history import LOCUST_USER, first_success_per_operation
 from lab.results.measurement import is_measurement
@@ -224,7 +225,9 @@ def run_checker(name: str, check: Check, run_data: RunData) -> Finding:
     The result is "unknown" if the check raises an exception, for example because data is missing.
     """
     try:
-        return replace(check(run_data), checker=name)
+        finding = check(run_data)
+        details = tuple(map(with_singulars, finding.details))
+        return replace(finding, checker=name, summary=with_singulars(finding.summary), details=details)
     except RunDataIncomplete as error:
         return Finding(name, Outcome.UNKNOWN, error.format_one_line())
     except Exception as error:

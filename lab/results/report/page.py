@@ -22,7 +22,7 @@ from lab.results.checkers.judge import CHECKERS, group_findings_by_category
 from lab.results.checkers.outage import SECONDS_TEXT
 from lab.results.database_clients import describe_database_clients
 from lab.results.departures import FINDINGS_NOTE, compare_run_with_plan, summarise_comparisons
-from lab.results.measurement import TITLE, describe_scope, is_measurement
+from lab.results.measurement import PAUSE, TITLE, describe_scope, is_measurement
 from lab.results.report.chart import Chart, build_chart
 from lab.results.report.losses import build_lost_operation_rows
 from lab.results.report.phases import RecoveryMilestone, list_recovery_milestones
@@ -113,6 +113,9 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
     milestones = list_recovery_milestones(run_data) if run_data.timeline_entries(Kind.FAULT) else []
     groups = compute_availability(run_data) if verdict.finding_of_checker("outage") else []
     summary = verdict.summary or summarise_run(run_data, verdict.findings)
+    charts = _build_charts(run_data, milestones, groups)
+    machine = list(_build_machine_metrics(run_data, verdict))
+    is_unknown = verdict.verdict is Outcome.UNKNOWN  # the machine is then the first suspect
     return (
         make_jinja_environment()
         .get_template("page.html.j2")
@@ -123,10 +126,12 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
             checkers=CHECKERS,
             headings=group_findings_by_category(verdict),
             title=procedure.title if procedure else None,
-            figures=_build_headline_metrics(run_data, verdict),
+            leading_figures=machine if is_unknown else [],
+            figures=[*_build_headline_metrics(run_data, verdict), *([] if is_unknown else machine)],
             groups=groups,
             footnotes=footnotes_for_simulated_times([verdict.figures]),
-            charts=_build_charts(run_data, milestones, groups),
+            charts=charts,
+            legend=_build_legend(charts, has_standby=has_second_site(run_data)),
             phases=milestones,
             comparison=compare_run_with_plan(run_data, verdict),
             summary={HEADINGS[key]: text for key, text in summary.items()},
@@ -143,6 +148,7 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
 
 def _render_measurement(run_data: RunData, verdict: Verdict, trend: OutageTrendAcrossRuns) -> str:
     outage_s, lost, rto_s = verdict.figures["outage_s"], verdict.figures["lost"], verdict.limits.get("rto_s")
+    charts = build_measurement_charts(run_data)
     outage = "-" if outage_s is None else f"{outage_s:.1f}" + _(" s")
     figures = [
         HeadlineMetric(outage, _("longest outage (RTO)"), _("limit {} s").format(rto_s) if rto_s else ""),
@@ -153,14 +159,17 @@ def _render_measurement(run_data: RunData, verdict: Verdict, trend: OutageTrendA
         make_jinja_environment()
         .get_template("real_system.html.j2")
         .render(
-            dict.fromkeys(("summary", "groups", "losses", "phases", "steps", "pair_notes", "standby_note"), ()),
+            dict.fromkeys(("groups", "losses", "phases", "steps", "pair_notes", "standby_note"), ()),
             css=(TEMPLATES / "page.css").read_text(encoding="utf-8"),
             run_data=run_data,
             verdict=verdict,
             title=TITLE,
-            figures=figures,
+            summary={},
+            leading_figures=figures,
+            figures=(),
             footnotes=run_data.run.as_measurement().describe_targets(),
-            charts=build_measurement_charts(run_data),
+            charts=charts,
+            legend=_build_legend(charts),
             note=describe_scope(run_data.run),
             client_notes=(),
             comparison=None,
@@ -193,7 +202,6 @@ def _build_headline_metrics(run_data: RunData, verdict: Verdict) -> list[Headlin
         *_build_outage_metrics(run_data, verdict),
         HeadlineMetric("-" if lost is None else str(lost), _("acknowledged operations lost (RPO)"), lost_limit),
         *_build_standby_metrics(run_data, verdict),
-        *_build_machine_metrics(run_data, verdict),
     ]
 
 
@@ -248,6 +256,33 @@ def _format_checker_metric(verdict: Verdict, checker: str, metric_name: str) -> 
     finding = verdict.finding_of_checker(checker)
     value: Any = finding.figures.get(metric_name) if finding else None
     return "-" if value is None else str(value)
+
+
+def _build_legend(charts: Sequence[Chart], *, has_standby: bool = False) -> list[tuple[str, str]]:
+    """Return the CSS class and the meaning of each colour that the charts have."""
+    drawn = set()
+    for chart in charts:
+        drawn.update(f"band {segment.kind}" for band in chart.bands for segment in band.segments)
+        drawn.update(kind for panel in chart.panels for kind in ("ok", "bad", "lost") if getattr(panel, kind))
+        drawn.update(block.kind for block in chart.blocks)
+        drawn.update(mark.kind for mark in chart.marks)
+    is_open = _("an instance runs on the node; the site accepts writes") if has_standby else _("database open")
+    entries = {
+        "band served": ("served", translate_status_word("served")),
+        "band outage": ("bad", translate_status_word("outage")),
+        "band fallback": ("fallback", translate_status_word("fallback")),
+        "band planned": ("stopped", _("no service in a planned stop")),
+        "ok": ("ok", _("successful requests (upwards)")),
+        "bad": ("bad", _("failed requests (downwards)")),
+        "lost": ("lost", _("acknowledged, then lost in the failover")),
+        "open": ("open", is_open),
+        "double": ("double", _("open on two nodes")),
+        "step": ("step", _("step of the procedure")),
+        "step bad": ("bad", _("failed step")),
+        "planned_stop": ("planned", _("planned stop")),
+        PAUSE: ("planned", _("not measured")),
+    }
+    return [entry for kind, entry in entries.items() if kind in drawn]
 
 
 def _build_charts(

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from itertools import chain
 from typing import Any
 
 from rich import box
-from rich.cells import cell_len
+from rich.cells import cell_len, set_cell_size
 from rich.columns import Columns
 from rich.console import Console
 from rich.table import Table
@@ -15,27 +16,21 @@ from rich.text import Text as Styled
 
 from lab.core.privacy import mask_data_in_error
 from lab.core.terms import translate_status_word
-from lab.core.text import COLON, Language, Text, _, escaped, labelled, local, reader_language
+from lab.core.text import COLON, COMMA, SEMICOLON, Text, _, escaped, labelled, local
 from lab.plan.engine_note import SIMULATED
 from lab.results.report.trend import RehearsalKey, RunResultForTrend
 from lab.results.store import StoredRun
+from lab.results.summary import STAGED
 from lab.results.verdict import Outcome, Verdict
 
 STYLES: dict[str, str] = {Outcome.PASS: "green", Outcome.FAIL: "bold red", Outcome.UNKNOWN: "bold yellow"}
-COLUMNS = (
-    _("procedure", context="report"),
-    _("trigger", context="report"),
-    _("verdict"),
-    _("clients"),
-    _("outage (RTO)"),
-    _("planned stop"),
-    _("lost (RPO)"),
-    _("engine"),
-)
-LEGEND = _("Times: the longest of any group, in seconds / the limit. Clients: who had that outage, or else that stop.")
+COLUMNS = (_("rehearsal"), _("verdict"), _("outage (RTO)"), _("planned stop"), _("lost (RPO)"))
+LEGEND = _("Times are in seconds: the longest that any client had / the limit.")
 FOOTNOTE = "* " + SIMULATED
-NUMERIC_COLUMNS = {"outage (RTO)", "planned stop", "lost (RPO)"}
-WIDTHS = {"verdict": 8, "clients": 11, "outage (RTO)": 14, "planned stop": 12, "lost (RPO)": 14, "engine": 11}
+NUMERIC_COLUMNS = COLUMNS[2:]
+# Where the last three columns end, counted from the verdict. The default suite then fits into 100 columns.
+RIGHT_EDGES = (21, 35, 47)
+REAL_REPAIR = _("the outage ended only when the test removed the fault; a real repair can take hours")
 
 
 def format_outage_times(metrics: Mapping[str, Any]) -> tuple[str, str]:
@@ -57,23 +52,43 @@ def format_outage_times(metrics: Mapping[str, Any]) -> tuple[str, str]:
 
 
 def list_notes(verdict: Verdict) -> list[str]:
-    """List what a table's row needs beside its figures: the reasons for a failure, explanations and warnings."""
-    return [*failure_reasons(verdict), *_explain_figures(verdict), *verdict.diagnosis, *verdict.caveats]
+    """List all that belongs beside a run's figures: the reasons for a failure, explanations and warnings."""
+    return [*failure_reasons(verdict), *_explain_loss(verdict), *verdict.diagnosis, *_list_limitations(verdict)]
 
 
-def _explain_figures(verdict: Verdict) -> list[str]:
-    figures = verdict.figures
-    needs_words = {
-        "noticed": figures.get("fallback_used") or figures.get("waited_for_repair"),
-        "lost": figures.get("lost"),
-        "primary": True,
-    }
-    return [text for key, text in verdict.summary.items() if needs_words.get(key)]
+def _explain_loss(verdict: Verdict) -> list[str]:
+    """Return a short line if operations were lost, and the run has passed all the same."""
+    finding = verdict.finding_of_checker("lost-operations")
+    if not (finding and finding.verdict is Outcome.PASS and finding.figures.get("lost")):
+        return []
+    kind = _("staged loss") if STAGED in verdict.summary.get("lost", "") else _("allowed loss")
+    message = _("{}: the last {:.1f} s of work; the limit is {:g} s")
+    return [message.format(kind, finding.figures["lost_s"], verdict.limits["rpo_s"])]
 
 
-def _explain_trigger(verdict: Verdict) -> list[str]:
-    """Return the faults in words for a Chinese reader. The trigger stays English, because options select by it."""
-    return [text for key, text in verdict.summary.items() if key == "broke" and reader_language() is Language.ZH]
+def _list_limitations(verdict: Verdict) -> list[str]:
+    repair = [REAL_REPAIR] if verdict.figures.get("waited_for_repair") else []
+    primary = [verdict.summary["primary"]] if "primary" in verdict.summary else []
+    return [*primary, *repair, *verdict.caveats]
+
+
+def list_table_footnotes(verdicts: Sequence[Verdict]) -> Iterator[str]:
+    """Yield the lines below a table of these runs: its legend, the engine, and each limitation once."""
+    yield LEGEND
+    yield from footnotes_for_simulated_times(verdict.figures for verdict in verdicts)
+    yield labelled(_("engine"), COMMA.join(dict.fromkeys(verdict.engine for verdict in verdicts)))
+    names: dict[str, list[str]] = {}
+    for verdict in verdicts:
+        for text in _list_limitations(verdict):
+            names.setdefault(text, []).append(name_rehearsal(verdict))
+    for text, affected in names.items():
+        is_general = len(affected) == len(verdicts)
+        yield labelled(_("note"), text if is_general else _("{} ({})").format(text, SEMICOLON.join(affected)))
+
+
+def name_rehearsal(verdict: Verdict) -> str:
+    """Return the name of a run's rehearsal, as `lab rehearse --list` shows it."""
+    return f"{verdict.procedure}: {verdict.trigger}" + (f", {verdict.target}" if verdict.target else "")
 
 
 def name_worst_affected_group(metrics: Mapping[str, Any]) -> str:
@@ -95,13 +110,10 @@ def format_verdict_as_table_row(verdict: Verdict) -> tuple[str, ...]:
     figures = verdict.figures
     lost = figures.get("lost")
     return (
-        verdict.procedure,
-        f"{verdict.trigger}, {verdict.target}" if verdict.target else verdict.trigger,
+        name_rehearsal(verdict),
         translate_status_word(verdict.verdict),
-        name_worst_affected_group(figures) or "-",
         *format_outage_times(figures),
         "-" if lost is None else _("{} of {}", context="lost").format(lost, verdict.checked_operations),
-        verdict.engine,
     )
 
 
@@ -123,52 +135,43 @@ def print_table(console: Console, names: Sequence[str], rows: Iterable[Sequence[
         console.print(Columns(pairs, padding=(0, 2)), "")
 
 
-@dataclass
-class LiveVerdictTable:
-    """A console table of rehearsal results that prints each row as soon as the result is known.
+@dataclass(frozen=True)
+class VerdictTable:
+    """A table with one line for each rehearsal, which can be printed row by row.
 
-    `names` holds the (procedure, label) pairs of all expected rows. It determines the column widths.
-    On a terminal that is too narrow for them, each row's name has its own line.
+    Attributes:
+        names: The names of all expected rows. A name that does not fit gets a line of its own.
+        width: The terminal's columns.
     """
 
-    names: Sequence[tuple[str, str]]
-    console: Console = field(default_factory=lambda: wide_console())
+    names: Sequence[str]
+    width: int
 
-    def __post_init__(self) -> None:
-        widths = [
-            max(map(cell_len, (local(title), *cells)))
-            for title, cells in zip(COLUMNS, zip(*self.names, strict=True), strict=False)
-        ]
-        self._widths = [*widths, *WIDTHS.values()]
-        table_width = sum(self._widths) + 2 * len(COLUMNS) - 2
-        self._is_narrow = table_width > self.console.width
-        self._print_row(COLUMNS)
-        self._print_line(Styled("─" * min(table_width, self.console.width)))
+    def format_head(self) -> Iterator[Styled]:
+        """Yield the titles of the columns, and a rule."""
+        yield from self._format_cells(COLUMNS)
+        yield Styled("─" * min(self._name_width + RIGHT_EDGES[-1], self.width))
 
-    def add(self, verdict: Verdict) -> None:
-        """Print one run's result as a table row, followed by any failure reasons and warnings."""
-        self._print_row(format_verdict_as_table_row(verdict), STYLES[verdict.verdict])
-        for text in (*_explain_trigger(verdict), *list_notes(verdict)):
-            self._print_line(Styled(f"  {local(text)}", STYLES[verdict.verdict]))
+    def format_row(self, verdict: Verdict) -> Iterator[Styled]:
+        """Yield the line of one run, and one more for a loss that is allowed."""
+        yield from self._format_cells(format_verdict_as_table_row(verdict), STYLES[verdict.verdict])
+        yield from (Styled(f"  {local(text)}") for text in _explain_loss(verdict))
 
-    def _print_row(self, cells: Sequence[str], style: str = "") -> None:
-        columns = list(zip(COLUMNS, self._widths, cells, strict=True))
-        if self._is_narrow:
-            self._print_line(Styled(f"{local(cells[0])}: {local(cells[1])}", "bold"))
-            columns = columns[2:]
-        text = Styled()
-        for name, width, cell in columns:
-            gap = " " * (width - cell_len(local(cell)))
-            padded = gap + local(cell) if name in NUMERIC_COLUMNS else local(cell) + gap
-            text.append(padded, style if name == "verdict" else "").append("  ")
-        self._print_line(text)
+    @property
+    def _name_width(self) -> int:
+        longest = max(cell_len(local(name)) for name in (COLUMNS[0], *self.names))
+        return max(0, min(longest + 2, self.width - RIGHT_EDGES[-1]))
 
-    def _print_line(self, text: Styled) -> None:
-        """Print through `sys.stdout`. The console itself would bypass a progress line, and write into it."""
-        text.rstrip()
-        with self.console.capture() as captured:
-            self.console.print(text, soft_wrap=True)
-        print(captured.get(), end="", flush=True)
+    def _format_cells(self, cells: Sequence[str], style: str = "") -> Iterator[Styled]:
+        name, outcome, *figures = map(_localise_and_escape, cells)
+        if cell_len(name) + 2 > self._name_width:
+            yield Styled(name)
+            name = ""
+        line = Styled(set_cell_size(name, self._name_width)).append(outcome, style)
+        for figure, edge in zip(figures, RIGHT_EDGES, strict=True):
+            gap = self._name_width + edge - line.cell_len - cell_len(figure)
+            line.append(" " * max(1, gap) + figure)
+        yield line
 
 
 def failure_reasons(verdict: Verdict) -> list[str]:
@@ -184,29 +187,30 @@ def failure_reasons(verdict: Verdict) -> list[str]:
 def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) -> None:
     """Print the verdict table, followed by the reasons for each verdict other than pass."""
     console = console or wide_console()
-    rows = [*map(format_verdict_as_table_row, verdicts)]
-    print_table(console, COLUMNS, rows)
-    _print_footnotes(console, (verdict.figures for verdict in verdicts))
-    for verdict, row in zip(verdicts, rows, strict=True):
-        _print_notes(console, ": ".join(row[:2]), [*_explain_trigger(verdict), *list_notes(verdict)])
+    table = VerdictTable([*map(name_rehearsal, verdicts)], console.width)
+    for row in chain(table.format_head(), *map(table.format_row, verdicts)):
+        console.print(row, soft_wrap=True)
+    for line in list_table_footnotes(verdicts):
+        console.print(Styled(_localise_and_escape(line)), soft_wrap=True)
+    for verdict in verdicts:
+        if verdict.verdict is not Outcome.PASS:
+            _print_notes(console, name_rehearsal(verdict), [*failure_reasons(verdict), *verdict.diagnosis])
 
 
 def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> None:
     """Print the stored runs, oldest first."""
     console, rows = console or wide_console(), []
     for run in runs:
-        cells = (
-            format_verdict_as_table_row(run.verdict)[1:]
-            if run.verdict
-            else (run.run.trigger, *["-"] * (len(COLUMNS) - 2))
-        )
+        cells = [run.run.trigger, *["-"] * len(COLUMNS)]
+        if run.verdict:
+            name, *figures = format_verdict_as_table_row(run.verdict)
+            cells = [name.partition(": ")[2], *figures, run.verdict.engine]
         state = translate_status_word(run.finished_or_unfinished)
         rows.append((f"{run.path.parent.name}/{run.path.name}", state, *cells))
-    print_table(console, (_("run"), _("state"), *COLUMNS[1:]), rows)
+    print_table(console, (_("run"), _("state"), _("trigger", context="report"), *COLUMNS[1:], _("engine")), rows)
     _print_footnotes(console, (run.verdict.figures for run in runs if run.verdict))
     for run, row in zip(runs, rows, strict=True):
-        if run.verdict:
-            _print_notes(console, row[0], [*_explain_trigger(run.verdict), *_explain_figures(run.verdict)])
+        _print_notes(console, row[0], _explain_loss(run.verdict) if run.verdict else ())
 
 
 def print_trends(trends: Mapping[RehearsalKey, Sequence[RunResultForTrend]], console: Console | None = None) -> None:
@@ -221,13 +225,12 @@ def print_trends(trends: Mapping[RehearsalKey, Sequence[RunResultForTrend]], con
                 point.commit,
                 point.machine,
                 translate_status_word(point.verdict),
-                name_worst_affected_group(vars(point)) or "-",
                 *format_outage_times(vars(point)),
                 *(f"{point.moments[name]:.1f}" if name in point.moments else "-" for name in names),
             )
             for point in points
         )
-        print_table(console, (_("started"), _("commit"), _("machine"), *COLUMNS[2:6], *names), rows)
+        print_table(console, (_("started"), _("commit"), _("machine"), *COLUMNS[1:4], *names), rows)
     if trends:
         _print_footnotes(console, (vars(point) for points in trends.values() for point in points))
         console.print(local(_("The other times are seconds after the trigger.")), soft_wrap=True)

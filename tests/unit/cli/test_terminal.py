@@ -66,9 +66,9 @@ def test_progress_shows_at_once_and_the_rows_fit(start_rehearsals: Start, langua
     terminal.sendline()
     screen = read_screen(terminal)
     for target in ("active", "passive"):
-        figures = screen[screen.index(f"3.1-one-node: freeze, {target}") + 1]
-        assert figures.startswith(passed) and "6.52 / 10" in figures
-        assert cell_len(figures) <= 80
+        (row,) = (line for line in screen if line.startswith(f"3.1-one-node: freeze, {target} "))
+        assert passed in row and "6.52 / 10" in row
+        assert cell_len(row) <= 80
 
 
 def test_a_redirected_table_reaches_its_file(start_rehearsals: Start, tmp_path: Path) -> None:

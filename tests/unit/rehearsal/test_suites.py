@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import subprocess
 import sys
 from collections import defaultdict
@@ -162,7 +163,10 @@ def test_each_rehearsal_runs_once_and_its_result_is_final(red: list, status: int
     assert findings["done"].count("reset") == bool(status)
     output = capsys.readouterr().out
     assert f"{1 if status else 2} of 2 passed" in output
-    assert ("`--lf`" in output) == bool(status)
+    assert (f"`lab {shlex.join(TWO)} --lf`" in output) == bool(status)
+    assert output.count("outage (RTO)") == 1
+    for checker in red[0] if red else ():
+        assert output.count(f"{checker}: ") <= 1
     for name in ("index.html", "junit.xml", "pytest.log", "summary.txt"):
         assert (tmp_path / "runs" / name).stat().st_mode & 0o077 == 0, name  # $LAB_RUNS may be a shared folder
     junit = ElementTree.parse(tmp_path / "runs" / "junit.xml")

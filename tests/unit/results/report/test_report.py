@@ -119,7 +119,7 @@ def test_a_nearly_empty_run_still_gets_a_report() -> None:
 
 
 def test_the_table_says_what_was_not_measured() -> None:
-    assert format_verdict_as_table_row(compute_run_verdict(sound_run(), checkers=["invoice-numbers"]))[4:6] == (
+    assert format_verdict_as_table_row(compute_run_verdict(sound_run(), checkers=["invoice-numbers"]))[2:4] == (
         "-",
         "-",
     )
