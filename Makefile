@@ -15,7 +15,7 @@ unexport PYTHONDONTWRITEBYTECODE
 COMPILE = $(BIN)/uv pip compile --quiet --python-version 3.11 --generate-hashes --no-emit-index-url --no-header \
 	--no-emit-package lab-standin
 
-.PHONY: docs schemas messages help setup environment privileges start rehearse test check test-unit test-clients test-containers test-replica test-standin test-setups test-all test-vm rehearse-oracle lint bench lock wheels clean
+.PHONY: docs generate help setup environment privileges start rehearse test check test-unit test-clients test-containers test-replica test-standin test-setups test-all test-vm rehearse-oracle lint bench lock wheels clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 16
@@ -147,7 +147,7 @@ scripts = $(shell find ansible .ci setup.sh -type f ! -name '*.pyc' -exec awk 'F
 PYTHON_SCRIPTS = $(sort $(call scripts,python) $(shell find ansible -name '*.py'))
 SHELL_SCRIPTS = $(sort $(call scripts,sh) $(shell find ansible lab -name '*.sh' ! -path '*/bin/*'))
 
-.PHONY: schemas lint-python lint-scripts lint-shell lint-yaml lint-ansible lint-docs lint-style
+.PHONY: lint-python lint-scripts lint-shell lint-yaml lint-ansible lint-docs lint-style
 lint-python:
 	@$(BIN)/ruff check .
 	@$(BIN)/ruff format --check .
@@ -210,8 +210,5 @@ clean: ## Remove the lab of this checkout, its images and the Python environment
 	@if [ -x $(BIN)/lab ]; then $(BIN)/lab down --purge; fi
 	@rm -rf $(VENV) build .mypy_cache .ruff_cache .pytest_cache
 
-schemas: setup ## Write the JSON schemas of the YAML files to docs/schemas
-	@$(BIN)/python -m tests.docs.test_schemas
-
-messages: setup ## Bring the Chinese catalogue in step with the source, and list what is to be translated
-	@$(BIN)/python -m tests.docs.messages
+generate: setup ## Renew the reference, the runbooks, the schemas and the Chinese catalogue; list what is to be translated
+	@$(BIN)/python -m tests.docs.generate

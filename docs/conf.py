@@ -3,25 +3,18 @@
 The source folder is the whole checkout, so that a relative link means the same here and on GitHub.
 """
 
-import os
 import sys
 import tomllib
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[1]
 sys.path.insert(0, str(ROOT))
-# The reference is in English, and shows nothing of the selected hospital.
-os.environ["LAB_LANG"] = "en"
-os.environ.pop("LAB_SITE", None)
 
 project = "Failover lab"
 release = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["project"]["version"]
 extensions = [
     "myst_parser",
-    "sphinx.ext.autodoc",
-    "sphinx.ext.napoleon",
     "docs.extensions.chinese",
-    "docs.extensions.reference",
 ]
 
 root_doc = "docs/index"
@@ -34,13 +27,6 @@ exclude_patterns = [
 myst_heading_anchors = 6
 smartquotes = False  # it would turn the two hyphens of an option into a dash
 highlight_language = "none"
-default_role = "literal"  # docstrings use single backticks
-add_module_names = False
-python_use_unqualified_type_names = True
-autodoc_member_order = "bysource"
-autodoc_preserve_defaults = True
-napoleon_use_ivar = True
-toc_object_entries_show_parents = "hide"
 
 html_theme = "furo"
 html_title = f"{project} {release}"

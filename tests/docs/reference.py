@@ -1,10 +1,12 @@
-"""The generated parts of the reference. Each replaces a line `<!-- generated: NAME -->` in a page."""
+"""The generated parts of the reference. Each stands between `<!-- generated: NAME ARGUMENTS -->` and END in a page."""
 
 import inspect
 import json
 import re
 import textwrap
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cached_property
+from pkgutil import resolve_name
 from typing import Any
 
 import click
@@ -25,6 +27,8 @@ from lab.results.checkers.judge import CHECKERS
 
 Blocks = Iterator[str]  # paragraphs, headings and tables in Markdown
 Schema = dict[str, Any]
+END = "<!-- end of generated text: run `make generate` -->"
+GENERATED = re.compile(rf"^(<!-- generated: ([^\n]*) -->)$.*?^{END}$", re.MULTILINE | re.DOTALL)
 TYPE_NAMES = {"string": "text", "boolean": "`true` or `false`"}
 BOUNDS = {"minimum": "at least", "exclusiveMinimum": "above", "maximum": "at most"}
 
@@ -53,7 +57,7 @@ def describe_command(context: click.Context, level: int) -> Blocks:
     """Describe a command and its subcommands below a heading of this level."""
     command = context.command
     yield f"{'#' * level} {context.command_path}"
-    yield f"```\n{' '.join([context.command_path, *command.collect_usage_pieces(context)])}\n```"
+    yield f"`{' '.join([context.command_path, *command.collect_usage_pieces(context)])}`"
     yield from format_help(command.help)
     options = [option for option in command.params if isinstance(option, click.Option)]
     records = [
@@ -194,7 +198,62 @@ def describe_oracle_notes() -> Blocks:
         yield from (note.format_markdown().in_(language) for note in read_oracle_notes().values())
 
 
-PARTS: dict[str, Callable[[], Blocks]] = {
+def format_docstring(subject: object) -> Blocks:
+    """Convert a docstring in Google's style. Its sections become lists, and other indented text a code block."""
+    for paragraph in (inspect.getdoc(subject) or "").split("\n\n"):
+        title, _, body = paragraph.partition("\n")
+        if title in ("Args:", "Keyword Args:", "Attributes:", "Raises:"):
+            items = re.findall(r"(?m)^    (\S[^:]*): (.*(?:\n {8}.*)*)", body)
+            yield title
+            yield "\n".join(f"- `{name}`: {escape(text)}" for name, text in items)
+        elif title.startswith(" "):
+            yield f"```python\n{textwrap.dedent(paragraph)}\n```"
+        else:
+            yield escape(paragraph)
+
+
+def format_signature(name: str, subject: Any) -> str:
+    """Return how a function is called, or a property with its type."""
+    is_property = isinstance(subject, property | cached_property)
+    signature = inspect.signature((getattr(subject, "fget", None) or subject.func) if is_property else subject)
+    if is_property:
+        return f"{name}: {signature.return_annotation}"
+    parameters = [parameter for parameter in signature.parameters.values() if parameter.name != "self"]
+    return name + re.sub(r"(: |-> )(['\"])(.*?)\2", r"\1\3", str(signature.replace(parameters=parameters)))
+
+
+def describe_functions(*names: str) -> Blocks:
+    """Describe functions, or classes that users call, such as `lab.rehearses`."""
+    for name in names:
+        short_name = name.rpartition(".")[2]
+        yield f"### `{short_name}`"
+        yield f"```python\n{format_signature(short_name, resolve_name(name))}\n```"
+        yield from format_docstring(resolve_name(name))
+
+
+def describe_objects(*names: str) -> Blocks:
+    """Describe fixtures, or classes without their members."""
+    for name in names:
+        yield f"### `{name.rpartition('.')[2]}`"
+        yield from format_docstring(resolve_name(name))
+
+
+def describe_classes(*names: str) -> Blocks:
+    """Describe classes with their own public methods and properties."""
+    for name in names:
+        yield from describe_objects(name)
+        for member_name, member in vars(resolve_name(name)).items():
+            is_public = not member_name.startswith("_") and member_name != "context"
+            if is_public and (inspect.isfunction(member) or isinstance(member, property | cached_property)):
+                yield f"#### `{member_name}`"
+                yield f"```python\n{format_signature(member_name, member)}\n```"
+                yield from format_docstring(member)
+
+
+PARTS: dict[str, Callable[..., Blocks]] = {
+    "functions": describe_functions,
+    "objects": describe_objects,
+    "classes": describe_classes,
     "commands": describe_commands,
     "faults": describe_faults,
     "targets": describe_targets,
@@ -205,15 +264,11 @@ PARTS: dict[str, Callable[[], Blocks]] = {
 }
 
 
-def expand_page(text: str) -> str:
-    """Return a page with its generated parts."""
-    return re.sub(r"(?m)^<!-- generated: (.*) -->$", lambda match: "\n\n".join(PARTS[match[1]]()), text)
+def renew_page(text: str) -> str:
+    """Return a page whose generated parts are up to date."""
 
+    def renew(match: re.Match[str]) -> str:
+        part, *arguments = match[2].split()
+        return "\n\n".join([match[1], *PARTS[part](*arguments), END])
 
-def setup(app: Any) -> None:
-    """Register the extension."""
-
-    def expand_source(app: Any, page: str, source: list[str]) -> None:
-        source[0] = expand_page(source[0])
-
-    app.connect("source-read", expand_source)
+    return GENERATED.sub(renew, text)

@@ -62,10 +62,11 @@ def render_page(language: Language) -> str:
     return page
 
 
+@pytest.mark.style
 @pytest.mark.parametrize("language", PAGES)
 def test_the_page_follows_the_data(language: Language) -> None:
     page = PAGES[language].read_text(encoding="utf-8")
-    assert page == render_page(language), "run `python -m tests.docs.test_findings`"
+    assert page == render_page(language), "run `make generate`"
     for finding, section in zip(read_plan_findings(), re.split(r"\n## (?=\d)", page)[1:], strict=True):
         assert [name for name in finding.subjects if name not in section] == []
 

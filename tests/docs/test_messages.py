@@ -28,7 +28,7 @@ def po(tmp_path: Path) -> Path:
 
 @pytest.mark.style
 def test_every_message_is_translated() -> None:
-    assert not list(problems(load(), extract())), f"run `make messages`, then edit {CATALOGUE.name}"
+    assert not list(problems(load(), extract())), f"run `make generate`, then edit {CATALOGUE.name}"
 
 
 def test_the_lab_reads_the_catalogue_as_babel_does() -> None:

@@ -1,4 +1,4 @@
-"""docs/schemas/ is what the models say, and accepts the project's own files. `make schemas` writes it again."""
+"""docs/schemas/ is what the models say, and accepts the project's own files. `make generate` writes it again."""
 
 import json
 from pkgutil import resolve_name
@@ -30,9 +30,10 @@ def schema(name: str) -> dict:
     return json_schema(resolve_name(SCHEMAS[name][0]))
 
 
+@pytest.mark.style
 @pytest.mark.parametrize("name", SCHEMAS)
 def test_the_schema_is_current_and_tells_good_files_from_bad(name: str) -> None:
-    assert json.loads((FOLDER / f"{name}.json").read_bytes()) == schema(name), "run `make schemas`"
+    assert json.loads((FOLDER / f"{name}.json").read_bytes()) == schema(name), "run `make generate`"
     validator = jsonschema.Draft202012Validator(schema(name))
     documents = [load_yaml_unvalidated(path) for path in PROJECT.glob(SCHEMAS[name][1])]
     for document in documents:

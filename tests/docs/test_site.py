@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 import lab
-from docs.extensions.reference import expand_page
 from lab.cli import LISTED
 from lab.core.settings import PROJECT
 from lab.core.yamlfile import json_schema
@@ -16,6 +15,7 @@ from lab.plan.oracle_notes import read_oracle_notes
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.site.values import SiteFile
 from lab.results.checkers.judge import CHECKERS
+from tests.docs.reference import GENERATED, renew_page
 
 DOCS = PROJECT / "docs"
 TRANSLATED = ["tutorial.md", "findings.md", *sorted(f"how-to/{page.name}" for page in DOCS.glob("how-to/*.md"))]
@@ -36,10 +36,30 @@ def test_lines_are_short() -> None:
         f"{page.relative_to(PROJECT)}:{number}"
         for page in pages
         if DOCS / "runbooks" not in page.parents  # they are generated, with one line for each command
-        for number, line in enumerate(page.read_text().splitlines(), 1)
+        for number, line in enumerate(GENERATED.sub(_keep_line_breaks, page.read_text()).splitlines(), 1)
         if len(line) > (300 if line.lstrip().startswith("|") else 160)
     ]
     assert pages and not long_lines, " ".join(long_lines)
+
+
+def _keep_line_breaks(match: re.Match[str]) -> str:
+    return "\n" * match[0].count("\n")
+
+
+@pytest.mark.style
+@pytest.mark.parametrize("page", sorted(DOCS.glob("reference/*.md")), ids=lambda page: page.name)
+def test_the_reference_is_up_to_date(page: Path) -> None:
+    text = page.read_text()
+    assert text.count("<!-- generated:") == len(GENERATED.findall(text)), "a generated part has no end"
+    assert text == renew_page(text), "run `make generate`"
+
+
+@pytest.mark.style
+def test_no_block_goes_on_after_a_command_that_opens_a_shell() -> None:
+    """Bash would keep the other pasted lines, and run them on the reader's own machine."""
+    opens_shell = re.compile(r"(?m)^ *(lab shell [^\s-]\S*|docker exec -it .*) *(#.*)?\n *(?!```)\S")
+    for page in (*PROJECT.glob("README*.md"), *DOCS.rglob("*.md")):
+        assert not any(map(opens_shell.search, CODE_BLOCK.findall(page.read_text()))), page
 
 
 def list_commands(page: Path) -> list[str]:
@@ -68,12 +88,12 @@ def test_the_reference_is_complete() -> None:
         "site-file": [
             f"| `{key}` |" for part in (schema, *schema["$defs"].values()) for key in part.get("properties", ())
         ],
-        "api": [f":: lab.{name}" for name in lab.__all__],
+        "api": [f"### `{name}`" for name in lab.__all__],
         "rac-and-data-guard": [text for note in read_oracle_notes().values() for text in (note.signs, note.signs.zh)],
         "runbooks": [f"(../{page.relative_to(DOCS)})" for page in DOCS.glob("runbooks/**/*.md")],
     }
     for page, entries in expected.items():
-        text = expand_page((DOCS / f"reference/{page}.md").read_text())
+        text = (DOCS / f"reference/{page}.md").read_text()
         assert entries and [entry for entry in entries if entry not in text] == [], page
 
 

@@ -53,13 +53,14 @@ def test_every_named_checker_and_play_exists(procedure) -> None:  # type: ignore
     assert {clause.id for clause in procedure.steps} <= procedure.playbook_clause_ids
 
 
+@pytest.mark.style
 @pytest.mark.parametrize("language", Language)
 @pytest.mark.parametrize("procedure", CATALOGUE.procedures.values(), ids=lambda p: p.id)
 def test_every_runbook_exists_and_matches_the_plan(procedure: Procedure, language: Language) -> None:
     text = procedure.runbook_path(language).read_text(encoding="utf-8")
     assert (
         text == Runbook(CATALOGUE, procedure, language, fault_titles=chinese_fault_titles_by_name()).render_markdown()
-    ), "run `lab plan runbook PROCEDURE --write`"
+    ), "run `make generate`"
     wanted = [heading.in_(language) for heading in HEADINGS]
     if any(procedure.id in note.runbooks for note in read_oracle_notes().values()):
         wanted.insert(-1, HEADING.in_(language))
