@@ -148,7 +148,7 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
 
 def _render_measurement(run_data: RunData, verdict: Verdict, trend: OutageTrendAcrossRuns) -> str:
     outage_s, lost, rto_s = verdict.figures["outage_s"], verdict.figures["lost"], verdict.limits.get("rto_s")
-    charts = build_measurement_charts(run_data)
+    charts = list(build_measurement_charts(run_data))
     outage = "-" if outage_s is None else f"{outage_s:.1f}" + _(" s")
     figures = [
         HeadlineMetric(outage, _("longest outage (RTO)"), _("limit {} s").format(rto_s) if rto_s else ""),
@@ -260,7 +260,7 @@ def _format_checker_metric(verdict: Verdict, checker: str, metric_name: str) -> 
 
 def _build_legend(charts: Sequence[Chart], *, has_standby: bool = False) -> list[tuple[str, str]]:
     """Return the CSS class and the meaning of each colour that the charts have."""
-    drawn = set()
+    drawn: set[str] = set()
     for chart in charts:
         drawn.update(f"band {segment.kind}" for band in chart.bands for segment in band.segments)
         drawn.update(kind for panel in chart.panels for kind in ("ok", "bad", "lost") if getattr(panel, kind))

@@ -231,4 +231,6 @@ def test_the_verdict_says_whether_the_primary_moved(periods: list, text: str, tm
     path = store(make_run(*(served(*period) for period in periods)), tmp_path)
     main(["report", "--check", str(path)])
     assert text in " ".join(capsys.readouterr().out.split())
-    assert text in write_report(path).read_text().partition("</header>")[0]
+    header, _end, body = write_report(path).read_text().partition("</header>")
+    assert text in header
+    assert 'class="chart"' in body
