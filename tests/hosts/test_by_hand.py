@@ -108,10 +108,13 @@ def test_documented_login_commands_work(lab: Lab, tmp_path: Path) -> None:
     def way(begins: str) -> str:
         (line,) = (line for line in guide.splitlines() if line.startswith(begins))
         command = re.split(r"   +", line)[0].replace(".lab/hospital/inventory", str(lab.settings.inventory))
-        return command.replace("-it hospital-", f"-i {lab.settings.name}-").replace("my_checks.py", str(checks))
+        return command.replace("my_checks.py", str(checks))
 
-    assert typed(way("docker exec -it hospital-appserver-1 bash"), stdin="hostname\n").stdout == "appserver-1\n"
-    sql = way("docker exec -it hospital-dbserver-a sqlplus").replace("dbserver-a", str(lab.find_active_node()))
+    in_table = re.findall(r"\| `lab shell (.*)` \|", guide)
+    shell, sql = (f"lab shell --lab {lab.settings.name} {arguments}" for arguments in in_table)
+    assert typed(shell, stdin="hostname\n").stdout == "dbserver-a\n"
+    assert typed(shell.replace("dbserver-a", "active hostname")).stdout == f"{lab.find_active_node()}\n"
+    assert typed(shell.replace("dbserver-a", "passive hostname")).stdout.strip() not in ("", lab.find_active_node())
     assert "42" in typed(sql, stdin="SELECT 6 * 7 FROM dual;\nEXIT\n").stdout
     assert typed(way("ansible dbservers")).stdout.count("load average") == 2
     own = typed(way("pytest --hosts"))
