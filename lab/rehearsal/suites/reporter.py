@@ -117,7 +117,8 @@ class ResultTableReporter:
         missing = (
             _(", {} not rehearsed").format(remaining) if (remaining := len(self._day.planned) - len(results)) else ""
         )
-        yield from list_table_footnotes([run.verdict for run in results]) if self._has_table else ()
+        if self._has_table:  # a failed query stands among the causes
+            yield from list_table_footnotes([run.verdict for run in results], self._list_errors())
         yield from self._describe_causes()
         yield from self._errors
         yield _("{} of {} passed{}, in {:.0f} min {:.0f} s").format(

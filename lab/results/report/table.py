@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import chain
 from typing import Any
@@ -72,15 +72,16 @@ def _list_limitations(verdict: Verdict) -> list[str]:
     return [*primary, *repair, *verdict.caveats]
 
 
-def list_table_footnotes(verdicts: Sequence[Verdict]) -> Iterator[str]:
-    """Yield the lines below a table of these runs: its legend, the engine, and each limitation once."""
+def list_table_footnotes(verdicts: Sequence[Verdict], said_elsewhere: Collection[str] = ()) -> Iterator[str]:
+    """Yield the lines below a table of these runs: its legend, the engine, and each further limitation once."""
     yield LEGEND
     yield from footnotes_for_simulated_times(verdict.figures for verdict in verdicts)
     yield labelled(_("engine"), COMMA.join(dict.fromkeys(verdict.engine for verdict in verdicts)))
     names: dict[str, list[str]] = {}
     for verdict in verdicts:
         for text in _list_limitations(verdict):
-            names.setdefault(text, []).append(name_rehearsal(verdict))
+            if text not in said_elsewhere:
+                names.setdefault(text, []).append(name_rehearsal(verdict))
     for text, affected in names.items():
         is_general = len(affected) == len(verdicts)
         yield labelled(_("note"), text if is_general else _("{} ({})").format(text, SEMICOLON.join(affected)))
