@@ -51,6 +51,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     hospital = MagicMock(site=read_site(None))
     hospital.read_schema_load.return_value.left_out = []
     monkeypatch.setattr(replicas, "Lab", lambda settings: MagicMock(settings=settings, hospital=hospital))
+    monkeypatch.setattr(replicas, "move_database", MagicMock())
     monkeypatch.setattr(verification, "connect", MagicMock())
     monkeypatch.setattr(measurement, "is_machine_busy", lambda lab_name: False)
     monkeypatch.setattr(verification, "snapshot_replica", lambda *others: ReplicaSnapshot({}, {}))
