@@ -16,8 +16,9 @@ from threading import Event
 import pytest
 
 from lab.core.settings import PROJECT, load_lab_settings, make_settings
+from lab.replica import provision
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 NAME = os.environ.get("LAB_TEST_NAME") or f"tests-{zlib.crc32(str(PROJECT).encode()):08x}"
 os.environ["LANGUAGE"] = "en"  # the tests expect English, whatever the locale
@@ -44,16 +45,16 @@ def say(text: str) -> None:
 
 
 @pytest.fixture(scope="session")
-def replica() -> Iterator[Lab]:
+def replica() -> Iterator[SiteReplica]:
     """Provide a running replica, healthy when it is handed over."""
-    known = Lab(load_lab_settings(NAME))
+    known = SiteReplica(load_lab_settings(NAME))
     was_up = known.status().has_containers
     if not was_up:
-        known = Lab(make_settings(NAME, size="tiny"))
-    known.up(say, new_data=True)
+        known = SiteReplica(make_settings(NAME, size="tiny"))
+    provision.up(known, say, new_data=True)
     yield known
     if not was_up:
-        known.down()
+        provision.down(known)
 
 
 @pytest.fixture(scope="session")

@@ -3,13 +3,14 @@
 from dataclasses import replace
 
 from lab.core.settings import load_lab_settings, make_settings
+from lab.replica import provision
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.preflight import install_tools_and_raise_inotify_limit
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.conftest import NAME, say
 
-if not Lab(load_lab_settings(NAME)).status().has_containers:
-    lab = Lab(replace(make_settings(NAME, size="tiny"), standby=True))
+if not SiteReplica(load_lab_settings(NAME)).status().has_containers:
+    lab = SiteReplica(replace(make_settings(NAME, size="tiny"), standby=True))
     with lab_lock(lab.settings):
         install_tools_and_raise_inotify_limit(say)
-        lab.prepare_image_store(say).build_missing_images()
+        provision.prepare_image_store(lab, say).build_missing_images()

@@ -18,12 +18,14 @@ from lab.bundle import installer, packages, scan
 from lab.core.errors import BadInput, MachineNotReady
 from lab.core.settings import PROJECT, LabSettings
 from lab.core.text import Say, _
+from lab.replica import provision
 from lab.replica.docker import programs
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.secrets import read_secrets
+from lab.replica.handle import convert_docker_errors
 from lab.replica.images.apt import temporary_apt_config
 from lab.replica.images.payload import PROCESSOR, ensure_python_libraries_tarball
-from lab.replica.provision import Lab, convert_docker_errors
+from lab.replica.site.hospital import SiteReplica
 from lab.verify.change.tool_container import ensure_java_image
 
 Versions = dict[str, dict[str, str]]  # part of the bundle -> package -> version
@@ -34,13 +36,13 @@ def create_bundle(target: Path, settings: LabSettings, say: Say) -> None:
     if not shutil.which("apt-get"):
         raise MachineNotReady(_("The bundle cannot be written"), todo=_("Create it on Debian or Ubuntu"))
     programs.install_missing_programs(programs.DEBIAN_KEYRING, say=say)
-    lab = Lab(replace(settings, name="for-bundle", engine="standin"))
-    scratch = lab.settings.state / "scratch"
-    with lab_lock(lab.settings), convert_docker_errors():
+    replica = SiteReplica(replace(settings, name="for-bundle", engine="standin"))
+    scratch = replica.settings.state / "scratch"
+    with lab_lock(replica.settings), convert_docker_errors():
         shutil.rmtree(scratch, ignore_errors=True)  # a killed command may have left it
         (scratch / "bundle/wheels").mkdir(parents=True)
         try:
-            manifest = _collect_files(lab, scratch / "bundle", scratch, say)
+            manifest = _collect_files(replica, scratch / "bundle", scratch, say)
             write_archive(target, scratch / "bundle", manifest)
         finally:
             shutil.rmtree(scratch)
@@ -68,13 +70,15 @@ def write_archive(target: Path, folder: Path, manifest: Mapping[str, Any]) -> No
         unfinished.unlink(missing_ok=True)
 
 
-def _collect_files(lab: Lab, folder: Path, scratch: Path, say: Say) -> dict[str, Any]:
+def _collect_files(replica: SiteReplica, folder: Path, scratch: Path, say: Say) -> dict[str, Any]:
     """Fill `folder` with the bundle's files, and return the manifest without checksums."""
-    tags = [*lab.prepare_image_store(say).build_shared_images(), ensure_java_image(lab.client, say)]
+    tags = [*provision.prepare_image_store(replica, say).build_shared_images(), ensure_java_image(replica.client, say)]
     versions = {f"image {tag}": _read_image_packages(tag) for tag in tags}
-    tags += _list_application_images(lab.settings)
-    versions["images"] = {tag: str(lab.client.images.get(tag).id) for tag in tags}
-    secret_files = lab.settings.state.parent.glob(f"*/{lab.settings.secrets.relative_to(lab.settings.state)}")
+    tags += _list_application_images(replica.settings)
+    versions["images"] = {tag: str(replica.client.images.get(tag).id) for tag in tags}
+    secret_files = replica.settings.state.parent.glob(
+        f"*/{replica.settings.secrets.relative_to(replica.settings.state)}"
+    )
     secrets = scan.list_secret_texts({path: read_secrets(path) for path in secret_files})
     say(_("downloading the packages, and packing the images"))
     with temporary_apt_config() as apt, ThreadPoolExecutor() as pool:

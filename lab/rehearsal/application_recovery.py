@@ -40,7 +40,7 @@ class ApplicationRecoveryRecorder:
     """
 
     def __init__(self, context: RunContext) -> None:
-        self._context, self._lab, self._record = context, context.lab, context.record
+        self._context, self._replica, self._record = context, context.replica, context.record
         self._stop = threading.Event()
         self._down_since: float | None = None
         self._has_database_returned = False
@@ -51,7 +51,7 @@ class ApplicationRecoveryRecorder:
     @contextmanager
     def recording(self) -> Iterator[None]:
         """Record during the block, and then store the pool's settings. Do nothing if the site has no application."""
-        if not self._lab.hospital.site.application:
+        if not self._replica.site.application:
             yield
             return
         thread = threading.Thread(target=self._watch, daemon=True, name="application recovery")
@@ -71,8 +71,10 @@ class ApplicationRecoveryRecorder:
         self._record.add_timeline_entry(Kind.APPLICATION_RESTART, self._record.now(), NO_DETAIL)
         self._context.cleanups.callback(self._context.workload.close)  # its users have lost their logins
         with ThreadPoolExecutor() as threads:  # the health checks report a restart that fails
-            for host in self._lab.topology.group("appservers"):
-                threads.submit(self._lab.exec, host.name, ["systemctl", "restart", "ce@*"], timeout=RESTART_TIMEOUT_S)
+            for host in self._replica.topology.group("appservers"):
+                threads.submit(
+                    self._replica.exec, host.name, ["systemctl", "restart", "ce@*"], timeout=RESTART_TIMEOUT_S
+                )
 
     def _watch(self) -> None:
         next_logon_at = 0.0
@@ -103,24 +105,24 @@ class ApplicationRecoveryRecorder:
             self._count_times = [back_at + seconds for seconds in COUNT_AFTER_S]
 
     def _log_on_and_off(self, logged_on: threading.Event) -> None:
-        (user, password), dsn = self._lab.hospital.account, self._lab.hospital.dsn
+        (user, password), dsn = self._replica.database.account, self._replica.database.dsn
         # The driver raises many kinds of errors when a server dies during a logon.
         with suppress(Exception), oracledb.connect(user=user, password=password, dsn=dsn, tcp_connect_timeout=0.5):
             logged_on.set()
 
     def _record_connections(self) -> None:
-        topology, began, servers = self._lab.topology, self._record.now(), {}
+        topology, began, servers = self._replica.topology, self._record.now(), {}
         nodes = [node.addresses[LAN] for node in topology.group("dbservers")]
         addresses = {*topology.service_addresses.values(), *nodes}
         for host in topology.group("appservers"):
             with suppress(LabError, OSError):  # a server that does not answer gives no evidence
-                output = self._lab.exec(host.name, ["ss", "-HtniO"], timeout=5).stdout
+                output = self._replica.exec(host.name, ["ss", "-HtniO"], timeout=5).stdout
                 servers[host.name] = count_connections(output, addresses, self._record.now() - self._failed_over_at)
         self._record.add_timeline_entry(Kind.CONNECTIONS, began, ConnectionsDetail(servers=servers))
 
     def _store_pool_settings(self) -> None:
         """Search the installed release, the start command and the environment, and add the result to run.json."""
-        application = self._lab.settings.variables.get("appservers", {}).get("app_server_own", {})
+        application = self._replica.settings.variables.get("appservers", {}).get("app_server_own", {})
         launch = json.loads(base64.b64decode(application.get("settings", "")) or "{}")
         environment = [f"{name}={value}" for name, value in launch.get("environment", {}).items()]
         texts = {"site.yml": "\n".join([launch.get("start", ""), *launch.get("arguments", ()), *environment])}

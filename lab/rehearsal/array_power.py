@@ -8,18 +8,18 @@ from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.array import read_controller_status, rebuild_failed_disks
 from lab.replica.docker.containers import RUNNING
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 STOP_SECONDS = 10
 OWNER_SECONDS = 60.0
 
 
-def shut_down_array(lab: Lab) -> str:
+def shut_down_array(replica: SiteReplica) -> str:
     """Stop the containers of the disk array: first the controllers, then the disks.
 
     A paused container is killed. Return a message that says that the array is off.
     """
-    for container in [*_get_group_containers(lab, "controllers"), *_get_group_containers(lab, "disks")]:
+    for container in [*_get_group_containers(replica, "controllers"), *_get_group_containers(replica, "disks")]:
         if container.status == RUNNING:
             container.stop(timeout=STOP_SECONDS)
         elif container.status == "paused":
@@ -27,17 +27,19 @@ def shut_down_array(lab: Lab) -> str:
     return _("the controllers and disks are off")
 
 
-def start_disk_array_and_wait(lab: Lab) -> str:
+def start_disk_array_and_wait(replica: SiteReplica) -> str:
     """Start the disk array, and wait until one of its controllers has taken control of the disks.
 
     Then start to rebuild any failed disks, and return a status message. Raises TimedOut or StepFailed.
     """
-    for container in [*_get_group_containers(lab, "disks"), *_get_group_containers(lab, "controllers")]:
+    for container in [*_get_group_containers(replica, "disks"), *_get_group_containers(replica, "controllers")]:
         container.start()
-    wait_until(lambda: read_controller_status(lab.topology).disks, OWNER_SECONDS, _("a controller to own the disks"))
-    replaced = rebuild_failed_disks(lab.topology)
+    wait_until(
+        lambda: read_controller_status(replica.topology).disks, OWNER_SECONDS, _("a controller to own the disks")
+    )
+    replaced = rebuild_failed_disks(replica.topology)
     return _("the array serves again; {} disks are being rebuilt").format(len(replaced))
 
 
-def _get_group_containers(lab: Lab, group: str) -> list[Container]:
-    return [lab.container(host.name) for host in lab.topology.group(group)]
+def _get_group_containers(replica: SiteReplica, group: str) -> list[Container]:
+    return [replica.container(host.name) for host in replica.topology.group(group)]

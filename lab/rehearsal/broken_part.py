@@ -20,7 +20,7 @@ from lab.replica.docker.array import PATH_NAME, array_status, read_controller_st
 from lab.replica.faults.application_programs import ApplicationInstanceFault
 from lab.replica.faults.cut_networks import UnplugNetworkCablesFault
 from lab.replica.faults.fault import Fault
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import UseProgramMessage
 from lab.replica.workload.process import WorkloadProcess
 
@@ -39,7 +39,7 @@ print(console.makefile().read())"""
 class BrokenPart:
     """What a fault breaks on its `hosts`: an application program, a storage path, or else the server itself."""
 
-    lab: Lab
+    replica: SiteReplica
     clients: WorkloadProcess
     sampler: DatabaseNodeSampler
     fault: Fault
@@ -69,7 +69,7 @@ class BrokenPart:
 
     def _list_dependants(self, name: str) -> list[str]:
         """List the servers in use whose answers need this host."""
-        topology = self.lab.topology
+        topology = self.replica.topology
         host = topology.host(name)
         used = list(self.clients.used.values())
         if not self._holds_database(name):
@@ -82,7 +82,7 @@ class BrokenPart:
 
     def _holds_database(self, name: str) -> bool:
         """Tell whether every commit at the host's site passes through this host."""
-        topology = self.lab.topology
+        topology = self.replica.topology
         server_class = topology.host(name).server_class
         if server_class == "dbserver":
             return name == self.sampler.active_node
@@ -107,7 +107,7 @@ class BrokenPart:
 
     def _gets_requests(self, host: str, program: str) -> bool:
         def count_requests() -> int:
-            table = self.lab.exec(host, ["python3", "-IS", "-c", SHOW_STAT], timeout=10).stdout
+            table = self.replica.exec(host, ["python3", "-IS", "-c", SHOW_STAT], timeout=10).stdout
             return sum(int(row["stot"]) for row in csv.DictReader(table.splitlines()) if row["svname"] == program)
 
         before = count_requests()
@@ -122,13 +122,13 @@ class BrokenPart:
             return True
         node, state = self._read_path_state(networks[0])
         if state == "ready":
-            self.lab.exec(node, SWITCH_PATH)
+            self.replica.exec(node, SWITCH_PATH)
             deliberate_sleep(MOVING_S)
             node, state = self._read_path_state(networks[0])
         return state == "active"
 
     def _read_path_state(self, switch: str) -> tuple[str, str]:
         """Return the node that uses the array, and the state of its path over this switch to the owning controller."""
-        status = array_status(self.lab.topology)
+        status = array_status(self.replica.topology)
         paths = (status.paths or {}).get(status.reserved_by, {})
         return status.reserved_by, paths.get(PATH_NAME.format(status.owning_controller, switch), "")

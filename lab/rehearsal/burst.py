@@ -28,7 +28,7 @@ from lab.rehearsal.sampler import DatabaseNodeSampler
 from lab.rehearsal.standby.sampler import find_dsn_of_site
 from lab.rehearsal.states import find_primary_database
 from lab.replica import burst_table
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import RushPhase
 from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
@@ -111,7 +111,7 @@ class BurstSession:
 class BurstRecorder:
     """The commit bursts of one run."""
 
-    lab: Lab
+    replica: SiteReplica
     record: RunTimelineWriter
     sampler: DatabaseNodeSampler
     cleanups: ExitStack
@@ -125,7 +125,7 @@ class BurstRecorder:
     def prepare_table(self) -> None:
         """Delete the rows of earlier runs. A database that was restored from a backup gets the table again."""
         if self.is_enabled:
-            burst_table.prepare_burst_table(self.lab.hospital.dsn, self.lab.secrets, self.record.say)
+            burst_table.prepare_burst_table(self.replica.database.dsn, self.replica.secrets, self.record.say)
 
     @contextmanager
     def around_fault(
@@ -147,7 +147,7 @@ class BurstRecorder:
             clients.rush(RushPhase.QUEUE)
         session = BurstSession(fault, list(clients.used.values()), self.record, self.cleanups)
         self._sessions.append(session)
-        session.start(dsn, self.lab.secrets["burst_password"])
+        session.start(dsn, self.replica.secrets["burst_password"])
         if rush:
             clients.rush(RushPhase.SERVE)
         session.fault_began = self.record.now()
@@ -160,18 +160,18 @@ class BurstRecorder:
         """Look for each acknowledged row in the database that is the primary now. Return the bursts for final.json."""
         bursts = []
         for session in self._sessions:
-            dsn = find_primary_database(self.lab).dsn
-            bursts.append(session.look_for_rows(dsn, self.lab.secrets["burst_password"]).to_json())
+            dsn = find_primary_database(self.replica).dsn
+            bursts.append(session.look_for_rows(dsn, self.replica.secrets["burst_password"]).to_json())
         return {BURSTS: bursts}
 
     def _find_database_at_risk(self, hosts: Sequence[str], clients: WorkloadProcess) -> str:
         """Return the connect string of the clients' database; "" if it is down, or needs none of these hosts."""
-        servers = self.lab.topology.hosts.values()
+        servers = self.replica.topology.hosts.values()
         uses_second_site = any(host.is_in_second_site and host.name in clients.used.values() for host in servers)
         site = [host for host in servers if host.is_in_second_site == uses_second_site]
         if hosts and not any(host.name in hosts and host.server_class in DATABASE_CLASSES for host in site):
             return ""
         if uses_second_site:
-            return find_dsn_of_site(self.lab, DR)
+            return find_dsn_of_site(self.replica, DR)
         is_down = self.sampler.last is not None and not self.sampler.last.open
-        return "" if is_down else self.lab.hospital.dsn
+        return "" if is_down else self.replica.database.dsn

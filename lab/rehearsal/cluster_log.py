@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from lab.core.errors import LabError
 from lab.core.ownership import replace_file
 from lab.rehearsal.record import RunTimelineWriter
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.details import HostDetail, NodeFailoverDetail, ResourceDetail
 from lab.results.records import Record
 from lab.results.timeline import NO_DETAIL, EntryKind, Kind
@@ -55,7 +55,7 @@ def _parse_event(time: float, text: str) -> ClusterEvent | None:
 
 
 def record_cluster_events(
-    lab: Lab, record: RunTimelineWriter, log_host: str, fault_time: float, old_active_node: str | None
+    replica: SiteReplica, record: RunTimelineWriter, log_host: str, fault_time: float, old_active_node: str | None
 ) -> None:
     """Copy the failover events since `fault_time` from the cluster's log to the run's timeline.
 
@@ -65,7 +65,7 @@ def record_cluster_events(
     """
     command = ["journalctl", "--no-pager", "-o", "short-unix", "-u", "pacemaker", "-u", "corosync", "--since", "-5min"]
     try:
-        text = lab.exec(log_host, command, timeout=20, check=False).stdout
+        text = replica.exec(log_host, command, timeout=20, check=False).stdout
     except LabError:
         return
     replace_file(record.folder.log_folder / f"cluster-{log_host}.log", text.encode())

@@ -13,7 +13,7 @@ from lab.core.privacy import list_secret_values, mask_secrets
 from lab.core.text import SEMICOLON, _
 from lab.replica.faults.processes import is_running
 from lab.replica.faults.switchover import GROUP
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 STATUS = "crm_mon -1 --include=all --inactive --output-as=xml"
 CONSTRAINTS = "cibadmin --query --scope constraints"  # other sections hold passwords
@@ -24,7 +24,7 @@ TIMEOUT_S = 10
 MAX_REASONS = 4
 
 
-def store_cluster_state(lab: Lab, folder: Path, moment: str) -> str:
+def store_cluster_state(replica: SiteReplica, folder: Path, moment: str) -> str:
     """Store the state and the log of each running node as `cluster-NODE-MOMENT.log`, without secrets.
 
     Returns:
@@ -32,9 +32,9 @@ def store_cluster_state(lab: Lab, folder: Path, moment: str) -> str:
     """
     reasons: list[str] = []
     has_answered = False
-    for node in lab.topology.group("dbservers"):
+    for node in replica.topology.group("dbservers"):
         with suppress(LabError, OSError):  # the run's own error is the one to report
-            answers = _ask_node(lab, node.name) if is_running(lab, node.name) else {}
+            answers = _ask_node(replica, node.name) if is_running(replica, node.name) else {}
             text = "".join(f"===== {command}\n{answer}\n" for command, answer in answers.items())
             replace_file(folder / f"cluster-{node.name}-{moment}.log", (text or "It is off or frozen.\n").encode())
             with suppress(ParseError, KeyError):  # its cluster does not run
@@ -45,11 +45,11 @@ def store_cluster_state(lab: Lab, folder: Path, moment: str) -> str:
     return SEMICOLON.join(list(dict.fromkeys(reasons))[:MAX_REASONS])
 
 
-def _ask_node(lab: Lab, node: str) -> dict[str, str]:
-    secrets = list_secret_values(lab.secrets)
+def _ask_node(replica: SiteReplica, node: str) -> dict[str, str]:
+    secrets = list_secret_values(replica.secrets)
     answers = {}
     for command in (STATUS, CONSTRAINTS, SCORES, WHY, JOURNAL):
-        result = lab.exec(node, command.split(), timeout=TIMEOUT_S, check=False)
+        result = replica.exec(node, command.split(), timeout=TIMEOUT_S, check=False)
         answers[command] = mask_secrets(result.stdout or result.stderr, secrets)
     return answers
 

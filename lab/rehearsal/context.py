@@ -58,8 +58,8 @@ from lab.replica.docker.status import LabStatus
 from lab.replica.faults import registry
 from lab.replica.faults.application_programs import HangApplicationFault
 from lab.replica.playbook import run_playbook
-from lab.replica.provision import Lab
 from lab.replica.site.diagnosis import explain_timeout_with_connect_string
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.left_out import list_titles
 from lab.replica.site.site import DATABASE
 from lab.replica.workload.config import RedirectClientsMessage, WorkloadConfig
@@ -98,7 +98,7 @@ class RunContext:
         service_timed_out: Whether the last wait for the service ended without it.
     """
 
-    lab: Lab
+    replica: SiteReplica
     scenario: Scenario
     record: RunTimelineWriter
     workload: SimulatedClientsManager = field(default_factory=SimulatedClientsManager)
@@ -118,9 +118,9 @@ class RunContext:
     clients: WorkloadProcess = field(init=False)
 
     def __post_init__(self) -> None:
-        self.sampler = DatabaseNodeSampler(self.lab, self.record.now, self.record.store_node_sample)
-        self.states = BeforeAfterSnapshotRecorder(self.lab, self.record)
-        self.bursts = BurstRecorder(self.lab, self.record, self.sampler, self.cleanups)
+        self.sampler = DatabaseNodeSampler(self.replica, self.record.now, self.record.store_node_sample)
+        self.states = BeforeAfterSnapshotRecorder(self.replica, self.record)
+        self.bursts = BurstRecorder(self.replica, self.record, self.sampler, self.cleanups)
         self.reads += [self.states.take_final_snapshot_and_save_diff, self.bursts.look_for_rows]
 
     @property
@@ -130,12 +130,12 @@ class RunContext:
         Its timer also makes copies while no rehearsal is running.
         """
         job_s = self.scenario.control.data_pump_allowance_s if self.scenario.control else 0
-        return EmergencyServer(self.lab, self.record, audit=self.copy_audit, allowance_s=2 * job_s)
+        return EmergencyServer(self.replica, self.record, audit=self.copy_audit, allowance_s=2 * job_s)
 
     @cached_property
     def copy_audit(self) -> DatabaseCopyVerifier:
         """The object that compares backups and other database copies with the original data in this run."""
-        return DatabaseCopyVerifier(self.lab, self.record)
+        return DatabaseCopyVerifier(self.replica, self.record)
 
     @cached_property
     def standby_losses(self) -> FailoverDataLossRecorder:
@@ -161,8 +161,8 @@ class RunContext:
     def app_server_url(self, server: str) -> str:
         """Return an application server's URL on the LAN. Clients that use SQL take a database's address from it."""
         if server == DATABASE:
-            return f"http://{self.lab.topology.service_addresses['db_vip']}"
-        return f"http://{self.lab.topology.host(server).addresses['lan']}"
+            return f"http://{self.replica.topology.service_addresses['db_vip']}"
+        return f"http://{self.replica.topology.host(server).addresses['lan']}"
 
     # ---- steady
 
@@ -182,11 +182,11 @@ class RunContext:
             self.states.take_snapshot_before_rehearsal(self.workload.states)
             return
         self.record.say(_("steady state {}").format(translate_status_word(phase)))
-        healed = registry.heal_all(self.lab) if phase == "before" else []
-        started = [*just_started, *registry.start_stopped_servers(self.lab)]
+        healed = registry.heal_all(self.replica) if phase == "before" else []
+        started = [*just_started, *registry.start_stopped_servers(self.replica)]
         if phase == "before":
-            restore_default_timing(self.lab)
-        clear_cluster_failures(self.lab)
+            restore_default_timing(self.replica)
+        clear_cluster_failures(self.replica)
         if phase == "before":
             with suppress(LabError):  # it may still be starting
                 self.emergency_server.reset_failed_units()
@@ -196,19 +196,19 @@ class RunContext:
         hooks: dict[str, Any] = {"ignore": self.scenario.is_expected, "on_status": self._record_status}
         with self.record.own_checks():
             if phase == "before" and not settling_s:
-                reasons = wait_unless_repair_is_needed(self.lab, self.record.say, **hooks)
+                reasons = wait_unless_repair_is_needed(self.replica, self.record.say, **hooks)
             else:
-                reasons = wait_for_steady_state(self.lab, deadline, settling_s, power_on=True, quick=quick, **hooks)
+                reasons = wait_for_steady_state(self.replica, deadline, settling_s, power_on=True, quick=quick, **hooks)
             self._finish_steady_phase(phase, reasons, started)
 
     def _finish_steady_phase(self, phase: str, reasons: list[str], started: list[str]) -> None:
         """Run the site's own checks, record the health problems (`reasons`), and take the first snapshot."""
         only_unanswered = bool(reasons and self._health_errors) and self._health_errors <= UNANSWERED
         if phase != "between" and not reasons:
-            reasons = restart_application_booted_before_database(self.lab, started)
-        if phase != "between" and (checks := self.scenario.checks or self.lab.hospital.site.testinfra_folder):
+            reasons = restart_application_booted_before_database(self.replica, started)
+        if phase != "between" and (checks := self.scenario.checks or self.replica.site.testinfra_folder):
             self.record.say(_("your own checks {}").format(translate_status_word(phase)))
-            reasons += run_testinfra_checks(self.lab, checks)
+            reasons += run_testinfra_checks(self.replica, checks)
         self._record_replica_health(phase, reasons, only_unanswered)
         self.workload.settled = phase == "after" and not reasons
         if phase == "before" and reasons and not self.scenario.may_start_unhealthy:
@@ -227,7 +227,7 @@ class RunContext:
         self.record.store_failed_queries("steady-state", errors)
 
     def _record_replica_health(self, phase: str, problems: list[str], only_unanswered: bool = False) -> None:
-        active = self.lab.find_active_node()
+        active = self.replica.find_active_node()
         detail = HealthDetail(
             when=phase, healthy=not problems, active=active, reasons=problems, only_unanswered=only_unanswered
         )
@@ -241,7 +241,7 @@ class RunContext:
         Return True if the clients were reused.
         """
         folder, run = self.record.folder, uuid.uuid4().hex[:8]
-        module, options = self.lab.hospital.workload_config(self.scenario.home_servers)
+        module, options = self.replica.database.workload_config(self.scenario.home_servers)
         config = WorkloadConfig(
             epoch=self.record.epoch,
             history=str(folder.ledger_path),
@@ -253,7 +253,7 @@ class RunContext:
         )
         parameters = WorkloadParameters(run=run, pace=vars(self.scenario.pace), groups=dict(config.areas))
         folder.update_run_json(lambda run: replace(run, parameters=parameters, reads=config.probed and not config.own))
-        load = self.lab.hospital.read_schema_load()
+        load = self.replica.database.read_schema_load()
         left_out = list_titles(load.left_out)
         folder.update_run_json(lambda run: replace(run, left_out=left_out, schema_notes=load.describe()))
         clients = WorkloadProcess(config, folder.log_folder / "desks.log", module=self.workload.module or module)
@@ -297,7 +297,7 @@ class RunContext:
             return sorted([*too_few, *(_("any client at {}").format(server) for server in unused)])
 
         self.service_timed_out = True
-        with explain_timeout_with_connect_string(self.lab):
+        with explain_timeout_with_connect_string(self.replica):
             wait_until(
                 lambda: not missing(),
                 self.scenario.recovery_with_misscount_s if timeout is None else timeout,
@@ -325,7 +325,7 @@ class RunContext:
 
         A time-out raises no error here. The run's verdict later reports that operations are missing.
         """
-        kinds = self.lab.hospital.site.operation_names
+        kinds = self.replica.site.operation_names
 
         def enough() -> bool:
             counts: Counter[str] = Counter()
@@ -383,10 +383,10 @@ class RunContext:
         """
         self.begin_disturbance()
         targets = hosts or self.resolve_target_hosts(target)
-        definition = registry.get_fault_by_name(fault, self.lab.settings.site)
+        definition = registry.get_fault_by_name(fault, self.replica.settings.site)
         idle = self.scenario.idle or target in IDLE_TARGETS
         detail = FaultDetail(fault=fault, title=definition.description, host=", ".join(targets), role=str(target))
-        part = BrokenPart(self.lab, self.clients, self.sampler, definition, targets)
+        part = BrokenPart(self.replica, self.clients, self.sampler, definition, targets)
         if kind == Kind.FAULT and not idle and self.scenario.purpose not in WITH_PEOPLE:
             detail = replace(detail, used_by=part.put_to_work())
         self.record.say(_("{} on {}").format(Text(fault, definition.description), name_servers(detail)))
@@ -394,10 +394,10 @@ class RunContext:
         is_loss = kind == Kind.LOSS
         with self.bursts.around_fault(fault, targets, self.clients, rush=bool(detail.used_by), is_loss=is_loss):
             self.injected_at = self.record.now()
-            registry.prepare_fault_on_hosts(self.lab, fault, targets)
+            registry.prepare_fault_on_hosts(self.replica, fault, targets)
             for host in targets:
                 self.active_faults.append((definition.name, host))
-                proof[host] = registry.inject(self.lab, fault, host, send_work=part.send_all_clients)
+                proof[host] = registry.inject(self.replica, fault, host, send_work=part.send_all_clients)
         detail = replace(detail, proof=proof, idle=idle)
         self.record.add_timeline_entry(
             EntryKind(kind, FaultDetail), self.injected_at, detail, name=fault, until=self.record.now()
@@ -419,7 +419,7 @@ class RunContext:
             if needs_active
             else None
         )
-        return resolve_target_to_host_names(self.lab.topology, target, active or "")
+        return resolve_target_to_host_names(self.replica.topology, target, active or "")
 
     def heal_faults(self, *fault_names: str, host: str = "") -> str:
         """Remove the injected faults, and return the text "repaired".
@@ -438,11 +438,11 @@ class RunContext:
         for fault in dict.fromkeys(name for name, _unused in chosen):
             deliberate_sleep(self._undisturbed_until - self.record.now())
             hosts = [server for name, server in chosen if name == fault]
-            is_hang = isinstance(registry.get_fault_by_name(fault, self.lab.settings.site), HangApplicationFault)
-            locked_tables = read_locked_tables(self.lab, hosts) if is_hang else []
+            is_hang = isinstance(registry.get_fault_by_name(fault, self.replica.settings.site), HangApplicationFault)
+            locked_tables = read_locked_tables(self.replica, hosts) if is_hang else []
             begin = self.record.now()
             for server in hosts:
-                registry.heal(self.lab, fault, server)
+                registry.heal(self.replica, fault, server)
                 self.active_faults.remove((fault, server))
             detail = FaultDetail(fault=fault, host=", ".join(hosts), locked_tables=locked_tables)
             self.record.add_timeline_entry(Kind.HEAL, begin, detail, name=fault, until=self.record.now())
@@ -451,7 +451,7 @@ class RunContext:
     def heal_faults_and_power_on(self) -> None:
         """Heal all faults and power on the servers that are off."""
         self.heal_faults()
-        registry.start_stopped_servers(self.lab)
+        registry.start_stopped_servers(self.replica)
 
     # ---- the procedure
 
@@ -493,7 +493,7 @@ class RunContext:
             closing(PlaybookStepRecorder(self.record, definition, people, on_backup, repetition)) as watch,
         ):
             play_tags, name = tags or playbook_tags_of_non_excluded_steps(definition), f"{folder.name}-{definition.id}"
-            run_playbook(self.lab, definition.playbook, variables, watch, tags=play_tags, log_name=name)
+            run_playbook(self.replica.settings, definition.playbook, variables, watch, tags=play_tags, log_name=name)
         self.disturbed = True
 
     def list_staff_actions(self, procedure: Procedure, steps: Steps | None) -> Steps:
@@ -529,5 +529,5 @@ class RunContext:
         return the other node, which the cluster has fenced. Return an empty string if there is no fault.
         """
         faulty, active = self.active_faults[0][1] if self.active_faults else "", self.sampler.active_node
-        others = [host.name for host in self.lab.topology.group("dbservers") if host.name != active]
+        others = [host.name for host in self.replica.topology.group("dbservers") if host.name != active]
         return others[0] if faulty and faulty == active else faulty

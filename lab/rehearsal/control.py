@@ -22,8 +22,8 @@ from lab.rehearsal.steady_state import STEADY_SECONDS, wait_for_steady_state
 from lab.replica.docker.servers import list_volume_names_for_server_type
 from lab.replica.docker.volume import find_image_that_initialised_disks
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
 from lab.replica.site.dump import DATA_PUMP_DIR
+from lab.replica.site.hospital import SiteReplica
 from lab.results.control import TITLE, ControlResult, can_be_noise, control_result_from_dict
 from lab.results.state_diff import Facts, diff_replica_snapshots
 from lab.results.store import write_atomically
@@ -43,41 +43,41 @@ RESTART_TIMEOUT_S, DATA_PUMP_TIMEOUT_S = 300.0, 1800.0
 USERS = "SELECT username, oracle_maintained FROM all_users"
 
 
-def read_control_result(lab: Lab) -> ControlResult | None:
+def read_control_result(replica: SiteReplica) -> ControlResult | None:
     """Return this replica's stored result, which is empty before the experiment. None: its engine needs none."""
-    if not CAPABILITIES[lab.settings.engine].needs_control_experiment:
+    if not CAPABILITIES[replica.settings.engine].needs_control_experiment:
         return None
     try:
-        values = json.loads(lab.settings.control_file.read_text(encoding="utf-8"))
+        values = json.loads(replica.settings.control_file.read_text(encoding="utf-8"))
     except (OSError, ValueError):
         return ControlResult()
-    is_current = values.get("image") == _find_initial_database_image(lab)
+    is_current = values.get("image") == _find_initial_database_image(replica)
     return control_result_from_dict(restored(values, values.get("zh", {})) if is_current else {})
 
 
-def ensure_control_experiment(lab: Lab, say: Say) -> None:
+def ensure_control_experiment(replica: SiteReplica, say: Say) -> None:
     """Perform the experiment, print its result and store it, unless the replica has a result or needs none.
 
     A step that fails becomes one of the result's problems. The caller holds the lab's lock, and runs no clients.
     """
-    if read_control_result(lab) == ControlResult():
-        result = ControlExperiment(lab, say).run()
+    if read_control_result(replica) == ControlResult():
+        result = ControlExperiment(replica, say).run()
         values = result.to_json()
-        write_atomically(lab.settings.control_file, json.dumps({**values, "zh": translations(values)}, indent=1))
+        write_atomically(replica.settings.control_file, json.dumps({**values, "zh": translations(values)}, indent=1))
         for line in result.describe():
             say(line)
 
 
-def _find_initial_database_image(lab: Lab) -> str:
-    disks = list_volume_names_for_server_type(lab.topology, "disk")
-    return find_image_that_initialised_disks(lab.client, lab.settings, disks) or ""
+def _find_initial_database_image(replica: SiteReplica) -> str:
+    disks = list_volume_names_for_server_type(replica.topology, "disk")
+    return find_image_that_initialised_disks(replica.client, replica.settings, disks) or ""
 
 
 @dataclass
 class ControlExperiment:
     """One run of the experiment on a running replica."""
 
-    lab: Lab
+    replica: SiteReplica
     say: Say
     _snapshots: list[Facts] = field(default_factory=list)
     _noise: set[str] = field(default_factory=set)
@@ -100,7 +100,7 @@ class ControlExperiment:
         with self._record_failure(_("comparing the states")):
             self._find_noise()
         problems = list(dict.fromkeys(self._problems))
-        return ControlResult(sorted(self._noise), self._seconds, problems, _find_initial_database_image(self.lab))
+        return ControlResult(sorted(self._noise), self._seconds, problems, _find_initial_database_image(self.replica))
 
     @contextmanager
     def _record_failure(self, title: str) -> Iterator[None]:
@@ -118,22 +118,24 @@ class ControlExperiment:
 
     def _wait_for_active_node(self) -> str:
         what = _("one node to have the service address")
-        return str(wait_until(self.lab.find_active_node, STEADY_SECONDS, what, interval=0.5))
+        return str(wait_until(self.replica.find_active_node, STEADY_SECONDS, what, interval=0.5))
 
     def _prepare(self) -> None:
         """Remove what a killed command has left."""
-        registry.heal_all(self.lab, find_unrecorded=False)
-        registry.start_stopped_servers(self.lab)
+        registry.heal_all(self.replica, find_unrecorded=False)
+        registry.start_stopped_servers(self.replica)
         self._remove_dump_and_schema()
 
     def _take_snapshot(self) -> None:
-        wait_for_steady_state(self.lab, power_on=True, quick=True)  # the rehearsals report an unhealthy replica
-        self._snapshots.append(read_servers_and_dictionary(self.lab, self._snapshots[-1] if self._snapshots else {}))
-        if unread := sorted(set(list_compared_parts(self.lab)) - self._snapshots[-1].keys()):
+        wait_for_steady_state(self.replica, power_on=True, quick=True)  # the rehearsals report an unhealthy replica
+        self._snapshots.append(
+            read_servers_and_dictionary(self.replica, self._snapshots[-1] if self._snapshots else {})
+        )
+        if unread := sorted(set(list_compared_parts(self.replica)) - self._snapshots[-1].keys()):
             raise StepFailed(_("These parts did not report their state: {}").format(", ".join(unread)))
 
     def _export_and_import(self) -> None:
-        owner = self.lab.hospital.account[0]
+        owner = self.replica.database.account[0]
         try:
             self._run_data_pump("export", "expdp", f"schemas={owner}", self._read_scn_argument())
             self._run_data_pump("import", "impdp", f"remap_schema={owner}:{SCHEMA}", NEW_OIDS)
@@ -143,7 +145,7 @@ class ControlExperiment:
 
     def _read_scn_argument(self) -> str:
         script = f"{SCN_QUERY};\nEXIT\n"
-        answer = self.lab.exec(self._wait_for_active_node(), ["sqlplus", "-s", "/", "as", "sysdba"], stdin=script)
+        answer = self.replica.exec(self._wait_for_active_node(), ["sqlplus", "-s", "/", "as", "sysdba"], stdin=script)
         if argument := re.search(r"flashback_scn=\d+", answer.stdout):
             return argument[0]
         raise StepFailed(_("The current SCN cannot be read"), where=find_error_cause(answer.stdout))
@@ -152,7 +154,7 @@ class ControlExperiment:
         node = self._wait_for_active_node()
         command = [program, SYSDBA, "directory=DATA_PUMP_DIR", f"dumpfile={DUMP}", "nologfile=y", *arguments]
         with self._record_longest_time(step):
-            job = self.lab.exec(node, command, timeout=DATA_PUMP_TIMEOUT_S, check=False)
+            job = self.replica.exec(node, command, timeout=DATA_PUMP_TIMEOUT_S, check=False)
             if job.status not in COMPLETED_STATUSES or find_losses(job.stdout + job.stderr):
                 text = _("`{}` exited with status {} on {}").format(program, job.status, node)
                 raise StepFailed(text, where=find_error_cause(job.stdout + job.stderr))
@@ -160,25 +162,27 @@ class ControlExperiment:
     def _remove_dump_and_schema(self) -> None:
         """Delete both copies of the hospital's data."""
         node = self._wait_for_active_node()
-        for host in self.lab.topology.group("dbservers"):
-            self.lab.exec(host.name, ["rm", "-f", f"{DATA_PUMP_DIR}/{DUMP}"], check=False)
+        for host in self.replica.topology.group("dbservers"):
+            self.replica.exec(host.name, ["rm", "-f", f"{DATA_PUMP_DIR}/{DUMP}"], check=False)
         drop_account(SCHEMA, partial(self._execute_as_sysdba, node))
 
     def _execute_as_sysdba(self, node: str, statement: str) -> None:
         script = f"{statement};\nEXIT\n"
-        answer = self.lab.exec(node, ["sqlplus", "-s", "/", "as", "sysdba"], stdin=script, timeout=DATA_PUMP_TIMEOUT_S)
+        answer = self.replica.exec(
+            node, ["sqlplus", "-s", "/", "as", "sysdba"], stdin=script, timeout=DATA_PUMP_TIMEOUT_S
+        )
         if error := find_error_cause(answer.stdout):
             raise StepFailed(error, where=SCHEMA)
 
     def _restart_on_other_node(self) -> None:
-        lab, old = self.lab, self._wait_for_active_node()
+        replica, old = self.replica, self._wait_for_active_node()
         try:
             with self._record_longest_time("restart"):
-                registry.inject(lab, MOVE, old)
+                registry.inject(replica, MOVE, old)
                 what = _("the database to leave {}").format(old)
-                wait_until(lambda: lab.find_active_node() not in (None, old), RESTART_TIMEOUT_S, what, interval=0.5)
+                wait_until(lambda: replica.find_active_node() not in (None, old), RESTART_TIMEOUT_S, what, interval=0.5)
         finally:
-            registry.heal(lab, MOVE, old)
+            registry.heal(replica, MOVE, old)
 
     def _move_back(self) -> None:
         if "restart" in self._seconds:  # otherwise it has not moved
@@ -186,9 +190,9 @@ class ControlExperiment:
 
     def _find_noise(self) -> None:
         users: dict[str, bool] = {}
-        with self._record_failure(USERS), connect_as_system(self.lab) as connection:
+        with self._record_failure(USERS), connect_as_system(self.replica) as connection:
             users = {name: maintained == "Y" for name, maintained in connection.cursor().execute(USERS)}
-        pairs = (without_changes_by_application(self.lab, *pair) for pair in pairwise(self._snapshots))
+        pairs = (without_changes_by_application(self.replica, *pair) for pair in pairwise(self._snapshots))
         changes = [change for pair in pairs for change in diff_replica_snapshots(*pair) if not change.harmless]
         self._noise = {change.name for change in changes if can_be_noise(change.name, users, *self._snapshots)}
         if others := sorted({f"{change.name} ({change.part})" for change in changes if change.name not in self._noise}):

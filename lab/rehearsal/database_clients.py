@@ -6,18 +6,18 @@ import re
 from contextlib import suppress
 
 from lab.core.errors import LabError
-from lab.replica.provision import Lab
 from lab.replica.site.database import SiteDatabase
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import RateAndTimeouts
 from lab.results.metadata import DatabaseClient
 from lab.services.dbclient.settings import HisSettings
 
 
-def read_database_clients(lab: Lab, pace: RateAndTimeouts) -> list[DatabaseClient]:
+def read_database_clients(replica: SiteReplica, pace: RateAndTimeouts) -> list[DatabaseClient]:
     """Return the workload's clients. A site with SQL operations and an application has two."""
-    hospital = lab.hospital
+    hospital = replica.database
     if not isinstance(hospital, SiteDatabase):
-        return [_read_sample_client(lab, host.name) for host in lab.topology.group("appservers")]
+        return [_read_sample_client(replica, host.name) for host in replica.topology.group("appservers")]
     clients = []
     if hospital.site.sql_operations:
         timeouts_s = {
@@ -33,11 +33,11 @@ def read_database_clients(lab: Lab, pace: RateAndTimeouts) -> list[DatabaseClien
     return clients
 
 
-def _read_sample_client(lab: Lab, server: str) -> DatabaseClient:
+def _read_sample_client(replica: SiteReplica, server: str) -> DatabaseClient:
     """Read the time-outs from the server, because the inventory or a change may have replaced the defaults."""
     timeouts_s = {}
     with suppress(LabError, OSError, ValueError):  # the report then says that they are not known
-        text = lab.exec(server, ["cat", "/etc/his/ce.env"]).stdout
+        text = replica.exec(server, ["cat", "/etc/his/ce.env"]).stdout
         for name, seconds in re.findall(r"(?m)^HIS_(\w+_TIMEOUT)=(.+)", text):
             timeouts_s[name.lower()] = float(seconds)
         if match := re.search(r"TRANSPORT_CONNECT_TIMEOUT=([\d.]+)(ms)?\)", text):

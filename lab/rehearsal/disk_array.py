@@ -73,8 +73,8 @@ class DiskArray:
         The low speed gives the test time to inject a second fault during the rebuild.
         """
         self._replace_failed_hardware()
-        registry.start_stopped_servers(self.context.lab)
-        set_rebuild_rate(self.context.lab.topology, SLOW_REBUILD)
+        registry.start_stopped_servers(self.context.replica)
+        set_rebuild_rate(self.context.replica.topology, SLOW_REBUILD)
         wait_until(self._try_to_start_disk_rebuild, NOTICE_SECONDS, _("the rebuild to begin"), interval=0.2)
         self.record_status("rebuilding")
 
@@ -101,12 +101,12 @@ class DiskArray:
 
         The clients must have stopped. Reading every block is no step of the plan, and would slow their requests.
         """
-        lab, record = self.context.lab, self.context.record
+        replica, record = self.context.replica, self.context.record
         at = record.folder.timeline[-1].time
-        self.context.copy_audit.run_and_record_comparison("mirror", "LUN", lambda: compare_disks(lab), at)
+        self.context.copy_audit.run_and_record_comparison("mirror", "LUN", lambda: compare_disks(replica), at)
         if scrub:
             record.add_timeline_entry(
-                Kind.SCRUB, at, ScrubDetail.from_json(scrub_and_repair_disks(lab.topology)), name="scrub"
+                Kind.SCRUB, at, ScrubDetail.from_json(scrub_and_repair_disks(replica.topology)), name="scrub"
             )
         return {}
 
@@ -117,7 +117,7 @@ class DiskArray:
             when: The name of the timeline entry, such as "before" or "failed".
             concerns: The problems to record. The default is the problems that the array reports now.
         """
-        status = array_status(self.context.lab.topology)
+        status = array_status(self.context.replica.topology)
         self._before = self._before or status
         concerns = status.concerns if concerns is None else concerns
         detail = ArrayDetail.from_json({**status.as_dict(), "concerns": concerns})
@@ -137,15 +137,15 @@ class DiskArray:
 
     def shut_down(self) -> str:
         """Stop the controllers, then the disks. Return a message."""
-        return array_power.shut_down_array(self.context.lab)
+        return array_power.shut_down_array(self.context.replica)
 
     def start(self) -> str:
         """Start the array, wait until a controller owns the disks, and rebuild any failed disk. Return a message."""
-        return array_power.start_disk_array_and_wait(self.context.lab)
+        return array_power.start_disk_array_and_wait(self.context.replica)
 
     def wait_until_healthy(self) -> str:
         """Add failed disks to the mirror again, and wait until the rebuild is complete. Raises TimedOut."""
-        record, topology = self.context.record, self.context.lab.topology
+        record, topology = self.context.record, self.context.replica.topology
         begin = record.now()
 
         def healthy() -> bool:
@@ -154,7 +154,7 @@ class DiskArray:
                 rebuild_failed_disks(topology)
             return status.health == HEALTHY and not status.concerns
 
-        timeout_s = REBUILD_SECONDS + self.context.lab.settings.data_allowance_s
+        timeout_s = REBUILD_SECONDS + self.context.replica.settings.data_allowance_s
         wait_until(healthy, timeout_s, _("the array to be healthy"), interval=0.5)
         record.add_timeline_entry(Kind.REBUILD, begin, NO_DETAIL, name="rebuild", until=record.now())
         return _("the array was healthy after {:.0f} s").format(record.now() - begin)
@@ -168,14 +168,16 @@ class DiskArray:
         if self._target != Target.DISK:
             return _("the part has been replaced")
         serial = f"D{secrets.token_hex(4).upper()}"
-        disk = self.context.lab.topology.group("disks")[0].name
-        self.context.lab.container(disk).put_archive(DISK_DIRECTORY, _pack_json_as_tar("disk.json", {"serial": serial}))
+        disk = self.context.replica.topology.group("disks")[0].name
+        self.context.replica.container(disk).put_archive(
+            DISK_DIRECTORY, _pack_json_as_tar("disk.json", {"serial": serial})
+        )
         return _("disk 1 has been replaced by {}").format(serial)
 
     def _try_to_start_disk_rebuild(self) -> bool:
         with suppress(StepFailed):  # the disk may still be starting
-            rebuild_failed_disks(self.context.lab.topology)
-        return read_controller_status(self.context.lab.topology).health == REBUILDING
+            rebuild_failed_disks(self.context.replica.topology)
+        return read_controller_status(self.context.replica.topology).health == REBUILDING
 
     def _list_signs_that_fault_was_detected(self, fault: str) -> list[str]:
         """Return messages that show whether the disk array has detected the injected fault.
@@ -184,8 +186,8 @@ class DiskArray:
         since the test began. For the fault `corrupt-disk`, a scrub (a comparison of the disks) is run first.
         """
         if fault == CORRUPT:  # undetected until the disks are compared
-            scrub_and_repair_disks(self.context.lab.topology)
-        status, before = array_status(self.context.lab.topology), self._before
+            scrub_and_repair_disks(self.context.replica.topology)
+        status, before = array_status(self.context.replica.topology), self._before
         problems = status.concerns
         if before is not None and status.epoch > before.epoch:
             problems.append(_("array: {} has taken it over").format(status.owning_controller))

@@ -9,7 +9,7 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import ServiceFailedPermanently
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 Rows = Mapping[str, Sequence[Mapping[str, Any]]]
 # Keep-alives, in minutes: without them, a long call waits for ever if the service address moves meanwhile.
@@ -17,16 +17,16 @@ DIALLING: dict[str, Any] = {"tcp_connect_timeout": 3, "expire_time": 1}
 LOGON_DENIED = ("ORA-01017", "ORA-01045", "ORA-28000", "ORA-28001")  # waiting does not help
 
 
-def connect_as_schema_owner(lab: Lab, dsn: str = "") -> oracledb.Connection:
+def connect_as_schema_owner(replica: SiteReplica, dsn: str = "") -> oracledb.Connection:
     """Connect to the main database, or to `dsn`, as the schema's owner. Raises oracledb.Error."""
-    owner, password = lab.hospital.account
-    return oracledb.connect(user=owner, password=password, dsn=dsn or lab.hospital.dsn, **DIALLING)
+    owner, password = replica.database.account
+    return oracledb.connect(user=owner, password=password, dsn=dsn or replica.database.dsn, **DIALLING)
 
 
-def connect_as_system(lab: Lab, dsn: str = "") -> oracledb.Connection:
+def connect_as_system(replica: SiteReplica, dsn: str = "") -> oracledb.Connection:
     """Connect to the main database, or to `dsn`, as SYSTEM."""
-    password = lab.secrets["oracle_password"]
-    return oracledb.connect(user="system", password=password, dsn=dsn or lab.hospital.dsn, **DIALLING)
+    password = replica.secrets["oracle_password"]
+    return oracledb.connect(user="system", password=password, dsn=dsn or replica.database.dsn, **DIALLING)
 
 
 @contextmanager

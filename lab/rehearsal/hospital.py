@@ -33,9 +33,10 @@ from lab.rehearsal.targets import Target, resolve_target_to_host_names
 from lab.replica.docker.backend import LabBackend
 from lab.replica.docker.standby import find_primary_site
 from lab.replica.docker.status import can_appserver_commit_transaction, http_get
+from lab.replica.faults import registry
 from lab.replica.faults.registry import get_fault_by_name, start_stopped_servers
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.details import FaultDetail, ReplyCode
 from lab.results.timeline import Kind
 from lab.services.standby.state import DR
@@ -70,7 +71,7 @@ class Server(Host):  # type: ignore[misc]
     """A testinfra host on which faults can be injected and healed. `name` is its inventory name."""
 
     def __init__(self, hospital: Hospital, name: str, role: str = "") -> None:
-        super().__init__(LabBackend(hospital.lab.topology.host(name).container))
+        super().__init__(LabBackend(hospital.replica.topology.host(name).container))
         self.backend.set_host(self)
         self.name, self._hospital, self._role = name, hospital, role or name
 
@@ -86,20 +87,20 @@ class Server(Host):  # type: ignore[misc]
     @property
     def is_on(self) -> bool:
         """Whether the server is powered on; true for a frozen server too."""
-        return self._hospital.lab.container(self.name).status in ("running", "paused")
+        return self._hospital.replica.container(self.name).status in ("running", "paused")
 
     @property
     def vip(self) -> str:
         """The virtual IP address that belongs to this database node, wherever it is now."""
-        return self._hospital.lab.topology.node_vips[self.name]
+        return self._hospital.replica.topology.node_vips[self.name]
 
     def http_get(self, path: str) -> tuple[int, bytes]:
         """Send a GET over the LAN, as a client does. Return the status (0 without a response) and the body."""
-        return http_get(self._hospital.lab.topology, self.name, path)
+        return http_get(self._hospital.replica.topology, self.name, path)
 
     def start_services(self, *units: str) -> None:
         """Start systemd units, which may take up to a minute. Raises LabError."""
-        self._hospital.lab.exec(self.name, ["systemctl", "start", *units], timeout=60)
+        self._hospital.replica.exec(self.name, ["systemctl", "start", *units], timeout=60)
 
     def mount_point(self, path: str) -> MountPoint:
         """Return testinfra's `MountPoint` object for a path on this server.
@@ -124,17 +125,17 @@ class Server(Host):  # type: ignore[misc]
     def heal(self) -> None:
         """Heal the server's faults, power it on, and wait until it has booted."""
         self._hospital.context.heal_faults(host=self.name)
-        self._hospital.lab.container(self.name).start()
+        self._hospital.replica.container(self.name).start()
         self.wait_for_boot()
 
     def wait_for_boot(self) -> None:
         """Wait until the server has booted and, on the primary site's application server, a commit succeeds."""
-        lab = self._hospital.lab
-        lab.wait_for_boot(self.name)
-        host = lab.topology.host(self.name)
-        if host.server_class == "appserver" and host.is_in_second_site == (find_primary_site(lab.topology) == DR):
+        replica = self._hospital.replica
+        registry.wait_for_boot(replica, self.name)
+        host = replica.topology.host(self.name)
+        if host.server_class == "appserver" and host.is_in_second_site == (find_primary_site(replica.topology) == DR):
             wait_until(
-                lambda: can_appserver_commit_transaction(lab.topology, self.name),
+                lambda: can_appserver_commit_transaction(replica.topology, self.name),
                 max(START_SECONDS, host.vars.get("his_service_timeout", 0)),
                 _("{} to commit").format(self.name),
             )
@@ -146,11 +147,11 @@ class Hospital:
     Any method that waits may raise TimedOut, which aborts the rehearsal.
     """
 
-    def __init__(self, lab: Lab) -> None:
-        self.lab = lab
+    def __init__(self, replica: SiteReplica) -> None:
+        self.replica = replica
 
     def __repr__(self) -> str:
-        return f"<lab {self.lab.settings.name}>"
+        return f"<lab {self.replica.settings.name}>"
 
     @cached_property
     def context(self) -> RunContext:
@@ -177,7 +178,7 @@ class Hospital:
 
     def find_active(self) -> Server | None:
         """Return the active database node, or None if there is none now. Unlike `active`, do not wait for one."""
-        name = self.lab.find_active_node()
+        name = self.replica.find_active_node()
         return Server(self, name, Target.ACTIVE) if name else None
 
     def server(self, target: str) -> Server:
@@ -199,12 +200,13 @@ class Hospital:
         """
         needs_active = target in (Target.ACTIVE, Target.PASSIVE)
         active = (
-            wait_until(self.lab.find_active_node, ACTIVE_NODE_TIMEOUT_S, _("one node to have the service address"))
+            wait_until(self.replica.find_active_node, ACTIVE_NODE_TIMEOUT_S, _("one node to have the service address"))
             if needs_active
             else ""
         )
         return [
-            Server(self, name, target) for name in resolve_target_to_host_names(self.lab.topology, target, active or "")
+            Server(self, name, target)
+            for name in resolve_target_to_host_names(self.replica.topology, target, active or "")
         ]
 
     @cached_property
@@ -226,7 +228,7 @@ class Hospital:
     @property
     def has_standby(self) -> bool:
         """Whether the replica has a standby database."""
-        return bool(self.lab.settings.standby)
+        return bool(self.replica.settings.standby)
 
     @property
     def emergency_server(self) -> EmergencyServer:
@@ -236,22 +238,22 @@ class Hospital:
     @property
     def engine(self) -> EngineCapabilities:
         """What the replica's database engine can do."""
-        return CAPABILITIES[self.lab.settings.engine]
+        return CAPABILITIES[self.replica.settings.engine]
 
     def connect(self, on: Server | None = None, *, as_system: bool = False) -> oracledb.Connection:
         """Connect to the main database, or to that `on` a server, as the schema's owner or as SYSTEM.
 
         Raises oracledb.Error.
         """
-        dsn = "" if on is None else dsn_on_management_network(self.lab, self.lab.topology.host(on.name))
-        return (connect_as_system if as_system else connect_as_schema_owner)(self.lab, dsn)
+        dsn = "" if on is None else dsn_on_management_network(self.replica, self.replica.topology.host(on.name))
+        return (connect_as_system if as_system else connect_as_schema_owner)(self.replica, dsn)
 
     def can_have(self, fault: str) -> bool:
         """Return whether the named fault can be injected into this hospital's replica.
 
         Some faults need the programs or tables of the sample hospital.
         """
-        return self.lab.hospital.site.supports_fault(fault)
+        return self.replica.site.supports_fault(fault)
 
     # ---- faults
 
@@ -266,11 +268,11 @@ class Hospital:
         """Remove the named faults, or all, without waiting for recovery. Servers stay off unless `power_on` is set."""
         self.context.heal_faults(*faults)
         if power_on:
-            start_stopped_servers(self.lab)
+            start_stopped_servers(self.replica)
 
     def symptom_of(self, fault: str) -> str:
         """Return the problem that `lab status` reports for the named fault, as a pattern for `wait_for_status`."""
-        return get_fault_by_name(fault, self.lab.settings.site).symptom
+        return get_fault_by_name(fault, self.replica.settings.site).symptom
 
     def add_cleanup(self, undo: Callable[[], object]) -> None:
         """Call `undo` when the faults are healed, before the final checks, even if the test fails."""
@@ -324,7 +326,7 @@ class Hospital:
         )
         self.wait_for_service()
         successor = self.active
-        record_cluster_events(self.lab, context.record, successor.name, context.injected_at, old)
+        record_cluster_events(self.replica, context.record, successor.name, context.injected_at, old)
         return successor
 
     def wait_for_service(self, on: Server | None = None) -> None:
@@ -336,7 +338,7 @@ class Hospital:
 
     def wait_for_database(self) -> None:
         """Wait until the main database answers. Clear the cluster's failures meanwhile, so that it tries again."""
-        wait_for_database(self.lab)
+        wait_for_database(self.replica)
 
     def wait_for_outage(self) -> None:
         """Wait until the outage has lasted long enough for staff to act."""
@@ -352,7 +354,7 @@ class Hospital:
 
         def reported() -> bool:
             with self.context.record.own_checks():
-                problems[:] = run_replica_health_checks(self.lab).problems
+                problems[:] = run_replica_health_checks(self.replica).problems
             return any(problem.matches(symptom) for problem in problems if on is None or problem.host == on.name)
 
         what, seconds = (
@@ -369,7 +371,7 @@ class Hospital:
         context, before = self.context, self.context.sampler.active_node
         deliberate_sleep(seconds + context.scenario.timing.misscount_s)
         context.wait_for_service(settle=0)
-        record_cluster_events(self.lab, context.record, self.active.name, context.injected_at, before)
+        record_cluster_events(self.replica, context.record, self.active.name, context.injected_at, before)
 
     # ---- manual actions
 
@@ -432,7 +434,7 @@ class Hospital:
 
     @property
     def _staff(self) -> StaffSimulationPlugin:
-        return self.lab.hospital.site.load_site_plugin(StaffSimulationPlugin())
+        return self.replica.site.load_site_plugin(StaffSimulationPlugin())
 
 
 RehearsalBody = Callable[[Hospital], object]

@@ -12,25 +12,25 @@ from xml.etree import ElementTree
 from lab.core.errors import BadInput
 from lab.core.privacy import mask_id_numbers_phones_emails
 from lab.core.text import _, labelled
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 TIMEOUT_S = 600  # seconds for all of them
 COLLECTED = (0, 1)  # pytest's exit statuses where tests ran
 
 
-def run_testinfra_checks(lab: Lab, files: Path) -> list[str]:
+def run_testinfra_checks(replica: SiteReplica, files: Path) -> list[str]:
     """Run a testinfra file or folder, and return a line for each failed check.
 
     Checks run on all servers unless a file sets `testinfra_hosts`. Raises BadInput if there is no check, or they cannot
     run.
     """
-    hosts = ",".join(f"ansible://{host.name}" for host in lab.topology.hosts_without_cold_spares)
+    hosts = ",".join(f"ansible://{host.name}" for host in replica.topology.hosts_without_cold_spares)
     with tempfile.TemporaryDirectory(prefix="lab-checks-") as folder:
         result = Path(folder) / "result.xml"
         pytest = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-c", os.devnull]
         options = [
             f"--rootdir={folder}",
-            f"--ansible-inventory={lab.settings.inventory}",
+            f"--ansible-inventory={replica.settings.inventory}",
             f"--hosts={hosts}",
             f"--junitxml={result}",
         ]

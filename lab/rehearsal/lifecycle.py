@@ -68,7 +68,7 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
         if problem is not None:
             stack.callback(_raise_unless_interrupted, problem)  # also where the final reads fail because of it
         context.heal_faults()
-        started = registry.start_stopped_servers(context.lab) if context.test_cleanups else []
+        started = registry.start_stopped_servers(context.replica) if context.test_cleanups else []
         _call_test_cleanups(context, stack)
         recovery.restart_application_if_stuck()
         _power_off_spare_servers(context)
@@ -89,17 +89,17 @@ def run_all_rehearsal_phases(context: RunContext, test_body: Callable[[], object
 def _prepare_replica(context: RunContext) -> None:
     context.power_on_and_wait_steady("before")
     context.bursts.prepare_table()
-    apply_timing_profile(context.lab, context.scenario.timing)
+    apply_timing_profile(context.replica, context.scenario.timing)
     context.emergency_server.pause_nightly_copies()
-    if context.lab.settings.standby and context.scenario.standby:
-        wait_until_standby_has_earlier_work(context.lab, context.record.now)
+    if context.replica.settings.standby and context.scenario.standby:
+        wait_until_standby_has_earlier_work(context.replica, context.record.now)
         context.new_primary.read_main_site_at_start()
 
 
 @contextmanager
 def _record_processors(context: RunContext) -> Iterator[None]:
     """Sample the machine's processors while the block runs, and store the samples however it ends."""
-    servers = find_server_containers(context.lab.settings.name)
+    servers = find_server_containers(context.replica.settings.name)
     record = context.record
     sampler = ProcessorSampler(servers, record.now, lambda: record.is_checking)
     with sampler.sampling() as samples:
@@ -122,7 +122,7 @@ def _record_time_out(context: RunContext) -> Iterator[None]:
 def _record_remaining_faults(context: RunContext) -> None:
     record = context.record
     record.add_timeline_entry(
-        Kind.SWEEP, record.now(), SweepDetail(left=registry.describe_detected_faults(context.lab)), name="sweep"
+        Kind.SWEEP, record.now(), SweepDetail(left=registry.describe_detected_faults(context.replica)), name="sweep"
     )
 
 
@@ -157,22 +157,24 @@ def _wait_for_latency_baseline(context: RunContext) -> None:
 def _end_timing_profile(context: RunContext) -> None:
     """Confirm that a healthy cluster still has the timing profile, and remove it before the final snapshot."""
     if context.workload.settled:
-        confirm_timing_profile(context.lab, context.scenario.timing)
+        confirm_timing_profile(context.replica, context.scenario.timing)
     with suppress(LabError):  # the data must be read in any case, and the clean-up tries again
-        restore_default_timing(context.lab)
+        restore_default_timing(context.replica)
 
 
 def _keep_application_logs(context: RunContext) -> AbstractContextManager[None]:
     """Return a context manager that stores the log of the site's own application, if any, with the run."""
-    lab, folder = context.lab, context.record.folder.path / "application"
-    return keep_application_logs(lab, folder) if lab.settings.site and lab.hospital.site.application else nullcontext()
+    replica, folder = context.replica, context.record.folder.path / "application"
+    return (
+        keep_application_logs(replica, folder) if replica.settings.site and replica.site.application else nullcontext()
+    )
 
 
 def _sample_open_modes_and_lag(context: RunContext) -> AbstractContextManager[None]:
     """Return a context manager that samples each database's open mode and the standby's lag, if any."""
     if not context.record.folder.run.standby:
         return nullcontext()
-    sampler = OpenModeAndLagSampler(context.lab, context.record.now)
+    sampler = OpenModeAndLagSampler(context.replica, context.record.now)
     context.reads.insert(0, sampler.stop_and_list_samples)
     return sampler.sampling()
 
@@ -181,8 +183,8 @@ def _sample_open_modes_and_lag(context: RunContext) -> AbstractContextManager[No
 def _record_server_versions(context: RunContext) -> Iterator[None]:
     """Read the servers' versions and time-outs while the block runs, and store them in run.json."""
     with ThreadPoolExecutor(1) as pool:
-        versions = pool.submit(read_versions_and_timeouts_by_group, context.lab)
-        clients = pool.submit(read_database_clients, context.lab, context.scenario.pace)
+        versions = pool.submit(read_versions_and_timeouts_by_group, context.replica)
+        clients = pool.submit(read_database_clients, context.replica, context.scenario.pace)
         yield
     context.record.folder.update_run_json(
         lambda run: replace(run, facts=versions.result(), database_clients=clients.result())
@@ -207,7 +209,7 @@ def _run_test_and_return_error(context: RunContext, test_body: Callable[[], obje
                 context.wait_for_service(settle_in_background=True)
     except (LabError, AssertionError, pytest.fail.Exception) as error:
         context.record.say(str(error).partition("\n")[0])
-        reason = store_cluster_state(context.lab, context.record.folder.log_folder, "before-repair")
+        reason = store_cluster_state(context.replica, context.record.folder.log_folder, "before-repair")
         if reason and isinstance(error, TimedOut):
             error.where = SEMICOLON.join(filter(None, (reason, error.where)))
         return error
@@ -218,7 +220,7 @@ def _call_test_cleanups(context: RunContext, ending: ExitStack) -> None:
     """Call the test's own clean-ups, when all servers have booted. An error is raised when `ending` closes."""
     if context.test_cleanups:
         with suppress(LabError):  # the health checks report a server that does not boot
-            for host in context.lab.topology.hosts_without_cold_spares:
+            for host in context.replica.topology.hosts_without_cold_spares:
                 wait_booted(host.container)
     while context.test_cleanups:
         try:
@@ -234,14 +236,14 @@ def _raise_unless_interrupted(error: BaseException) -> None:
 
 
 def _power_off_spare_servers(context: RunContext) -> None:
-    for host in context.lab.topology.group("spares"):
-        if (container := context.lab.container(host.name)).status == RUNNING:
+    for host in context.replica.topology.group("spares"):
+        if (container := context.replica.container(host.name)).status == RUNNING:
             container.kill()
 
 
 def _restore_replica_after_rehearsal(context: RunContext) -> None:
-    registry.heal_all(context.lab)
-    registry.start_stopped_servers(context.lab)
+    registry.heal_all(context.replica)
+    registry.start_stopped_servers(context.replica)
     _power_off_spare_servers(context)
     context.emergency_server.resume_nightly_copies()
-    restore_default_timing(context.lab)
+    restore_default_timing(context.replica)

@@ -52,6 +52,6 @@ class OfflineWorkSimulation:
         Return a message that confirms the repair. Raises StepFailed if the servers do not become healthy.
         """
         self.context.heal_faults_and_power_on()
-        if reasons := wait_for_steady_state(self.context.lab, STEADY_SECONDS, power_on=True):
+        if reasons := wait_for_steady_state(self.context.replica, STEADY_SECONDS, power_on=True):
             raise StepFailed(_("The system does not come back"), where=SEMICOLON.join(reasons[:3]))
         return _("repaired, started and steady")

@@ -41,7 +41,7 @@ class PaperFormsSimulation(OfflineWorkSimulation):
 
         Raises StepFailed if the lab runs the built-in sample hospital instead.
         """
-        if not isinstance(database := self.context.lab.hospital, SiteDatabase):
+        if not isinstance(database := self.context.replica.database, SiteDatabase):
             raise StepFailed(_("The sample hospital has forms of its own"))
         return database
 

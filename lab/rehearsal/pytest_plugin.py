@@ -62,7 +62,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 def _create_and_register_suite_plugin(config: pytest.Config, items: list[pytest.Function]) -> RehearsalSuitePlugin:
     from lab.rehearsal.suites.day import RehearsalSuitePlugin
-    from lab.replica.provision import Lab
+    from lab.replica.site.hospital import SiteReplica
     from lab.replica.site.loader import SITE, load_updated_settings
 
     site_folders = (folder for item in items for folder in item.path.parents if (folder / SITE).is_file())
@@ -71,9 +71,9 @@ def _create_and_register_suite_plugin(config: pytest.Config, items: list[pytest.
     settings = load_updated_settings(config.getoption("lab"))
     worker = os.environ.get("PYTEST_XDIST_WORKER", "gw0")  # with -n, each further worker has a replica of its own
     suite = (
-        RehearsalSuitePlugin(Lab(settings))
+        RehearsalSuitePlugin(SiteReplica(settings))
         if worker == "gw0"
-        else RehearsalSuitePlugin(Lab(settings.settings_for_second_lab(worker)), keep=False)
+        else RehearsalSuitePlugin(SiteReplica(settings.settings_for_second_lab(worker)), keep=False)
     )
     config.pluginmanager.register(suite, SUITE_PLUGIN)
     return suite

@@ -30,11 +30,12 @@ from lab.rehearsal.record import RunTimelineWriter
 from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.versions import describe_cpu_count_and_memory, package_versions, read_git_commit_and_dirty_flag
 from lab.rehearsal.workload_session import SimulatedClientsManager
+from lab.replica import provision
 from lab.replica.configuration import hash_configuration_parts
 from lab.replica.docker.lock import lab_lock
 from lab.replica.images.engines.oracle import read_image_digest
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.metadata import GitState, Locustfile, RequiredSteps, RunMetadata
@@ -57,14 +58,18 @@ class RunResult:
 
 
 def run_and_store_rehearsal(
-    lab: Lab, scenario: Scenario, test_body: RehearsalBody, say: Say, workload: SimulatedClientsManager | None = None
+    replica: SiteReplica,
+    scenario: Scenario,
+    test_body: RehearsalBody,
+    say: Say,
+    workload: SimulatedClientsManager | None = None,
 ) -> RunResult:
     """Run a test function on a running replica, decide whether it passed, and save the results.
 
     Pass `workload` to share a workload between rehearsals. A failed assertion gives `fail`; a crash gives `unknown`,
     with a traceback in the run's logs. Raises LabBusy while another rehearsal runs.
     """
-    return run_and_evaluate_rehearsal(Hospital(lab), scenario, test_body, say, workload)
+    return run_and_evaluate_rehearsal(Hospital(replica), scenario, test_body, say, workload)
 
 
 def run_and_evaluate_rehearsal(
@@ -75,61 +80,61 @@ def run_and_evaluate_rehearsal(
     Save the verdict and a report in a new run folder, and return the result.
     """
     __tracebackhide__ = True
-    lab, problem = hospital.lab, None
-    with lab_lock(lab.settings):
-        _add_or_remove_second_site(lab, scenario, say, workload)
-        scenario = fit_load_to_machine(_add_control_result(lab, scenario, say))
-        folder = _create_run_folder(lab, scenario)
+    replica, problem = hospital.replica, None
+    with lab_lock(replica.settings):
+        _add_or_remove_second_site(replica, scenario, say, workload)
+        scenario = fit_load_to_machine(_add_control_result(replica, scenario, say))
+        folder = _create_run_folder(replica, scenario)
         folder.write_json("plan.json", read_emergency_plan().clause_texts_by_id(), indent=None)
         hospital.context = RunContext(
-            lab, scenario, RunTimelineWriter(folder, say), workload or SimulatedClientsManager()
+            replica, scenario, RunTimelineWriter(folder, say), workload or SimulatedClientsManager()
         )
         try:
             run_all_rehearsal_phases(hospital.context, partial(test_body, hospital))
         except (Exception, pytest.fail.Exception) as error:
             problem = error
             _save_test_error_in_run_folder(folder, error, say)
-    _store_comparison_with_plan(lab, scenario, folder)
+    _store_comparison_with_plan(replica, scenario, folder)
     open(folder.ledger_path, "ab", opener=without_links).close()
     verdict = compute_run_verdict(load_run_data(folder.path))
     if verdict.verdict is not Outcome.PASS:
-        store_cluster_state(lab, folder.log_folder, "at-end")
+        store_cluster_state(replica, folder.log_folder, "at-end")
     folder.save_verdict_and_sign(verdict)
     if reason := folder.run.unsealed:
         say(_("the run is not sealed: ") + reason)
     return RunResult(folder.path, verdict, write_report(folder.path), problem, folder.run)
 
 
-def _store_comparison_with_plan(lab: Lab, scenario: Scenario, folder: RunFolderWriter) -> None:
+def _store_comparison_with_plan(replica: SiteReplica, scenario: Scenario, folder: RunFolderWriter) -> None:
     """Store in run.json the required steps, the departures from the plan, and the clauses that were not proved."""
     if not scenario.purpose:  # steps that a test follows without claiming them are judged all the same
         steps = select_entries(folder.timeline, Kind.STEP)
         performed = [step.clause for step in steps if step.detail.status != "skipped"]
         folder.update_run_json(lambda run: replace(run, owed=required_runbook_steps(scenario, *performed)))
     run_data = RunData(folder.run, limits_from_dict(folder.run.limits or {}), timeline=tuple(folder.timeline))
-    compared = add_plan_record(read_emergency_plan(), run_data, scenario, lab.hospital.site.limits)
-    unproved = _explain_unproved_clauses(lab, run_data)
+    compared = add_plan_record(read_emergency_plan(), run_data, scenario, replica.site.limits)
+    unproved = _explain_unproved_clauses(replica, run_data)
     folder.update_run_json(lambda _run: replace(compared, unproved=unproved))  # also adds the timeline's Chinese
 
 
 def _add_or_remove_second_site(
-    lab: Lab, scenario: Scenario, say: Say, workload: SimulatedClientsManager | None
+    replica: SiteReplica, scenario: Scenario, say: Say, workload: SimulatedClientsManager | None
 ) -> None:
     """Add or remove the disaster-recovery servers as the rehearsal needs, and make the main site the primary."""
-    needed = scenario.standby or lab.settings.keep_standby
-    if needed != lab.settings.standby:
+    needed = scenario.standby or replica.settings.keep_standby
+    if needed != replica.settings.standby:
         if workload:
             workload.close()
-        (lab.add_second_site if needed else lab.remove_second_site)(say)
+        (provision.add_second_site if needed else provision.remove_second_site)(replica, say)
     elif needed:
-        lab.restore_site_roles(say)
+        provision.restore_site_roles(replica, say)
 
 
-def _add_control_result(lab: Lab, scenario: Scenario, say: Say) -> Scenario:
+def _add_control_result(replica: SiteReplica, scenario: Scenario, say: Say) -> Scenario:
     """Return the scenario with the control experiment's result. People in a drill or exercise do not wait for one."""
     if scenario.purpose not in WITH_PEOPLE:
-        ensure_control_experiment(lab, say)
-    control = read_control_result(lab)
+        ensure_control_experiment(replica, say)
+    control = read_control_result(replica)
     return scenario.with_control_result(control) if control else scenario
 
 
@@ -152,13 +157,13 @@ def required_runbook_steps(scenario: Scenario, *extra_clauses: str) -> RequiredS
     return RequiredSteps(own_steps, [clause.id for clause in steps if clause.id not in own_steps], next(backups, ""))
 
 
-def _explain_unproved_clauses(lab: Lab, run_data: RunData) -> list[tuple[str, list[str]]]:
+def _explain_unproved_clauses(replica: SiteReplica, run_data: RunData) -> list[tuple[str, list[str]]]:
     """Explain why the run does not prove some plan clauses that its test claims to cover.
 
     Return pairs of a reason and the ids of the clauses to which that reason applies. Steps that the test
     performs without claiming them, such as the switchover that ends a failover, are left out.
     """
-    reasons = find_unproved_clauses_with_reasons(read_emergency_plan(), lab.hospital.site, run_data)
+    reasons = find_unproved_clauses_with_reasons(read_emergency_plan(), replica.site, run_data)
     reasons = {clause: reason for clause, reason in reasons.items() if clause in run_data.run.clauses}
     return [(why, [name for name in reasons if reasons[name] == why]) for why in dict.fromkeys(reasons.values())]
 
@@ -170,36 +175,36 @@ def list_waiting_servers_by_fallback(plan: EmergencyPlan, topology: Topology) ->
     return {fallback: servers for fallback in fallbacks if fallback}
 
 
-def _create_run_folder(lab: Lab, scenario: Scenario) -> RunFolderWriter:
-    database, limits = get_engine(lab.settings.engine), scenario.limits.for_timing(scenario.timing)
+def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWriter:
+    database, limits = get_engine(replica.settings.engine), scenario.limits.for_timing(scenario.timing)
     restart_s = scenario.control.restart_allowance_s if scenario.control else 0
     run = RunMetadata(
         procedure=scenario.procedure,
         trigger=scenario.trigger_with_timing,
         timing=str(scenario.timing),
         target=scenario.target,
-        engine=lab.settings.engine,
-        lab=lab.settings.name,
+        engine=replica.settings.engine,
+        lab=replica.settings.name,
         limits=limits.with_engine_allowance(database.capabilities, scenario.traits, restart_s).as_dict(),
         plan_limits=scenario.plan_limits.as_dict() if scenario.plan_limits else {},
         clauses=list(scenario.clauses),
         owed=required_runbook_steps(scenario),
         versions=package_versions(),
-        image=read_image_digest(database, lab.client),
+        image=read_image_digest(database, replica.client),
         git=GitState.from_json(read_git_commit_and_dirty_flag()),
         machine=describe_cpu_count_and_memory(),
         plan_hash=read_emergency_plan().hash,
-        configuration=hash_configuration_parts(lab.settings),
+        configuration=hash_configuration_parts(replica.settings),
         seed=scenario.seed,
         purpose=scenario.purpose,
         wanted=scenario.wanted,
-        standby=lab.settings.standby,
-        must_wait=list_waiting_servers_by_fallback(read_emergency_plan(), lab.topology),
+        standby=replica.settings.standby,
+        must_wait=list_waiting_servers_by_fallback(read_emergency_plan(), replica.topology),
         control=scenario.control,
     )
-    if lab.settings.site:
-        site = lab.hospital.site
-        run = replace(run, site=lab.settings.site, hospital=site.title)
+    if replica.settings.site:
+        site = replica.site
+        run = replace(run, site=replica.settings.site, hospital=site.title)
         if site.workload:
             run = replace(run, locustfile=Locustfile(users=site.workload.users, has_keys=bool(site.workload.kept)))
         if scenario.plan_limits:

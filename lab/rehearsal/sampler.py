@@ -13,8 +13,8 @@ from types import TracebackType
 from lab.core.errors import LabError
 from lab.replica.docker.containers import find_container
 from lab.replica.docker.execution import find_container_id_by_pid
-from lab.replica.faults.fault import LabAccessForFaults
 from lab.replica.faults.processes import PROC, database_process_pattern, read_process_command_line
+from lab.replica.handle import Replica
 from lab.results.run_data import NodeStateSample
 
 PERIOD = 0.2
@@ -43,11 +43,11 @@ class DatabaseProcessScanner:
     It does not ask Docker, because Docker blocks queries about a container that is starting.
     """
 
-    def __init__(self, lab: LabAccessForFaults, groups: Iterable[str] = ("dbservers",)) -> None:
-        hosts = (host for group in groups for host in lab.topology.group(group))
-        servers = {host.name: find_container(lab.client, host.container) for host in hosts}
+    def __init__(self, replica: Replica, groups: Iterable[str] = ("dbservers",)) -> None:
+        hosts = (host for group in groups for host in replica.topology.group(group))
+        servers = {host.name: find_container(replica.client, host.container) for host in hosts}
         self._hosts = {container.id: name for name, container in servers.items() if container is not None}
-        self._pattern = database_process_pattern(lab.settings.engine)
+        self._pattern = database_process_pattern(replica.settings.engine)
         self._containers: dict[int, str] = {}  # of every process of the machine at the last sample
 
     def find_nodes_running_database(self) -> tuple[str, ...]:
@@ -63,9 +63,9 @@ class DatabaseProcessScanner:
         return tuple(name for container, name in self._hosts.items() if container in running)
 
 
-def find_nodes_running_database(lab: LabAccessForFaults) -> tuple[str, ...]:
+def find_nodes_running_database(replica: Replica) -> tuple[str, ...]:
     """Return the nodes that have a database process now, even a stopped or frozen one."""
-    return DatabaseProcessScanner(lab).find_nodes_running_database()
+    return DatabaseProcessScanner(replica).find_nodes_running_database()
 
 
 @dataclass
@@ -76,7 +76,7 @@ class DatabaseNodeSampler:
     seconds since the run began; `store_sample` receives each sample.
     """
 
-    lab: LabAccessForFaults
+    replica: Replica
     now: Callable[[], float]
     store_sample: Callable[[NodeStateSample], None]
     last: NodeStateSample | None = None
@@ -85,7 +85,7 @@ class DatabaseNodeSampler:
 
     def __enter__(self) -> DatabaseNodeSampler:
         for work, arguments in (
-            (self._poll_nodes_running_database, (DatabaseProcessScanner(self.lab),)),
+            (self._poll_nodes_running_database, (DatabaseProcessScanner(self.replica),)),
             (self._sample_storage_lock_loop, ()),
         ):
             thread = threading.Thread(target=work, args=arguments, daemon=True, name=f"sampler {work.__name__}")
@@ -127,13 +127,13 @@ class DatabaseNodeSampler:
         Return None if the test gave no clear result, or if the active node changed during the test.
         """
         owner = self.active_node
-        others = [host.name for host in self.lab.topology.group("dbservers") if host.name != owner]
-        if owner is None or not others or self.lab.container(others[0]).status != "running":
+        others = [host.name for host in self.replica.topology.group("dbservers") if host.name != owner]
+        if owner is None or not others or self.replica.container(others[0]).status != "running":
             return None
         begin = self.now()
         try:
-            result = self.lab.exec(others[0], ["lab-storage", "probe"], timeout=5, check=False)
-            open_after = find_nodes_running_database(self.lab)
+            result = self.replica.exec(others[0], ["lab-storage", "probe"], timeout=5, check=False)
+            open_after = find_nodes_running_database(self.replica)
         except (LabError, OSError):
             return None
         if open_after != (owner,) or result.status not in (0, 1):

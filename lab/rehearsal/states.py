@@ -19,9 +19,8 @@ from lab.rehearsal.standby.sampler import find_dsn_of_site
 from lab.replica.docker.dictionary import read_data_dictionary
 from lab.replica.docker.facts import list_replica_components, read_settings_of_all_components
 from lab.replica.docker.standby import find_primary_site
-from lab.replica.provision import Lab
 from lab.replica.site.application import mark_new_tables_harmless
-from lab.replica.site.hospital import HospitalDatabase, make_hospital_database
+from lab.replica.site.hospital import HospitalDatabase, SiteReplica, make_hospital_database
 from lab.replica.snapshot import Snapshot
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.control import mark_noise_harmless
@@ -54,7 +53,7 @@ class DataAndSettingsSnapshot:
 class BeforeAfterSnapshotRecorder:
     """A recorder that takes snapshots of the data and server settings before and after a rehearsal."""
 
-    lab: Lab
+    replica: SiteReplica
     record: RunTimelineWriter
     before: DataAndSettingsSnapshot | None = None
     after: DataAndSettingsSnapshot | None = None
@@ -68,7 +67,7 @@ class BeforeAfterSnapshotRecorder:
         previous = earlier.after if earlier else None
         self.before = (
             previous
-            if previous and len(previous.servers) == len(list_compared_parts(self.lab))
+            if previous and len(previous.servers) == len(list_compared_parts(self.replica))
             else self._take_snapshot({})
         )
 
@@ -82,19 +81,19 @@ class BeforeAfterSnapshotRecorder:
         assert before is not None, "begin() comes first"
         compared = {} if folder.run.purpose in (CHANGE, *WITH_PEOPLE) else before.servers
         self.after = after = self._take_snapshot(compared)
-        hospital = find_primary_database(self.lab)
+        hospital = find_primary_database(self.replica)
         now, wall = self.record.now(), time.time()
         history = filter_write_request_records(ledger := read_ledger(folder.ledger_path))
         noise = folder.run.control.noise if folder.run.control else ()
         servers = mark_noise_harmless(noise, before.servers, after.servers)
-        server_states = _diff_server_settings_snapshots(*without_changes_by_application(self.lab, *servers))
+        server_states = _diff_server_settings_snapshots(*without_changes_by_application(self.replica, *servers))
         state = RunState(
             run=require(folder.run.key_prefix, "run.json: parameters"),
             time=round(now, 3),
             unix=round(wall, 3),
             zone=before.zone,
             tables=hospital.compare_snapshots(before.data, after.data, [record.request for record in ledger]),
-            servers=replace(server_states, parts=list_compared_parts(self.lab)),
+            servers=replace(server_states, parts=list_compared_parts(self.replica)),
         )
         folder.write_json("state.json", state.to_json(), indent=None)
         # A late answer to the rehearsal before may be of a row that was there already, and would pass for lost.
@@ -120,7 +119,7 @@ class BeforeAfterSnapshotRecorder:
         what = _("the final reads")
         return wait_until(
             lambda: self._without_keys_of_others(
-                find_primary_database(self.lab).final_rows(before.data, self._read_data_and_time_zone()[0])
+                find_primary_database(self.replica).final_rows(before.data, self._read_data_and_time_zone()[0])
             ),
             TIMEOUT_S,
             what,
@@ -130,33 +129,33 @@ class BeforeAfterSnapshotRecorder:
     def _take_snapshot(self, expected: Facts) -> DataAndSettingsSnapshot:
         errors: list[str] = []
         with ThreadPoolExecutor(max_workers=1) as pool:
-            servers = pool.submit(read_servers_and_dictionary, self.lab, expected, errors.append)
+            servers = pool.submit(read_servers_and_dictionary, self.replica, expected, errors.append)
             data, zone = wait_until(self._read_data_and_time_zone, TIMEOUT_S, _("the final reads"), interval=1)
         facts = servers.result()
         self.record.store_failed_queries("as-before", list_unread_views(facts) if "database" in facts else errors[-1:])
         return DataAndSettingsSnapshot(data, facts, zone)
 
     def _read_data_and_time_zone(self) -> tuple[Snapshot, int]:
-        primary = find_primary_database(self.lab)
-        with fail_permanently_if_logon_denied(), connect_as_schema_owner(self.lab, primary.dsn) as connection:
+        primary = find_primary_database(self.replica)
+        with fail_permanently_if_logon_denied(), connect_as_schema_owner(self.replica, primary.dsn) as connection:
             ((clock,),) = connection.cursor().execute(CLOCK)
             quarters = round(((clock - EPOCH).total_seconds() - time.time()) / 900)
             return primary.snapshot(connection), quarters * 900
 
 
-def find_primary_database(lab: Lab) -> HospitalDatabase:
+def find_primary_database(replica: SiteReplica) -> HospitalDatabase:
     """Return the database that is the primary now. After a procedure that failed, it may be the second site's."""
-    if find_primary_site(lab.topology) == DR:
-        return make_hospital_database(lab, find_dsn_of_site(lab, DR))
-    return lab.hospital
+    if find_primary_site(replica.topology) == DR:
+        return make_hospital_database(replica, find_dsn_of_site(replica, DR))
+    return replica.database
 
 
-def list_compared_parts(lab: Lab) -> list[str]:
+def list_compared_parts(replica: SiteReplica) -> list[str]:
     """List the parts of a complete snapshot: the replica's components, and `database`."""
-    return [*list_replica_components(lab.topology), "database"]
+    return [*list_replica_components(replica.topology), "database"]
 
 
-def read_servers_and_dictionary(lab: Lab, expected: Facts, on_error: Say = lambda _error: None) -> Facts:
+def read_servers_and_dictionary(replica: SiteReplica, expected: Facts, on_error: Say = lambda _error: None) -> Facts:
     """Read all files, running settings and the data dictionary. A part that cannot be read is omitted.
 
     Wait up to TIMEOUT_S for such a part, and for whatever was up in `expected`. `on_error` gets the database's errors.
@@ -165,32 +164,32 @@ def read_servers_and_dictionary(lab: Lab, expected: Facts, on_error: Say = lambd
 
     def complete() -> bool:
         with ThreadPoolExecutor(1) as pool:
-            servers = pool.submit(read_settings_of_all_components, lab.client, lab.topology)
-            dsn = find_primary_database(lab).dsn
+            servers = pool.submit(read_settings_of_all_components, replica.client, replica.topology)
+            dsn = find_primary_database(replica).dsn
             try:
-                with connect_as_system(lab, dsn) as connection:
+                with connect_as_system(replica, dsn) as connection:
                     connection.call_timeout = int(TIMEOUT_S * 1000)
                     facts["database"] = read_data_dictionary(connection)
             except (oracledb.Error, OSError) as error:
                 on_error(" ".join(str(error).splitlines()[:2]))
         facts.update(servers.result())
         starting = any(change.before == UP for change in diff_replica_snapshots(expected, facts))
-        return not starting and facts.keys() >= set(list_compared_parts(lab))
+        return not starting and facts.keys() >= set(list_compared_parts(replica))
 
     with suppress(TimedOut):  # the checker says what is missing
         wait_until(complete, TIMEOUT_S, _("the steady state"), interval=1)
     return facts
 
 
-def without_changes_by_application(lab: Lab, before: Facts, after: Facts) -> tuple[Facts, Facts]:
+def without_changes_by_application(replica: SiteReplica, before: Facts, after: Facts) -> tuple[Facts, Facts]:
     """Return both snapshots without what the site's application may change by itself."""
-    site = lab.hospital.site
+    site = replica.site
     if not (application := site.application_settings):
         return before, after
     if application.creates_schema:
         after = mark_new_tables_harmless(before, after, site.owner)
-    return application.without_writable_files(before, lab.topology), application.without_writable_files(
-        after, lab.topology
+    return application.without_writable_files(before, replica.topology), application.without_writable_files(
+        after, replica.topology
     )
 
 

@@ -19,7 +19,7 @@ from lab.replica.docker.status import LabStatus
 from lab.replica.faults import registry
 from lab.replica.health.runner import run_checks, run_replica_health_checks
 from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.services.standby.state import DR
 
 STEADY_SECONDS = 120.0
@@ -49,22 +49,22 @@ UNANSWERED = {  # an overloaded machine can cause these
 }
 
 
-def _run_quick_health_checks(lab: Lab) -> list[Problem]:
+def _run_quick_health_checks(replica: SiteReplica) -> list[Problem]:
     """Run only the quick health checks, and return the problems found, apart from warnings.
 
     The full set of checks would take too much CPU time from a server that is booting.
     """
-    status = lab.status(ask_servers=False)
+    status = replica.status(ask_servers=False)
     if status.errors:
         return status.errors
-    results = run_checks(make_replica_health_check_targets(lab, status), lambda check: check.quick, PARALLEL_CHECKS)
+    results = run_checks(make_replica_health_check_targets(replica, status), lambda check: check.quick, PARALLEL_CHECKS)
     problems = (problem for result in results for problem in result.problems)
     return [problem for problem in problems if problem.severity is not Severity.WARNING]
 
 
 @dataclass
 class _SteadyStateProbe:
-    lab: Lab
+    replica: SiteReplica
     stay_healthy_s: float
     power_on: bool
     quick: bool
@@ -74,14 +74,14 @@ class _SteadyStateProbe:
     healthy_since: float | None = None
 
     def is_settled(self) -> bool:
-        if self.power_on and registry.start_stopped_servers(self.lab):
-            clear_cluster_failures(self.lab)
-        self.errors = [*filterfalse(self.ignore, _run_quick_health_checks(self.lab))]
+        if self.power_on and registry.start_stopped_servers(self.replica):
+            clear_cluster_failures(self.replica)
+        self.errors = [*filterfalse(self.ignore, _run_quick_health_checks(self.replica))]
         if self.power_on and self.errors:
-            registry.finish_healing(self.lab)
+            registry.finish_healing(self.replica)
         if self.power_on and any(error.code is Code.ARRAY_DISK for error in self.errors):
             with suppress(StepFailed):  # the disk may still be starting
-                rebuild_failed_disks(self.lab.topology)
+                rebuild_failed_disks(self.replica.topology)
         if any(error.code not in PERMANENT_ERRORS for error in self.errors):
             self.healthy_since, self.stay_healthy_s = None, min(self.stay_healthy_s, RECHECK_S)
             return False
@@ -89,13 +89,13 @@ class _SteadyStateProbe:
         if time.monotonic() - self.healthy_since < self.stay_healthy_s:
             return False
         if not self.quick:
-            self.on_status(status := run_replica_health_checks(self.lab, parallel=PARALLEL_CHECKS))
+            self.on_status(status := run_replica_health_checks(self.replica, parallel=PARALLEL_CHECKS))
             self.errors = [*filterfalse(self.ignore, status.errors)]
         return all(error.code in PERMANENT_ERRORS for error in self.errors)
 
 
 def wait_for_steady_state(
-    lab: Lab,
+    replica: SiteReplica,
     timeout_s: float = STEADY_SECONDS,
     stay_healthy_s: float = 0.0,
     *,
@@ -107,7 +107,7 @@ def wait_for_steady_state(
     """Wait until the health checks find no error, or only errors that a person must repair.
 
     Args:
-        lab: The replica.
+        replica: The replica.
         timeout_s: The time-out.
         stay_healthy_s: How many seconds the replica must stay healthy, because a cluster notices faults late.
             After an error has appeared and gone, two good results in a row are enough.
@@ -119,60 +119,60 @@ def wait_for_steady_state(
     Returns:
         One line of text for each remaining error.
     """
-    probe = _SteadyStateProbe(lab, stay_healthy_s, power_on, quick, ignore, on_status)
+    probe = _SteadyStateProbe(replica, stay_healthy_s, power_on, quick, ignore, on_status)
     try:
         wait_until(probe.is_settled, timeout_s, _("the steady state"), interval=1)
     except LabError as error:
         with suppress(LabError):  # the quick checks show the effect, and the others may show the cause
-            on_status(status := run_replica_health_checks(lab, parallel=PARALLEL_CHECKS))
+            on_status(status := run_replica_health_checks(replica, parallel=PARALLEL_CHECKS))
             probe.errors = [*filterfalse(ignore, status.errors)] or probe.errors
         return format_problem_lines(probe.errors) or [error.format_one_line()]
     return format_problem_lines(probe.errors)
 
 
 def wait_unless_repair_is_needed(
-    lab: Lab, say: Say, ignore: Callable[[Problem], bool], on_status: Callable[[LabStatus], None]
+    replica: SiteReplica, say: Say, ignore: Callable[[Problem], bool], on_status: Callable[[LabStatus], None]
 ) -> list[str]:
     """Wait like `wait_for_steady_state`, for a replica that should be healthy already.
 
     After DIAGNOSIS_AFTER_S, return the errors if a person must repair one. Otherwise `say` them, and wait on.
     """
-    wait = partial(wait_for_steady_state, lab, power_on=True, ignore=ignore, on_status=on_status)
+    wait = partial(wait_for_steady_state, replica, power_on=True, ignore=ignore, on_status=on_status)
     if not (reasons := wait(DIAGNOSIS_AFTER_S)):
         return []
     say(_("not healthy yet: {}").format(SEMICOLON.join(reasons[:3])))
     with suppress(LabError):
-        for host in lab.topology.hosts_without_cold_spares:
-            lab.wait_for_boot(host.name)
-        errors = [*filterfalse(ignore, run_replica_health_checks(lab).errors)]
+        for host in replica.topology.hosts_without_cold_spares:
+            registry.wait_for_boot(replica, host.name)
+        errors = [*filterfalse(ignore, run_replica_health_checks(replica).errors)]
         if any(error.code in NEED_REPAIR for error in errors):
             return format_problem_lines(sorted(errors, key=lambda error: error.code not in NEED_REPAIR))
     return wait(STEADY_SECONDS - DIAGNOSIS_AFTER_S)
 
 
-def restart_application_booted_before_database(lab: Lab, started: Collection[str]) -> list[str]:
+def restart_application_booted_before_database(replica: SiteReplica, started: Collection[str]) -> list[str]:
     """Restart a site's application on the servers that the lab has powered on together with the database's nodes.
 
     An application that starts without its database may answer with errors for ever. Return the errors of the restart.
     """
-    application, group = lab.hospital.site.application_settings, lab.topology.group
+    application, group = replica.site.application_settings, replica.topology.group
     if not (application and all(host.name in started for host in group("dbservers"))):
         return []
     servers = [host.name for host in group("appservers") if host.name in started]
     try:
-        for server in servers if find_primary_site(lab.topology) != DR else ():
-            lab.exec(server, ["/opt/his/programs", "restart"], timeout=application.start_timeout_s + 30)
+        for server in servers if find_primary_site(replica.topology) != DR else ():
+            replica.exec(server, ["/opt/his/programs", "restart"], timeout=application.start_timeout_s + 30)
     except LabError as error:
         return [error.format_one_line()]
     return []
 
 
-def clear_cluster_failures(lab: Lab) -> None:
+def clear_cluster_failures(replica: SiteReplica) -> None:
     """Clear Pacemaker's failure and fencing history after a repair, on the first node that answers."""
-    for host in lab.topology.group("dbservers"):
+    for host in replica.topology.group("dbservers"):
         try:
-            lab.exec(host.name, ["crm_resource", "--cleanup"], timeout=20)
-            lab.exec(host.name, ["stonith_admin", "--cleanup", "--history", "*"], timeout=20, check=False)
+            replica.exec(host.name, ["crm_resource", "--cleanup"], timeout=20)
+            replica.exec(host.name, ["stonith_admin", "--cleanup", "--history", "*"], timeout=20, check=False)
             return
         except LabError:
             continue

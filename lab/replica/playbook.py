@@ -12,7 +12,7 @@ import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Any
 
 from lab.core.errors import StepFailed
 from lab.core.interruption import defer_keyboard_interrupt, env_entry_marking_lab_processes, kill_processes_with_env
@@ -26,14 +26,6 @@ OnEvent = Callable[[Event], None]
 LONGEST_TMPDIR = 70  # bytes; Mitogen has a socket there, and hangs if its path has more than 107
 GUARDED = ("-P", "-m", "lab.replica.guard")  # Python's arguments for ansible-playbook
 LAST_LINES = 15  # of a log, shown with a failure
-
-
-class HasLabSettings(Protocol):
-    """Any object with a `settings` property, which is all that is needed to run a playbook for a lab."""
-
-    @property
-    def settings(self) -> LabSettings:
-        """The lab's settings."""
 
 
 @dataclass(frozen=True)
@@ -75,7 +67,7 @@ class PlaybookResult:
 
 
 def run_playbook(
-    lab: HasLabSettings,
+    settings: LabSettings,
     path: Path,
     extra_vars: Mapping[str, Any] | None = None,
     on_event: OnEvent | None = None,
@@ -99,7 +91,6 @@ def run_playbook(
     """
     import ansible_runner  # slow to import, and not needed by a command that runs no playbook
 
-    settings = lab.settings
     name = log_name or path.stem
     log = settings.state / "logs" / f"{name}.log"
     log.parent.mkdir(parents=True, exist_ok=True)

@@ -18,7 +18,7 @@ from lab.core.wait import wait_until
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.rehearsal.ledger import StaffOperationRecorder
 from lab.rehearsal.offline import ANNOUNCER
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.sample.cashier.approval import compute_offline_approval_code, derive_pc_secret
 from lab.sample.cashier.audit import utc_now
 from lab.sample.cashier.collection import verify_and_parse_transaction_file
@@ -40,7 +40,7 @@ class SimulatedItDepartment:
     the import results, which the checkers read.
     """
 
-    lab: Lab
+    replica: SiteReplica
     directory: Path
     exported: list[int] = field(default_factory=list)
     rows: list[Row] = field(default_factory=list)
@@ -78,7 +78,7 @@ class SimulatedItDepartment:
             lambda: int(utc_now().timestamp()) > former, 5, _("the next second, for a new version"), interval=0.1
         )
         try:
-            with connect_as_schema_owner(self.lab) as connection:
+            with connect_as_schema_owner(self.replica) as connection:
                 self.exported.append(export_reference_data(connection.cursor(), key, self.reference_data_file).version)
         except oracledb.Error as error:
             raise StepFailed(_("The nightly export failed"), where=str(error)) from None
@@ -101,7 +101,7 @@ class SimulatedItDepartment:
 
     def _highest_used_pc_number(self) -> int:
         """Return the highest number of a PC whose charges are in the main database; 0 where there are none."""
-        with connect_as_schema_owner(self.lab) as connection, connection.cursor() as cursor:
+        with connect_as_schema_owner(self.replica) as connection, connection.cursor() as cursor:
             ((newest,),) = cursor.execute("SELECT MAX(id) FROM invoices")
         return max(0, (int(newest or 0) - FIRST_ID) // IDS_PER_PC)
 
@@ -145,7 +145,7 @@ class SimulatedItDepartment:
         try:
             collected = verify_and_parse_transaction_file(path.read_bytes(), pc.public, str(path))
             prices, papers = {pc.data.version: pc.data}, ValuesFromPaperPrintouts(tuple(pc.reports), invoices=pc.copies)
-            with connect_as_schema_owner(self.lab) as connection:
+            with connect_as_schema_owner(self.replica) as connection:
                 result = import_transactions(connection, collected, prices, papers)
                 again = import_transactions(connection, collected, prices, papers)
         except (BadInput, oracledb.Error) as error:

@@ -13,7 +13,7 @@ from lab.core.text import Say
 from lab.plan.areas import HospitalArea
 from lab.replica.comparison import Contents, PossibleRowChanges
 from lab.replica.docker.secrets import read_secrets
-from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.handle import Replica
 from lab.replica.site.left_out import SchemaLoad
 from lab.replica.site.references import find_references
 from lab.replica.site.site import Site
@@ -148,7 +148,7 @@ class SampleDatabase:
         return rows_for_final_state_file(after, since=before)
 
 
-def sample_database(lab: LabAccessForFaults, site: Site, dsn: str, addresses: Mapping[str, str]) -> SampleDatabase:
+def sample_database(replica: Replica, site: Site, dsn: str, addresses: Mapping[str, str]) -> SampleDatabase:
     """Create the object through which the lab uses the sample hospital's database and simulated clients."""
-    areas = {host.name: host.vars["serves"] for host in lab.topology.group("appservers")}
-    return SampleDatabase(site, dsn, str(read_secrets(lab.settings.secrets)["his_password"]), addresses, areas)
+    areas = {host.name: host.vars["serves"] for host in replica.topology.group("appservers")}
+    return SampleDatabase(site, dsn, str(read_secrets(replica.settings.secrets)["his_password"]), addresses, areas)

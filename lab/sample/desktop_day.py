@@ -47,7 +47,7 @@ class CashierPcSimulation(OfflineWorkSimulation):
         """
         context = self.context
         context.record.say(_("the night before: base data for the cashiers' PCs"))
-        self.centre = centre = SimulatedItDepartment(context.lab, context.lab.settings.state / "desktop")
+        self.centre = centre = SimulatedItDepartment(context.replica, context.replica.settings.state / "desktop")
         context.cleanups.callback(centre.close)
         centre.reset_directory_and_create_keys()
         data = centre.run_nightly_export()
@@ -60,7 +60,7 @@ class CashierPcSimulation(OfflineWorkSimulation):
         for pc in centre.pcs:
             pc.data = newer
         try:
-            with connect_as_schema_owner(context.lab) as connection:
+            with connect_as_schema_owner(context.replica) as connection:
                 patients = read_patients(connection, INSURED, OTHERS, self.patients_to_skip)
         except oracledb.Error as error:
             raise StepFailed(_("The main system's patients cannot be read"), where=str(error)) from None
@@ -91,7 +91,7 @@ class CashierPcSimulation(OfflineWorkSimulation):
 
     def _read_main_reference_data(self) -> Contents:
         def read() -> Contents:
-            with connect_as_schema_owner(self.context.lab) as connection:
+            with connect_as_schema_owner(self.context.replica) as connection:
                 return read_expected_reference_data(connection)
 
         return wait_until(read, TIMEOUT_S, _("the data to compare"), interval=1)

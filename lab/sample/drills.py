@@ -187,9 +187,9 @@ class PaperFormsDrillTask:
 
 def _start_or_stop_programs(context: RunContext, target_state: str) -> None:
     """Start or stop the programs on all reachable application servers."""
-    for host in context.lab.topology.group("appservers"):
+    for host in context.replica.topology.group("appservers"):
         with suppress(LabError):
-            context.lab.exec(host.name, ["systemctl", target_state, *PROGRAMS], timeout=60)
+            context.replica.exec(host.name, ["systemctl", target_state, *PROGRAMS], timeout=60)
 
 
 def _run_staff_actions(simulation: CashierPcSimulation, steps: Steps) -> None:

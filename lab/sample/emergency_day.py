@@ -46,7 +46,7 @@ class OutpatientSimulation(EmergencyServerPeriod):
     def _prepare_before_fault(self) -> None:
         context = self.context
         try:
-            with connect_as_schema_owner(context.lab) as connection:
+            with connect_as_schema_owner(context.replica) as connection:
                 patients = read_patients(connection, PATIENT_COUNT, PATIENT_COUNT)
             self.record_earlier_emergency_ops()
         except oracledb.Error as error:
@@ -60,7 +60,7 @@ class OutpatientSimulation(EmergencyServerPeriod):
 
     def record_earlier_emergency_ops(self) -> None:
         """Record which operations in the main database come from earlier emergencies. Raises oracledb.Error."""
-        with connect_as_schema_owner(self.context.lab) as connection, connection.cursor() as cursor:
+        with connect_as_schema_owner(self.context.replica) as connection, connection.cursor() as cursor:
             keys = [key for (key,) in cursor.execute(EMERGENCY_OPERATIONS, mark=EMERGENCY_SOURCE)]
         self.rows.append({"record": "before", "marked_before": keys})
 

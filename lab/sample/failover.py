@@ -24,7 +24,7 @@ def set_invoice_numbers_from_paper(context: RunContext) -> str:
         command += ["--next", str(cashier), str(number)]
         spoiled += [{"cashier": cashier, "invoice_no": invoice_no} for invoice_no in skipped]
     if numbers:
-        context.lab.exec(context.lab.topology.group("standby")[0].name, command)
+        context.replica.exec(context.replica.topology.group("standby")[0].name, command)
     context.record.add_timeline_entry(Kind.SPOILED_INVOICES, context.record.now(), SpoiledInvoicesDetail(forms=spoiled))
     entries = select_entries(context.record.folder.timeline, Kind.SPOILED_INVOICES)
     of_all_failovers = [form for entry in entries for form in entry.detail.forms]

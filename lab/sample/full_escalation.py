@@ -84,8 +84,8 @@ class FullEscalation:
 
     def find_the_disks_blank(self) -> str:
         """Perform step H: start the array, which then loses the data of both disks."""
-        topology = self.context.lab.topology
-        array_power.start_disk_array_and_wait(self.context.lab)
+        topology = self.context.replica.topology
+        array_power.start_disk_array_and_wait(self.context.replica)
         disks = [host.name for host in topology.group("disks")]
         self._since["lost"] = self.context.inject(*LOST, disks, kind="loss")
         wait_until(
@@ -99,7 +99,7 @@ class FullEscalation:
 
     def go_down_to_paper_and_back(self) -> str:
         """Perform step L: run 3.2.1, then wait for the end of 3.3.1."""
-        lost = "; ".join(array_status(self.context.lab.topology).concerns)
+        lost = "; ".join(array_status(self.context.replica.topology).concerns)
         self._phase(TO_EMERGENCY, "detect", self._since["lost"], evidence=lost)
         steps = self.emergency.staff_actions_by_clause()
         reply = self.emergency.run_procedure(
@@ -141,7 +141,7 @@ class FullEscalation:
         return f"{reply}; then the network was lost, and the patients were served with PCs and paper"
 
     def _lose_the_backbone(self) -> None:
-        manned = self.context.lab.topology.hosts_without_cold_spares
+        manned = self.context.replica.topology.hosts_without_cold_spares
         names = [host.name for host in manned if host.server_class in ("appserver", "emergency")]
         since = self.context.inject(*CUT, names, kind="loss")
         self.context.wait_for_outage()
@@ -195,21 +195,23 @@ class FullEscalation:
     # ---- and back: the main database from the backup
 
     def _restore_database(self, repair: Step) -> str:
-        lab, record = self.context.lab, self.context.record
+        replica, record = self.context.replica, self.context.record
         self._since["returning"] = record.now()
-        disks_lost.initialise_array(lab)
+        disks_lost.initialise_array(replica)
         wait_until(
-            lambda: read_controller_status(lab.topology).health == HEALTHY,
+            lambda: read_controller_status(replica.topology).health == HEALTHY,
             ARRAY_SECONDS,
             _("the new array to be healthy"),
         )
         begin, log = record.now(), f"{record.folder.path.name}-restore"
         steps = select_entries(record.folder.timeline, Kind.STEP)
         dumps = [step.detail.backup.dumpfile for step in steps if step.detail.backup]
-        run_playbook(lab, RESTORE, {"restore_on": self._backup_on, "db_restore_dumpfile": dumps[-1]}, log_name=log)
+        run_playbook(
+            replica.settings, RESTORE, {"restore_on": self._backup_on, "db_restore_dumpfile": dumps[-1]}, log_name=log
+        )
         detail = HostDetail(host=self._backup_on)
         record.add_timeline_entry(Kind.RESTORE, begin, detail, name="restore", until=record.now())
-        disks_lost.delete_backups_of_wiped_disks(lab)
+        disks_lost.delete_backups_of_wiped_disks(replica)
         return f"{repair()}; it was restored from the backup of {self._backup_on}"
 
     def _settle(self, settle: Step) -> str:

@@ -155,7 +155,7 @@ class Mishaps:
         """Kill `raise-sequences` after it has advanced a sequence, but before it records that."""
         name = f"the raising of the sequences killed, {number}"
         with self._blocked_command(
-            connect_to_emergency_schema(self.context.lab, schema), HOLD_SEQUENCE, name, "raise-sequences"
+            connect_to_emergency_schema(self.context.replica, schema), HOLD_SEQUENCE, name, "raise-sequences"
         ):
             self._kill("raise-sequences")
 
@@ -183,7 +183,11 @@ class Mishaps:
             extra = {"human_step_desk": folder, **self.context.variables}
             log = f"{self.context.record.folder.path.name}-again"
             result = run_playbook(
-                self.context.lab, read_emergency_plan().procedure(PROCEDURE).playbook, extra, check=False, log_name=log
+                self.context.replica.settings,
+                read_emergency_plan().procedure(PROCEDURE).playbook,
+                extra,
+                check=False,
+                log_name=log,
             )
         stopped_at_j = [task for task in result.failed if task.play.startswith("3.2.1-J ")]
         if not stopped_at_j or self._opened() != before:
@@ -193,7 +197,7 @@ class Mishaps:
     def _opened(self) -> tuple[dict[str, Any], ActivatedCopySummary]:
         """Return the activation's record, and the copy's sequences and row count."""
         opening = self.day.server.status()["opening"]
-        return opening, read_copy_sequences_and_row_count(self.context.lab, opening["schema"])
+        return opening, read_copy_sequences_and_row_count(self.context.replica, opening["schema"])
 
     # ---- the merge
 
@@ -203,7 +207,11 @@ class Mishaps:
         self.day.server.stop_application()
         self.day.server.command("close")
         with self._blocked_command(
-            connect_as_schema_owner(self.context.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived
+            connect_as_schema_owner(self.context.replica),
+            HOLD_ROLLS,
+            IN_THE_MIDDLE,
+            *MERGE,
+            begun=self._something_arrived,
         ):
             self._kill("merge")
         self._fail_main_during_merge()
@@ -235,7 +243,7 @@ class Mishaps:
 
     def _something_arrived(self) -> bool:
         """Return whether the interrupted merge has written anything to the main database."""
-        with connect_as_schema_owner(self.context.lab) as connection, connection.cursor() as cursor:
+        with connect_as_schema_owner(self.context.replica) as connection, connection.cursor() as cursor:
             cursor.execute(ARRIVED, batch=MERGE[2])
             (count,) = cursor.fetchone() or (0,)
         return bool(count)
@@ -246,7 +254,7 @@ class Mishaps:
         return bool(before) and before == self._last_activity
 
     def _processes(self, command: str) -> list[int]:
-        pids = list_server_pids(self.context.lab, self.day.server.name)
+        pids = list_server_pids(self.context.replica, self.day.server.name)
         return [pid for pid in pids if f"-m lab.services.emergency {command}" in read_process_command_line(pid)]
 
     def _kill(self, command: str) -> None:
@@ -255,13 +263,17 @@ class Mishaps:
     def _fail_main_during_merge(self) -> None:
         (active,) = self.context.resolve_target_hosts(Target.ACTIVE)
         with self._blocked_command(
-            connect_as_schema_owner(self.context.lab), HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived
+            connect_as_schema_owner(self.context.replica),
+            HOLD_ROLLS,
+            IN_THE_MIDDLE,
+            *MERGE,
+            begun=self._something_arrived,
         ):
             self.context.inject(*POWER, [active], kind="loss")
         self._reopen_during_merge()
         self.context.heal_faults()
-        self.context.lab.container(active).start()  # the application servers stay off until the day is merged
-        wait_for_database(self.context.lab)
+        self.context.replica.container(active).start()  # the application servers stay off until the day is merged
+        wait_for_database(self.context.replica)
 
     def _reopen_during_merge(self) -> None:
         """Reopen the half-merged emergency system, register a patient, and close it again."""
@@ -273,7 +285,7 @@ class Mishaps:
 
     def _merge_with_empty_shelves(self) -> None:
         """Merge with zero stock, which must report conflicts for a person to resolve."""
-        with connect_as_schema_owner(self.context.lab) as connection, connection.cursor() as cursor:
+        with connect_as_schema_owner(self.context.replica) as connection, connection.cursor() as cursor:
             shelves = cursor.execute(HAND_OUT).fetchall()
             cursor.execute(EMPTY_SHELVES)
             connection.commit()
@@ -293,7 +305,7 @@ class Mishaps:
         self._record_attempt(name, wanted, self._run(*args))
 
     def _run(self, *args: str, timeout: float = 60.0) -> CompletedCommand:
-        return self.context.lab.exec(self.day.server.name, ["lab-emergency", *args], check=False, timeout=timeout)
+        return self.context.replica.exec(self.day.server.name, ["lab-emergency", *args], check=False, timeout=timeout)
 
     def _record_attempt(self, name: str, wanted: str, result: CompletedCommand) -> None:
         lines = (result.stderr.strip() or result.stdout.strip()).splitlines()

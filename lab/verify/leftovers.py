@@ -15,8 +15,8 @@ from lab.core.text import Text, _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.rehearsal.states import list_compared_parts, read_servers_and_dictionary
 from lab.replica.large_tables import read_group_sums
-from lab.replica.provision import Lab
 from lab.replica.site.application import INSTALL_FOLDER
+from lab.replica.site.hospital import SiteReplica
 from lab.results.state_diff import DELETED, Facts, diff_replica_snapshots, list_unread_views
 from lab.services.emergency.row_hash import read_columns
 from lab.services.emergency.tables import list_transaction_tables
@@ -88,18 +88,18 @@ class ReplicaSnapshot(NamedTuple):
     schema: ConfigSnapshot
 
 
-def snapshot_replica(lab: Lab, expected: Facts) -> ReplicaSnapshot:
+def snapshot_replica(replica: SiteReplica, expected: Facts) -> ReplicaSnapshot:
     """Read an idle replica, waiting for whatever was up in `expected`. Raise StepFailed if a part cannot be read."""
-    servers = read_servers_and_dictionary(lab, expected)
-    if unread := sorted(set(list_compared_parts(lab)) - servers.keys()) + list_unread_views(servers):
+    servers = read_servers_and_dictionary(replica, expected)
+    if unread := sorted(set(list_compared_parts(replica)) - servers.keys()) + list_unread_views(servers):
         raise StepFailed(_("These parts did not report their state: {}").format(", ".join(unread)))
-    return ReplicaSnapshot(servers, read_schema(lab))
+    return ReplicaSnapshot(servers, read_schema(replica))
 
 
-def read_schema(lab: Lab) -> ConfigSnapshot:
+def read_schema(replica: SiteReplica) -> ConfigSnapshot:
     """Return a snapshot of the application's schema. Raise StepFailed if it cannot be read."""
     try:
-        with connect_as_schema_owner(lab) as connection:
+        with connect_as_schema_owner(replica) as connection:
             return snapshot_database_schema(connection)
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0]) from None

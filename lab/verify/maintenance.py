@@ -21,7 +21,7 @@ from lab.rehearsal.context import RunContext
 from lab.rehearsal.people import ManualStepResponder
 from lab.replica.docker.array import read_controller_status
 from lab.replica.docker.status import http_get
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 SAMPLE_PERIOD_S = 1.0
 CLIENT_STEP = re.compile(r"(drain|resume)-(.+)")
@@ -41,7 +41,7 @@ def simulate_staff_who_move_clients(context: RunContext, renamed: Mapping[str, s
 
 
 def _move_clients(context: RunContext, renamed: Mapping[str, str], request: dict[str, Any]) -> str:
-    servers = [host.name for host in context.lab.topology.group("appservers")]
+    servers = [host.name for host in context.replica.topology.group("appservers")]
     step = CLIENT_STEP.fullmatch(request["clause"])
     if not step or (server := renamed.get(step[2], step[2])) not in servers:
         raise StepFailed(_("No simulated person performs this step"), where=request["clause"])
@@ -55,7 +55,7 @@ def _move_clients(context: RunContext, renamed: Mapping[str, str], request: dict
 
 
 @contextmanager
-def measure_time_without_redundancy(lab: Lab, seconds_by_group: dict[str, float]) -> Iterator[None]:
+def measure_time_without_redundancy(replica: SiteReplica, seconds_by_group: dict[str, float]) -> Iterator[None]:
     """Store in `seconds_by_group` how long each group could not have survived a failure while the block ran."""
     probes = {
         _("database pair"): _is_pair_redundant,
@@ -64,10 +64,10 @@ def measure_time_without_redundancy(lab: Lab, seconds_by_group: dict[str, float]
     }
     stop = threading.Event()
 
-    def measure(is_redundant: Callable[[Lab], bool]) -> float:
+    def measure(is_redundant: Callable[[SiteReplica], bool]) -> float:
         seconds, previous = 0.0, time.monotonic()
         while not stop.wait(SAMPLE_PERIOD_S):
-            redundant, now = is_redundant(lab), time.monotonic()
+            redundant, now = is_redundant(replica), time.monotonic()
             seconds, previous = seconds + (0 if redundant else now - previous), now
         return round(seconds, 1)
 
@@ -88,19 +88,19 @@ def can_cluster_fail_over(status_xml: str) -> bool:
     return len(status.findall(ready)) > 1 and not any(map(status.findall, obstacles))
 
 
-def _is_pair_redundant(lab: Lab) -> bool:
+def _is_pair_redundant(replica: SiteReplica) -> bool:
     try:
-        node = lab.topology.group("dbservers")[0].name
-        return can_cluster_fail_over(lab.exec(node, ["crm_mon", "--output-as=xml"], timeout=5).stdout)
+        node = replica.topology.group("dbservers")[0].name
+        return can_cluster_fail_over(replica.exec(node, ["crm_mon", "--output-as=xml"], timeout=5).stdout)
     except (LabError, ET.ParseError):
         return False
 
 
-def _are_appservers_redundant(lab: Lab) -> bool:
-    statuses = (http_get(lab.topology, host.name, "/alive")[0] for host in lab.topology.group("appservers"))
+def _are_appservers_redundant(replica: SiteReplica) -> bool:
+    statuses = (http_get(replica.topology, host.name, "/alive")[0] for host in replica.topology.group("appservers"))
     return all(0 < status < HTTPStatus.BAD_GATEWAY for status in statuses)  # a site's application may answer 404
 
 
-def _is_array_redundant(lab: Lab) -> bool:
-    status = read_controller_status(lab.topology)
+def _is_array_redundant(replica: SiteReplica) -> bool:
+    status = read_controller_status(replica.topology)
     return status.health == "healthy" and "silent" not in status.controllers.values()

@@ -22,7 +22,7 @@ from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.changes import find_files_differing_from_image
 from lab.replica.docker.facts import RUNNING_SETTINGS, run_script_and_parse_settings
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.state_diff import NOTE, UP
 from lab.services.bmc import firmware
 from lab.verify.replica import run_in_parallel
@@ -46,8 +46,8 @@ class ServerStateTracker:
         awaiting_boot: The servers with a unit that starts or stops only at the next boot.
     """
 
-    def __init__(self, lab: Lab) -> None:
-        self.lab, self.rebooted, self.awaiting_boot = lab, list[str](), set[str]()
+    def __init__(self, replica: SiteReplica) -> None:
+        self.replica, self.rebooted, self.awaiting_boot = replica, list[str](), set[str]()
         self._waiting_units: set[tuple[str, str]] = set()
         self._original = self._changed = self._read_all_servers()
 
@@ -64,7 +64,7 @@ class ServerStateTracker:
         """Describe each new unit that no reboot would start, because its server is a container."""
         message = _("{} cannot be tried on {}: systemd does not start it in a container. Use a virtual machine")
         for host, unit in sorted(self._waiting_units):
-            if self.lab.exec(host, ["sh", "-c", FAILED_CONDITIONS, "sh", unit], check=False).stdout:
+            if self.replica.exec(host, ["sh", "-c", FAILED_CONDITIONS, "sh", unit], check=False).stdout:
                 yield message.format(unit, host)
 
     def forget_change(self) -> None:
@@ -87,7 +87,7 @@ class ServerStateTracker:
         With `check_units`, also describe the units that are missing on a server that the change rebooted.
         """
         for host, original in self._original.items():
-            state = self.lab.container(host).attrs["State"]
+            state = self.replica.container(host).attrs["State"]
             if not (state["Running"] or firmware.is_rebooting(state)):
                 yield _("{} is powered off").format(host)
             elif check_units:
@@ -97,7 +97,7 @@ class ServerStateTracker:
 
     def reboot_in_rounds(self, hosts: set[str], say: Say) -> tuple[str, list[str]]:
         """Reboot these servers, redundant ones in turn, until a round has problems. Return its name and those."""
-        for together in plan_reboot_rounds(self.lab.topology, hosts, self.lab.find_active_node()):
+        for together in plan_reboot_rounds(self.replica.topology, hosts, self.replica.find_active_node()):
             say(step := REBOOTING.format(COMMA.join(together)))
             self.rebooted += together
             if problems := self.reboot_and_find_problems(together):
@@ -109,12 +109,12 @@ class ServerStateTracker:
         results = run_in_parallel(*(partial(self._reboot_and_check_units, host) for host in hosts))
         if problems := [problem for result in results for problem in result]:
             return problems
-        classes = {self.lab.topology.host(host).server_class for host in hosts}
+        classes = {self.replica.topology.host(host).server_class for host in hosts}
         if "bmc" in classes:  # the cluster may have checked a fence device meanwhile
-            clear_cluster_failures(self.lab)
+            clear_cluster_failures(self.replica)
         # The array drops a disk that was away, and `power_on` rebuilds it.
         return wait_for_steady_state(
-            self.lab, self._timeout_s, power_on="disk" in classes, ignore=self.is_due_at_next_boot
+            self.replica, self._timeout_s, power_on="disk" in classes, ignore=self.is_due_at_next_boot
         ) or [
             problem
             for host in hosts
@@ -125,16 +125,16 @@ class ServerStateTracker:
 
     @property
     def _timeout_s(self) -> float:
-        return max(STEADY_SECONDS, get_engine(self.lab.settings.engine).default_timeouts["start"])
+        return max(STEADY_SECONDS, get_engine(self.replica.settings.engine).default_timeouts["start"])
 
     def _reboot_and_check_units(self, host: str) -> list[str]:
         try:
             boot_id = self._read_boot_id(host)
-            self.lab.exec(host, ["systemctl", "reboot"], check=False)
+            self.replica.exec(host, ["systemctl", "reboot"], check=False)
             wait_until(
                 lambda: self._read_boot_id(host) != boot_id, self._timeout_s, _("{} to boot").format(host), interval=0.5
             )
-            wait_booted(self.lab.topology.host(host).container, self._timeout_s)
+            wait_booted(self.replica.topology.host(host).container, self._timeout_s)
         except LabError as error:
             return [error.format_one_line()]
         return self._wait_for_state(host, partial(describe_units_not_started, host, self._changed[host]))
@@ -150,17 +150,17 @@ class ServerStateTracker:
             return [error.format_one_line()]
 
     def _read_boot_id(self, host: str) -> str:
-        return self.lab.exec(host, ["cat", firmware.BOOT_ID]).stdout.strip()
+        return self.replica.exec(host, ["cat", firmware.BOOT_ID]).stdout.strip()
 
     def _read_all_servers(self) -> dict[str, ServerState]:
-        hosts = [host.name for host in self.lab.topology.hosts_without_cold_spares]
+        hosts = [host.name for host in self.replica.topology.hosts_without_cold_spares]
         with ThreadPoolExecutor(4) as pool:
             return dict(zip(hosts, pool.map(self._read_server, hosts), strict=True))
 
     def _read_server(self, host: str) -> ServerState:
         script = f"({RUNNING_SETTINGS.read_text()})\n{BOOT_STATE.read_text()}"
-        settings = run_script_and_parse_settings(self.lab.topology.host(host), script)
-        return settings | find_files_differing_from_image(self.lab.container(host))
+        settings = run_script_and_parse_settings(self.replica.topology.host(host), script)
+        return settings | find_files_differing_from_image(self.replica.container(host))
 
 
 def plan_reboot_rounds(topology: Topology, hosts: set[str], active_node: str | None) -> list[list[str]]:

@@ -27,11 +27,12 @@ from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.steady_state import STEADY_SECONDS
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.workload_session import SimulatedClientsManager
+from lab.replica import provision
 from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.pressure import read_cpu_seconds_of_containers
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.site import Site
 from lab.replica.workload.config import RateAndTimeouts
 from lab.results.checkers.checker import CHANGE
@@ -59,39 +60,39 @@ class ComparedReplica(Protocol):
 
 
 @dataclass
-class LocallyBuiltReplica:
+class TrialReplica(SiteReplica):
     """A replica that is built with the code of the current Git checkout.
 
     Attributes:
-        settings: The settings with which the replica is built.
         runs: The folder in which the replica's runs are stored.
         is_unchanged: Whether the change is still to be made.
         may_start_unhealthy: Whether its runs begin although a health check fails, because it failed as built.
     """
 
-    settings: LabSettings
     runs: Path
     say: Say
     is_unchanged: bool = True
     may_start_unhealthy: bool = False
-    lab: Lab = field(init=False)
     workload: SimulatedClientsManager = field(default_factory=partial(SimulatedClientsManager, reuse_clients=True))
+
+    def __post_init__(self) -> None:
+        self._built_with = self.settings
 
     def build(self) -> None:
         """Delete the replica if it exists, and start a new one with new data. Raise LabError on failure."""
         self.remove()
-        self.lab = Lab(self.settings)
-        self.lab.up(self.say, new_data=True)
-        raise_cpu_priority(self.lab)
+        self._use_settings(self._built_with)  # a change may have replaced them
+        provision.up(self, self.say, new_data=True)
+        raise_cpu_priority(self)
 
     def remove(self) -> None:
         """Stop the simulated clients and delete the replica, whether or not the replica is running."""
         self.workload.close()
-        Lab(self.settings).down()
+        provision.down(SiteReplica(self._built_with))
 
     def rehearse(self, rehearsal: Rehearsal, active_node: str = "") -> RunResult:
         """Run a rehearsal once, with the database on `active_node` if one is named. Raise LabError if it cannot run."""
-        move_database(self.lab, active_node, self.workload, self.say)
+        move_database(self, active_node, self.workload, self.say)
         return self.run_rehearsal_function(rehearsal.call_test_function, rehearsal)
 
     def serve_without_fault(self, scenario: Scenario) -> RunResult:
@@ -110,45 +111,43 @@ class LocallyBuiltReplica:
         Raise LabBusy if the replica is already in use.
         """
         scenario = replace(scenario, runs=self.runs, may_start_unhealthy=self.may_start_unhealthy)
-        return run_and_store_rehearsal(self.lab, scenario, body, self.say, self.workload)
+        return run_and_store_rehearsal(self, scenario, body, self.say, self.workload)
 
 
 @contextmanager
-def temporary_replica(
-    settings: LabSettings, runs: Path, say: Say, *, keep: bool = False
-) -> Iterator[LocallyBuiltReplica]:
+def temporary_replica(settings: LabSettings, runs: Path, say: Say, *, keep: bool = False) -> Iterator[TrialReplica]:
     """Build a replica whose runs are stored in `runs`, and yield it. Remove it afterwards, unless `keep` is true."""
-    replica = LocallyBuiltReplica(settings, runs, say)
+    replica = TrialReplica(settings, runs, say)
     with ExitStack() as stack:
         stack.callback(replica.workload.close if keep else replica.remove)
         replica.build()
         yield replica
 
 
-def move_database(lab: Lab, node: str, workload: SimulatedClientsManager, say: Say) -> None:
+def move_database(replica: SiteReplica, node: str, workload: SimulatedClientsManager, say: Say) -> None:
     """Switch the database over to a node, unless it is there or no node is named. Raise LabError.
 
     A failover leaves it on the other node, where a repetition would miss a harm that only one direction has.
     """
-    active = lab.find_active_node() if node else None
+    active = replica.find_active_node() if node else None
     if active is None or active == node:  # without an active node, the run's own health check says what is wrong
         return
     say(_("moving the database back to {}").format(node))
     workload.close()  # the next run needs new connections and a new snapshot
     switchover = load_fault_definitions()["switchover"]
-    switchover.inject(lab, active)
+    switchover.inject(replica, active)
     try:
-        timeout_s = STEADY_SECONDS + get_engine(lab.settings.engine).default_timeouts["start"]
+        timeout_s = STEADY_SECONDS + get_engine(replica.settings.engine).default_timeouts["start"]
         what = _("the cluster to start the database")
-        wait_until(lambda: lab.find_active_node() == node, timeout_s, what, interval=0.5)
+        wait_until(lambda: replica.find_active_node() == node, timeout_s, what, interval=0.5)
     finally:
-        switchover.heal(lab, active)
+        switchover.heal(replica, active)
 
 
-def raise_cpu_priority(lab: Lab) -> None:
+def raise_cpu_priority(replica: SiteReplica) -> None:
     """Let the replica's servers run before other containers, such as an idle lab's, if the machine supports that."""
     with suppress(DockerException):
-        for server in list_lab_containers(lab.client, lab.settings, "server"):
+        for server in list_lab_containers(replica.client, replica.settings, "server"):
             server.update(cpu_shares=CPU_SHARES)
 
 
@@ -211,7 +210,7 @@ def wait_for_enough_answers(hospital: Hospital) -> None:
     context.record.say(WITHOUT_FAULT)
     with hospital.disturbance(WITHOUT_FAULT):
         begin = context.record.now() + 1  # an earlier answer may belong to a request from before this period
-        cores = _measure_cores_in_use(hospital.lab, MIN_MEASURING_S)
+        cores = _measure_cores_in_use(hospital.replica, MIN_MEASURING_S)
         context.record.folder.update_run_json(lambda run: replace(run, replica_cores=cores))
         timeout_s = context.scenario.pace.stretch_wait(MAX_MEASURING_S) - MIN_MEASURING_S
         with suppress(TimedOut):  # the comparison names the operations that lack answers
@@ -219,9 +218,9 @@ def wait_for_enough_answers(hospital: Hospital) -> None:
     context.disturbed = False
 
 
-def _measure_cores_in_use(lab: Lab, seconds: float) -> float:
+def _measure_cores_in_use(replica: SiteReplica, seconds: float) -> float:
     """Wait so long, and return how many processors the replica's servers used meanwhile."""
-    servers = [str(server.id) for server in list_lab_containers(lab.client, lab.settings, "server")]
+    servers = [str(server.id) for server in list_lab_containers(replica.client, replica.settings, "server")]
     first = read_cpu_seconds_of_containers(servers)
     deliberate_sleep(seconds)
     return round((read_cpu_seconds_of_containers(servers) - first) / seconds, 2)

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from lab.core.text import _
 from lab.replica.docker.facts import run_script_and_parse_settings
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.state_diff import Facts, diff_replica_snapshots
 from lab.verify.leftovers import BOOKKEEPING
 
@@ -22,9 +22,9 @@ NOTHING_DONE = _(
 )
 
 
-def read_starts(lab: Lab) -> Facts:
+def read_starts(replica: SiteReplica) -> Facts:
     """Return a mark of the last start or reload of each running service and cluster resource, by server."""
-    hosts = lab.topology.hosts_without_cold_spares
+    hosts = replica.topology.hosts_without_cold_spares
     with ThreadPoolExecutor(4) as pool:
         starts = pool.map(lambda host: run_script_and_parse_settings(host, STARTS.read_text()), hosts)
         return dict(zip((host.name for host in hosts), starts, strict=True))

@@ -24,11 +24,12 @@ from lab.rehearsal.final_reads import connect_as_schema_owner, fail_permanently_
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.states import without_changes_by_application
+from lab.replica import provision
 from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.pressure import is_machine_busy
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.results.control import mark_noise_harmless
 from lab.results.state_diff import Facts
@@ -82,7 +83,7 @@ from lab.verify.measurement import ORACLE_ERROR, WITHOUT_FAULT, Measurement, mea
 from lab.verify.reboots import ServerStateTracker
 from lab.verify.replica import (
     ComparedReplica,
-    LocallyBuiltReplica,
+    TrialReplica,
     make_scenario_without_fault,
     reduce_scenario_load_for_comparison,
     run_at_low_priority,
@@ -115,8 +116,8 @@ def verify_change_and_rollback(
         prepare_machine(report, say)
         own = settings.settings_for_second_lab("after")
         with temporary_replica(own, report.folder / "before", say, keep=keep_replicas) as replica:
-            report.note_schema_gaps(replica.lab.hospital.read_schema_load())
-            report.refused = find_unmet_need(change, replica.lab.hospital)
+            report.note_schema_gaps(replica.database.read_schema_load())
+            report.refused = find_unmet_need(change, replica.database)
             if report.fallbacks and not report.must_stop:
                 try_fallbacks(report, replica, say, keep=keep_replicas)
                 if report.must_stop:
@@ -126,21 +127,21 @@ def verify_change_and_rollback(
     return report
 
 
-def try_fallbacks(report: ChangeVerificationReport, replica: LocallyBuiltReplica, say: Say, *, keep: bool) -> None:
+def try_fallbacks(report: ChangeVerificationReport, replica: TrialReplica, say: Say, *, keep: bool) -> None:
     """Make the change, and rehearse the fallback systems. If one is broken, try it on a replica without the change.
 
     Unless the answer is then certain, the replica is built anew, because these rehearsals alter its data.
     """
     say(_("== the fallback systems come first, with the change"))
     replica.runs = report.folder / "after"
-    keys = query_foreign_keys(replica.lab)
+    keys = query_foreign_keys(replica)
     error = _run_and_return_error_message(partial(_apply_without_measuring, report.change, replica, say))
     if any(code in error for code in COLUMN_TOO_NARROW_ERRORS):
         report.refused = error
     elif error:
         say(error)  # `ChangeTrial` finds out what harm that does
     else:
-        report.compare_foreign_keys(keys, query_foreign_keys(replica.lab))
+        report.compare_foreign_keys(keys, query_foreign_keys(replica))
         if not report.must_stop:
             measure_steps(report, replica, "after", report.fallbacks, say)
     measure_control(report, replica, keep=keep)
@@ -149,7 +150,7 @@ def try_fallbacks(report: ChangeVerificationReport, replica: LocallyBuiltReplica
         replica.build()
 
 
-def measure_control(report: ChangeVerificationReport, changed: LocallyBuiltReplica, *, keep: bool) -> None:
+def measure_control(report: ChangeVerificationReport, changed: TrialReplica, *, keep: bool) -> None:
     """Run the step that looks harmful, if there is one, on a new replica without the change."""
     if report.needs_control:
         with _replica_without_change(report, changed, keep=keep) as unchanged:
@@ -158,8 +159,8 @@ def measure_control(report: ChangeVerificationReport, changed: LocallyBuiltRepli
 
 
 def _replica_without_change(
-    report: ChangeVerificationReport, changed: LocallyBuiltReplica, *, keep: bool
-) -> AbstractContextManager[LocallyBuiltReplica]:
+    report: ChangeVerificationReport, changed: TrialReplica, *, keep: bool
+) -> AbstractContextManager[TrialReplica]:
     """Provide a new replica as a control. It replaces the changed one, unless that is to be kept."""
     changed.workload.close()
     settings = report.settings.settings_for_second_lab("before" if keep else "after")
@@ -172,23 +173,21 @@ def _announce_harm(harm: str, step: str, say: Say) -> None:
     say(_("warning: {}").format(mask_secrets(message)))
 
 
-def _apply_without_measuring(change: PlannedProductionChange, replica: LocallyBuiltReplica, say: Say) -> None:
-    lab = replica.lab
-
+def _apply_without_measuring(change: PlannedProductionChange, replica: TrialReplica, say: Say) -> None:
     def apply_with_staff(hospital: Hospital) -> None:
         with simulate_staff_who_move_clients(hospital.context, change.hosts) as variables:
-            apply_change_to_replica(lab, change, variables)
+            apply_change_to_replica(replica, change, variables)
 
     if change.playbook:  # it may have manual steps
-        offer_packages_of_change(lab, change, say)
-        scenario = replace(make_scenario_without_fault(lab.hospital.site, APPLYING), steady=0)
+        offer_packages_of_change(replica, change, say)
+        scenario = replace(make_scenario_without_fault(replica.site, APPLYING), steady=0)
         run = replica.run_rehearsal_function(apply_with_staff, scenario)
         replica.workload.close()  # the next run needs a new snapshot
         if run.error:
             raise StepFailed(str(run.error))
     else:
-        apply_change_to_replica(lab, change)
-    install_release_on_emergency_server(lab, change)
+        apply_change_to_replica(replica, change)
+    install_release_on_emergency_server(replica, change)
 
 
 def measure_steps(
@@ -249,7 +248,7 @@ def prepare_machine(report: ChangeVerificationReport, say: Say) -> None:
         if kept.name in others:
             say(_("removing {}, which an earlier comparison left").format(kept.name))
             others.remove(kept.name)
-            Lab(kept).down()
+            provision.down(SiteReplica(kept))
     for name in sorted(others):
         say(_("warning: {}").format(OTHER_LAB.format(name)))
     say(DURATION_NOTE.format(report.programme.estimated_minutes))
@@ -260,7 +259,7 @@ class ChangeTrial:
     """The steps for a change's file, on a new replica. The results go into `report`; `keep` preserves the replica."""
 
     report: ChangeVerificationReport
-    replica: LocallyBuiltReplica
+    replica: TrialReplica
     say: Say
     keep: bool = False
     _tracker: ServerStateTracker = field(init=False)
@@ -288,22 +287,22 @@ class ChangeTrial:
 
     def _rehearse(self) -> None:
         """Make the runs with the change. Only the first rehearsal has shown, without it, which tables it writes."""
-        report, lab = self.report, self.replica.lab
+        report, replica = self.report, self.replica
         measure_steps(report, self.replica, "after", [report.latency, *report.compared[:1]], self.say)
         if report.must_stop or not report.compared[1:]:
             return
-        first = read_schema(lab)
+        first = read_schema(replica)
         measure_steps(report, self.replica, "after", report.compared[1:], self.say)
         if not report.must_stop:
-            written = {item for item in diff_schemas(first, read_schema(lab)) if item.kind == ROWS}
+            written = {item for item in diff_schemas(first, read_schema(replica)) if item.kind == ROWS}
             message = _("{} were not compared after the rollback, because a rehearsal writes them")
             report.unexercised += (message.format(item.display_name) for item in written - self._changed_by_workload)
             self._changed_by_workload.update(written)
 
     def _measure_baseline(self) -> bool:
         """Measure the unchanged replica, and learn what its workload alters. Return whether the trial can go on."""
-        report, lab = self.report, self.replica.lab
-        self._tracker, self._schema_as_built = ServerStateTracker(lab), read_schema(lab)
+        report, replica = self.report, self.replica
+        self._tracker, self._schema_as_built = ServerStateTracker(replica), read_schema(replica)
         measure_steps(report, self.replica, "before", [report.latency], self.say)
         if not report.latency.before[-1].has_begun or report.is_machine_too_busy:
             return False
@@ -317,23 +316,23 @@ class ChangeTrial:
         return True
 
     def _note_tables_that_workload_writes(self) -> None:
-        self._schema_after_work = read_schema(self.replica.lab)
+        self._schema_after_work = read_schema(self.replica)
         self._changed_by_workload.update(diff_schemas(self._schema_as_built, self._schema_after_work))
 
     def _apply(self) -> None:
-        report, lab = self.report, self.replica.lab
-        offer_packages_of_change(lab, report.change, self.say)
-        self._tracker, self._original = ServerStateTracker(lab), snapshot_replica(lab, {})
+        report, replica = self.report, self.replica
+        offer_packages_of_change(replica, report.change, self.say)
+        self._tracker, self._original = ServerStateTracker(replica), snapshot_replica(replica, {})
         self.replica.is_unchanged, self.replica.runs = False, report.folder / "after"
-        keys, down = query_foreign_keys(lab), list[str]()
-        with connect_as_schema_owner(lab) as connection:
+        keys, down = query_foreign_keys(replica), list[str]()
+        with connect_as_schema_owner(replica) as connection:
             empty_tables = find_empty_tables(connection, self._original.schema)
-        starts = read_starts(lab) if report.change.playbook else {}
+        starts = read_starts(replica) if report.change.playbook else {}
 
         def apply(variables: Mapping[str, str]) -> None:
             """Look for servers that did not come back now, because the end of the run repairs them."""
             try:
-                report.unexercised += apply_change_to_replica(lab, report.change, variables)
+                report.unexercised += apply_change_to_replica(replica, report.change, variables)
             except StepFailed:
                 down.extend(self._tracker.describe_servers_left_down(check_units=True))
                 raise
@@ -342,15 +341,15 @@ class ChangeTrial:
         report.applied, report.refused = self._modify_under_load(APPLYING, apply)
         report.servers_left_down += self._excuse_if_machine_is_busy(down, APPLYING)
         if not report.must_stop:
-            report.compare_foreign_keys(keys, query_foreign_keys(lab))
-            now = snapshot_replica(lab, {})
+            report.compare_foreign_keys(keys, query_foreign_keys(replica))
+            now = snapshot_replica(replica, {})
             changed = self._compare_with_original(now)
             self._changed_at_once = set(changed)
             parts = {
                 i: how for i, how in changed.items() if i.kind != "database" or i.name.startswith(DATABASE_SETTINGS)
             }
             report.unexercised += describe_untested_parts(
-                report.change, lab.hospital.site, parts, now.schema, lab.settings.engine
+                report.change, replica.site, parts, now.schema, replica.settings.engine
             )
             report.empty_tables = list_altered_empty_tables(changed, empty_tables, now.schema)
             has_touched_database = any(item.kind == "database" or item.kind.isupper() for item in changed)
@@ -363,11 +362,11 @@ class ChangeTrial:
 
     def _has_left_trace(self, starts: Facts, now: ReplicaSnapshot) -> bool:
         """Tell whether the change did something that a rollback need not undo: a restart, or a harmless file."""
-        lab = self.replica.lab
-        control = read_control_result(lab)
-        servers = without_changes_by_application(lab, self._original.servers, now.servers)
+        replica = self.replica
+        control = read_control_result(replica)
+        servers = without_changes_by_application(replica, self._original.servers, now.servers)
         traces = [*find_harmless_files(*servers, control.noise if control else ())]
-        traces += find_restarts(starts, read_starts(lab))
+        traces += find_restarts(starts, read_starts(replica))
         logger.debug("the change's only traces: %s", traces)
         return bool(traces)
 
@@ -391,7 +390,7 @@ class ChangeTrial:
             return
         _announce_harm(problems[0], step, self.say)
         with _replica_without_change(report, self.replica, keep=self.keep) as unchanged:
-            usual = ServerStateTracker(unchanged.lab).reboot_in_rounds(set(tracker.rebooted), self.say)[1]
+            usual = ServerStateTracker(unchanged).reboot_in_rounds(set(tracker.rebooted), self.say)[1]
         is_busy = is_machine_busy(self.replica.settings.name)
         for problem in problems:
             if problem.replace(self.replica.settings.name, unchanged.settings.name) in usual:
@@ -417,8 +416,8 @@ class ChangeTrial:
 
     def _find_leftovers(self) -> None:
         """Compare the replica with its original state. What came only with a reboot may also go only with one."""
-        report, lab = self.report, self.replica.lab
-        left = self._compare_with_original(snapshot_replica(lab, self._original.servers))
+        report, replica = self.report, self.replica
+        left = self._compare_with_original(snapshot_replica(replica, self._original.servers))
         late = {item.kind for item in left.keys() - self._changed_at_once} & set(report.rebooted[APPLYING])
         if hosts := late | self._tracker.awaiting_boot:
             step, problems = self._reboot_after(ROLLING_BACK, hosts)
@@ -428,9 +427,9 @@ class ChangeTrial:
             )
             if problems:
                 return
-            left = self._compare_with_original(snapshot_replica(lab, self._original.servers))
+            left = self._compare_with_original(snapshot_replica(replica, self._original.servers))
         # The dictionary has every object, but excuses new ones if the application creates its own schema.
-        application = lab.hospital.site.application_settings
+        application = replica.site.application_settings
         objects = self._changed_at_once if application and application.creates_schema else set()
         listed = (item for item in left if item.kind == ROWS or item.kind.islower() or item in objects)
         report.left = {item.display_name: left[item] for item in listed}
@@ -439,10 +438,10 @@ class ChangeTrial:
     def _compare_with_original(self, now: ReplicaSnapshot) -> dict[DbObjectOrSettingId, Text]:
         """Return what differs, except a migration tool's history and the rows that the workload writes."""
         change, schema = self.report.change, diff_schemas(self._original.schema, now.schema)
-        servers = without_changes_by_application(self.replica.lab, self._original.servers, now.servers)
-        if control := read_control_result(self.replica.lab):
+        servers = without_changes_by_application(self.replica, self._original.servers, now.servers)
+        if control := read_control_result(self.replica):
             servers = mark_noise_harmless(control.noise, *servers)
-        application = self.replica.lab.settings.variables.get("appservers", {}).get("app_server_own", {})
+        application = self.replica.settings.variables.get("appservers", {}).get("app_server_own", {})
         differences = diff_servers(*servers, application.get("version", ""))
         differences |= {item: how for item, how in schema.items() if item not in self._changed_by_workload}
         shrunk = find_tables_that_lost_rows(self._schema_as_built, self._schema_after_work, now.schema)
@@ -459,13 +458,13 @@ class ChangeTrial:
 
     def _modify_under_load(self, name: str, action: Callable[[Mapping[str, str]], None]) -> tuple[Measurement, str]:
         """Call `action` with its playbook's variables while clients work. Return the run, and its error or ""."""
-        error, report, lab = "", self.report, self.replica.lab
+        error, report, replica = "", self.report, self.replica
 
         def body(hospital: Hospital) -> None:
             nonlocal error
             seconds = report.seconds_without_redundancy.setdefault(name, {})
             # Until the run ends, because a playbook may end before its servers have rejoined.
-            hospital.context.cleanups.enter_context(measure_time_without_redundancy(lab, seconds))
+            hospital.context.cleanups.enter_context(measure_time_without_redundancy(replica, seconds))
             with (
                 simulate_staff_who_move_clients(hospital.context, report.change.hosts) as variables,
                 hospital.disturbance(name),
@@ -474,7 +473,7 @@ class ChangeTrial:
             _abort_run_if_waiting_is_useless(hospital, error)
 
         self.say("== " + name)
-        scenario = make_scenario_without_fault(lab.hospital.site, name)
+        scenario = make_scenario_without_fault(replica.site, name)
         scenario = replace(scenario, is_expected=self._tracker.is_due_at_next_boot)
         return measure(partial(self.replica.run_rehearsal_function, body, scenario)), error
 
@@ -483,7 +482,7 @@ def _roll_back_and_require_servers_on(
     report: ChangeVerificationReport, tracker: ServerStateTracker, playbook_variables: Mapping[str, str]
 ) -> None:
     """Roll the change back. Raise StepFailed if a server is then off, because the end of the run would hide that."""
-    report.unexercised += roll_back(tracker.lab, report.change, report.settings.variables, playbook_variables)
+    report.unexercised += roll_back(tracker.replica, report.change, report.settings.variables, playbook_variables)
     for problem in tracker.describe_servers_left_down(check_units=False):
         raise StepFailed(problem)
 
@@ -493,7 +492,7 @@ def _abort_run_if_waiting_is_useless(hospital: Hospital, action_error: str) -> N
 
     def log_on() -> None:
         with suppress(oracledb.Error, OSError), fail_permanently_if_logon_denied():
-            connect_as_schema_owner(hospital.lab).close()
+            connect_as_schema_owner(hospital.replica).close()
 
     if error := action_error or _run_and_return_error_message(log_on):
         hospital.context.scenario = replace(hospital.context.scenario, steady=0)

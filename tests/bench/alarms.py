@@ -17,7 +17,7 @@ from lab.rehearsal.cluster_log import parse_cluster_log
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.scenario import Scenario
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import RateAndTimeouts
 
 LOOP = "import sys, time; end = time.monotonic() + float(sys.argv[1])\nwhile time.monotonic() < end: pass"
@@ -49,9 +49,9 @@ class Watch:
         return asdict(self) | {"quiet": self.quiet}
 
 
-def watch(lab: Lab, minutes: float, busy: int, say: Say) -> Watch:
+def watch(lab: SiteReplica, minutes: float, busy: int, say: Say) -> Watch:
     """Run the workload beside CPU-bound processes and collect the cluster's false alarms."""
-    limits = lab.hospital.site.limits_with_site_overrides(Limits(takeover=FailoverExpectation.FORBIDDEN))
+    limits = lab.site.limits_with_site_overrides(Limits(takeover=FailoverExpectation.FORBIDDEN))
     alarms: list[str] = []
 
     def body(hospital: Hospital) -> None:
@@ -70,7 +70,7 @@ def watch(lab: Lab, minutes: float, busy: int, say: Say) -> Watch:
     return Watch(minutes, busy, tuple(alarms), done.verdict.figures.get("outage_s"), tuple(problems), str(done.path))
 
 
-def alarms_since(lab: Lab, since: float) -> list[str]:
+def alarms_since(lab: SiteReplica, since: float) -> list[str]:
     """List failures, fencing and starts in the cluster logs since a Unix time, each with its host."""
     command = ["journalctl", "--no-pager", "-o", "short-unix", "-u", "pacemaker", "-u", "corosync"]
     return [

@@ -18,8 +18,9 @@ from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
 from lab.core.text import Say
 from lab.plan.catalogue import read_emergency_plan
+from lab.replica import provision
 from lab.replica.docker.lock import lab_lock
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.production import production_timeout_variables
 from lab.results.report.table import print_verdicts
 from lab.results.run_data import load_run_data
@@ -59,21 +60,21 @@ def command() -> None:
 
 
 @contextmanager
-def _replica(options: Options, production: bool = False) -> Iterator[tuple[Lab, Say]]:
+def _replica(options: Options, production: bool = False) -> Iterator[tuple[SiteReplica, Say]]:
     """Lock and yield a running replica, with real servers' timeouts if `production`.
 
     Raises BadInput for a custom site.
     """
     if selected_site_folder():
         raise BadInput("This is measured with the sample hospital", todo="Leave out --site, and unset LAB_SITE")
-    lab = Lab(
+    lab = SiteReplica(
         replace(
             options.settings_for_new_lab(),
             variables=production_timeout_variables(options.inventory) if production else {},
         )
     )
     with progress(quiet=options.json) as say, lab_lock(lab.settings):
-        lab.up(say, new_data=True)
+        provision.up(lab, say, new_data=True)
         yield lab, say
 
 

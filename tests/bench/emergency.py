@@ -10,7 +10,7 @@ from typing import Any
 from lab.core.text import Say
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.bench.figures import two_digits
 
 PROCEDURE, TRIGGER, TARGET = "3.2.1-emergency-server", "power-loss", "everything"
@@ -50,7 +50,7 @@ class Openings:
         return {**vars(self), "median_s": self.median_s, "within_budget": self.within_budget}
 
 
-def measure(lab: Lab, runs: int, say: Say) -> Openings:
+def measure(lab: SiteReplica, runs: int, say: Say) -> Openings:
     """Repeatedly rehearse losing the main system, working on the emergency server and merging."""
     scenario = first_rehearsal_of_procedure(PROCEDURE, TRIGGER, TARGET)
     openings: list[float | None] = []

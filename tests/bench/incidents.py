@@ -23,8 +23,9 @@ from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.steady_state import clear_cluster_failures
 from lab.rehearsal.targets import FaultAndTarget, Target
+from lab.replica import provision
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Verdict
 
 # What pairs are known to meet, in bug reports, mailing lists and vendors' notes.
@@ -81,7 +82,7 @@ def drawn(pairs: int, seed: int) -> list[tuple[FaultAndTarget, FaultAndTarget]]:
     return [(first, second) for first, second in (lot.sample(INCIDENTS, 2) for _ in range(pairs))]
 
 
-def endure(lab: Lab, pairs: int, seed: int, say: Say) -> Iterator[Endured]:
+def endure(lab: SiteReplica, pairs: int, seed: int, say: Say) -> Iterator[Endured]:
     """Rehearse one pair after the other on a running replica, the second up to five seconds after the first."""
     delays = random.Random(seed)
 
@@ -89,7 +90,7 @@ def endure(lab: Lab, pairs: int, seed: int, say: Say) -> Iterator[Endured]:
     def trial(injections: tuple[FaultAndTarget, ...], delay: float) -> Endured:
         endured = _one(lab, injections, delay, say)
         if endured.problems:
-            lab.reset(say)
+            provision.reset(lab, say)
         return endured
 
     for number, pair in enumerate(drawn(pairs, seed), 1):
@@ -117,8 +118,8 @@ def shrunk(
     return "both within seconds"
 
 
-def _one(lab: Lab, injections: Sequence[FaultAndTarget], delay: float, say: Say) -> Endured:
-    limits = lab.hospital.site.limits_with_site_overrides(Limits(rto_s=600.0, undisturbed_s=600.0, min_operations=1))
+def _one(lab: SiteReplica, injections: Sequence[FaultAndTarget], delay: float, say: Say) -> Endured:
+    limits = lab.site.limits_with_site_overrides(Limits(rto_s=600.0, undisturbed_s=600.0, min_operations=1))
     # The second incident comes after its delay, whether or not the first one has stopped the work.
     scenario = Scenario("3.1-one-node", named(injections), limits=limits, served=1, idle=True)
     needed: list[str] = []

@@ -18,6 +18,7 @@ from lab.core.errors import StepFailed
 from lab.core.text import Say
 from lab.rehearsal.emergency.server import EmergencyServer
 from lab.rehearsal.final_reads import connect_as_schema_owner
+from lab.replica import provision
 from lab.replica.docker.preflight import measure_free_resources, require_room_for_data
 from lab.replica.docker.servers import COPIES
 from lab.replica.faults.processes import (
@@ -28,7 +29,7 @@ from lab.replica.faults.processes import (
     read_process_command_line,
 )
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.timeline import Detail, EntryKind
 from tests.bench.figures import two_digits
 from tests.bench.filling import fill
@@ -74,7 +75,7 @@ class Memory:
     peak_mib: the most that they had together.
     """
 
-    lab: Lab
+    lab: SiteReplica
     hosts: Sequence[str]
     peak_mib: float = 0.0
     _stop: threading.Event = field(default_factory=threading.Event)
@@ -113,7 +114,7 @@ def _own_kib(pid: int) -> int:
     return next((int(line.split()[1]) for line in lines if line.startswith("Pss:")), 0)
 
 
-def measure(lab: Lab, gigabytes: Sequence[float], say: Say) -> Values:
+def measure(lab: SiteReplica, gigabytes: Sequence[float], say: Say) -> Values:
     """Time a nightly copy at each database size, smallest first.
 
     The array grows if the data need it. The lab's data are put back afterwards. Raises LabError.
@@ -121,16 +122,16 @@ def measure(lab: Lab, gigabytes: Sequence[float], say: Say) -> Values:
     wanted = sorted(set(gigabytes))
     large = lab
     if wanted[-1] * GB * ROOM > lab.topology.lun_size_bytes:
-        large = Lab(replace(lab.settings, data_gib=math.ceil(wanted[-1])))
+        large = SiteReplica(replace(lab.settings, data_gib=math.ceil(wanted[-1])))
         require_room_for_data(measure_free_resources(lab.client), large.settings.data_gib)
     try:
-        large.up(say, new_data=True)
+        provision.up(large, say, new_data=True)
         sizes = [_one_size(large, size, say) for size in wanted]
     except oracledb.Error as error:
         raise StepFailed("The data could not be created", where=str(error)) from None
     finally:
-        lab.down()
-        lab.up(say)
+        provision.down(lab)
+        provision.up(lab, say)
     return {"sizes": sizes, "projection": project(sizes), **judged(sizes)}
 
 
@@ -189,7 +190,7 @@ def lines(figures: Values) -> list[str]:
     ]
 
 
-def _one_size(lab: Lab, gigabytes: float, say: Say) -> Values:
+def _one_size(lab: SiteReplica, gigabytes: float, say: Say) -> Values:
     with connect_as_schema_owner(lab) as connection:
         say(f"filling the main database with {gigabytes:g} GB")
         size = fill(connection, int(gigabytes * GB))
@@ -199,7 +200,7 @@ def _one_size(lab: Lab, gigabytes: float, say: Say) -> Values:
     return of_rounds(size, rounds)
 
 
-def _round(lab: Lab, gigabytes: float, say: Say) -> Values:
+def _round(lab: SiteReplica, gigabytes: float, say: Say) -> Values:
     """Time a nightly copy, then the same copy with the engine's own tools."""
     server = EmergencyServer(lab, Quiet(say), TIMEOUT_S)
     active = lab.find_active_node()
@@ -227,7 +228,7 @@ def _time_status_and_declaration(server: EmergencyServer) -> dict[str, float]:
     for _ in range(ROUNDS):
         status.append(_seconds(lambda: server.command("status", "--verify")))
         declaration.append(_seconds(lambda: server.command("declare", "--by", "bench", "--main-is-up")))
-        server.lab.exec(server.name, ["rm", f"{COPIES}/opening.json"])
+        server.replica.exec(server.name, ["rm", f"{COPIES}/opening.json"])
     return {"status": median(status), "declaration": median(declaration)}
 
 
@@ -258,7 +259,7 @@ def _through(seconds: dict[str, float], *stages: str) -> float:
     return sum(seconds[stage] for stage in stages)
 
 
-def _by_hand(lab: Lab, source: str, target: str, encrypted: bool, say: Say) -> dict[str, float]:
+def _by_hand(lab: SiteReplica, source: str, target: str, encrypted: bool, say: Say) -> dict[str, float]:
     """Seconds of the engine's own tools for the same schema, with the same parallelism; none where it has none. Each
     leaves what it has done durable. encrypted: what lies on either server is, as the night's dump is."""
     verbs = get_engine(lab.settings.engine).command_by_database_action
@@ -285,7 +286,7 @@ def _seconds(act: Callable[[], object]) -> float:
     return round(time.monotonic() - begin, 2)
 
 
-def _carry(lab: Lab, source: str, target: str) -> None:
+def _carry(lab: SiteReplica, source: str, target: str) -> None:
     names = [lab.topology.host(host).container for host in (source, target)]
     pack = ["docker", "exec", names[0], "tar", "-C", BY_HAND, "-cf", "-", "."]
     unpack = ["docker", "exec", "-i", names[1], "sh", "-c", f"mkdir -p {BY_HAND} && tar -C {BY_HAND} -xf -"]

@@ -14,7 +14,7 @@ from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.steady_state import SETTLING_SECONDS
 from lab.rehearsal.targets import FaultAndTarget, Target
 from lab.replica.docker.array import scrub_and_repair_disks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.checker import SOAK
 from lab.results.details import ScrubDetail
 from lab.results.timeline import EntryKind, Kind
@@ -47,9 +47,9 @@ def drawn(faults: int, seed: int) -> list[FaultAndTarget]:
     return [chance.choice(FAULTS) for _ in range(faults)]
 
 
-def soak(lab: Lab, faults: int, seed: int, say: Say) -> RunResult:
+def soak(lab: SiteReplica, faults: int, seed: int, say: Say) -> RunResult:
     """Run and judge the soak test."""
-    limits = lab.hospital.site.limits_with_site_overrides(Limits(rto_s=OUTAGE_SECONDS))
+    limits = lab.site.limits_with_site_overrides(Limits(rto_s=OUTAGE_SECONDS))
     scenario = Scenario(PROCEDURE, f"{faults} random faults, seed {seed}", limits=limits, seed=seed, purpose=SOAK)
     return run_and_store_rehearsal(
         lab, scenario, lambda hospital: one_after_the_other(hospital.context, drawn(faults, seed)), say
@@ -58,7 +58,7 @@ def soak(lab: Lab, faults: int, seed: int, say: Say) -> RunResult:
 
 def one_after_the_other(context: RunContext, injections: list[FaultAndTarget]) -> None:
     """Inject each fault under load, heal it, and wait until the replica is healthy."""
-    record, topology = context.record, context.lab.topology
+    record, topology = context.record, context.replica.topology
     for number, injection in enumerate(injections, 1):
         record.say(f"fault {number} of {len(injections)}")
         context.inject(*injection)
@@ -70,7 +70,7 @@ def one_after_the_other(context: RunContext, injections: list[FaultAndTarget]) -
             scrub = ScrubDetail.from_json(scrub_and_repair_disks(topology))
             record.add_timeline_entry(EntryKind("found", ScrubDetail), begin, scrub, name="rot")
         context.wait_for_service(settle=0.0)
-    context.copy_audit.run_and_record_comparison("mirror", "LUN", lambda: compare_disks(context.lab))
+    context.copy_audit.run_and_record_comparison("mirror", "LUN", lambda: compare_disks(context.replica))
     record.add_timeline_entry(
         Kind.SCRUB, record.now(), ScrubDetail.from_json(scrub_and_repair_disks(topology)), name="scrub"
     )

@@ -21,7 +21,7 @@ from lab.rehearsal.steady_state import STEADY_SECONDS
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.report.phases import seconds_from_fault_to_each_event
 from lab.results.run_data import load_run_data
 from tests.bench.figures import two_digits
@@ -85,7 +85,7 @@ def takeover_scenarios(trigger: str | None) -> list[Rehearsal]:
     raise BadInput("No rehearsal fits", where=trigger or "", todo="`lab rehearse --list --all` names them")
 
 
-def seat_coordinator(lab: Lab, *, on_standby: bool) -> None:
+def seat_coordinator(lab: SiteReplica, *, on_standby: bool) -> None:
     """Move the database if needed, so that the cluster's coordinator is, or is not, the passive node.
 
     Failover differs between the two cases, and by default every run would hit the coordinator. Raises TimedOut.
@@ -97,7 +97,7 @@ def seat_coordinator(lab: Lab, *, on_standby: bool) -> None:
         registry.heal(lab, "switchover", active)
 
 
-def measure(lab: Lab, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
+def measure(lab: SiteReplica, scenario: Rehearsal, runs: int, say: Say) -> Takeovers:
     """Run one scenario repeatedly, each time from a steady state with the previous run's data.
 
     Each run injects a little later, so that the faults fall at different moments between two probes.

@@ -15,7 +15,7 @@ import testinfra.backend
 from lab.core.settings import load_lab_settings, make_settings
 from lab.core.topology import read_topology
 from lab.replica.docker.backend import LabBackend
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.conftest import NAME
 
 TOPOLOGY = read_topology(replace(make_settings(NAME), standby=load_lab_settings(NAME).keep_standby))
@@ -40,13 +40,13 @@ testinfra.backend.BACKENDS["lab"] = f"{__name__}.InventoryBackend"
 
 
 @pytest.fixture(scope="session")
-def lab(replica: Lab) -> Lab:
+def lab(replica: SiteReplica) -> SiteReplica:
     """Provide the replica that the tests share, up and serving."""
     return replica
 
 
 @pytest.fixture(autouse=True)
-def _needs_the_replica(lab: Lab, needs_reset: Event, request: pytest.FixtureRequest) -> None:
+def _needs_the_replica(lab: SiteReplica, needs_reset: Event, request: pytest.FixtureRequest) -> None:
     """Every test here looks at running servers. The thorough ones leave traces."""
     if request.node.get_closest_marker("thorough"):
         needs_reset.set()

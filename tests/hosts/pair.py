@@ -6,14 +6,14 @@ import xml.etree.ElementTree as ET
 from dataclasses import dataclass
 
 from lab.replica.docker.execution import CompletedCommand
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 
 @dataclass(frozen=True)
 class Pair:
     """The database pair: an active node that runs the database, and a passive one."""
 
-    lab: Lab
+    lab: SiteReplica
     active: str
     passive: str
 
@@ -30,7 +30,7 @@ class Pair:
         return ET.fromstring(self.lab.exec(self.active, argv).stdout)
 
 
-def find_pair(lab: Lab) -> Pair:
+def find_pair(lab: SiteReplica) -> Pair:
     """Return the pair of a lab that is up."""
     active = lab.find_active_node()
     assert active is not None, "no database server holds the service address"

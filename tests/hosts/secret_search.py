@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 PLACES = "/etc /opt /usr/local /var/lib /var/log"
 
 
-def readable_by_everybody(lab: Lab, host: str, text: str, places: str = PLACES) -> str:
+def readable_by_everybody(lab: SiteReplica, host: str, text: str, places: str = PLACES) -> str:
     """List the world-readable files under these paths that contain the text, one per line.
 
     The text goes by standard input and a file that only root reads: xargs takes standard input for itself.
@@ -17,7 +17,7 @@ def readable_by_everybody(lab: Lab, host: str, text: str, places: str = PLACES) 
     return lab.exec(host, ["sh", "-c", script], stdin=text, check=False).stdout.strip()
 
 
-def secret(lab: Lab, name: str) -> str:
+def secret(lab: SiteReplica, name: str) -> str:
     """Return one of the lab's secrets; with a dot, one server's: `bmc_passwords.dbserver-a`."""
     name, _, server = name.partition(".")
     value: str = lab.secrets[name][server] if server else lab.secrets[name]

@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from lab.core.wait import wait_until
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.sample.faults.bad_release import BROKEN, SCRIPT
 from lab.sample.faults.broken_program import FAULTS
 from lab.sample.operations import PATHS
@@ -25,7 +25,7 @@ AT_MOST_ONE = ([], [504])  # what was sent in the moment in which a program clos
 
 
 @pytest.fixture
-def desk(lab: Lab) -> Iterator[httpx.Client]:
+def desk(lab: SiteReplica) -> Iterator[httpx.Client]:
     """Provide a client of one application server, which has both its programs again afterwards."""
     address = lab.topology.hosts[SERVER].addresses["lan"]
     try:
@@ -55,7 +55,7 @@ def outcome(client: httpx.Client) -> int:
         return 504
 
 
-def during(lab: Lab, desk: httpx.Client, command: list[str]) -> list[int]:
+def during(lab: SiteReplica, desk: httpx.Client, command: list[str]) -> list[int]:
     """Collect request statuses before, during and after a command on the server."""
     with ThreadPoolExecutor(1) as pool:
         running = pool.submit(lab.exec, SERVER, command)
@@ -74,19 +74,19 @@ def not_done(answers: list[int]) -> list[int]:
     return [status for status in answers if status != 200]
 
 
-def thinks(lab: Lab, program: str) -> str:
+def thinks(lab: SiteReplica, program: str) -> str:
     """Return a program's state according to the HttpServer."""
     return lab.exec(SERVER, ["/opt/his/httpserver", "state", program[-2:]]).stdout.strip()
 
 
-def test_no_request_fails_while_one_program_is_stopped(lab: Lab, desk: httpx.Client) -> None:
+def test_no_request_fails_while_one_program_is_stopped(lab: SiteReplica, desk: httpx.Client) -> None:
     assert set(during(lab, desk, ["systemctl", "stop", "ce@00"])) == {200}
     assert thinks(lab, "ce@00") == "DRAIN", "neither found dead nor taken for well"
     assert set(during(lab, desk, ["systemctl", "start", "ce@00"])) == {200}
     assert thinks(lab, "ce@00") == "UP"
 
 
-def test_a_sticky_client_leaves_a_program_before_it_stops(lab: Lab, desk: httpx.Client) -> None:
+def test_a_sticky_client_leaves_a_program_before_it_stops(lab: SiteReplica, desk: httpx.Client) -> None:
     wait_until(lambda: health(desk).json().get("instance") == "CE00", 60, "the cookie of CE00")
     try:
         lab.exec(SERVER, ["/opt/his/httpserver", "out", "00"])
@@ -97,11 +97,11 @@ def test_a_sticky_client_leaves_a_program_before_it_stops(lab: Lab, desk: httpx.
     assert "set-cookie" not in desk.get("/alive", headers={"Cookie": "HIS_CE=ce00"}).headers, "it keeps clients again"
 
 
-def test_both_programs_are_restarted_one_by_one(lab: Lab, desk: httpx.Client) -> None:
+def test_both_programs_are_restarted_one_by_one(lab: SiteReplica, desk: httpx.Client) -> None:
     assert not_done(during(lab, desk, ["/opt/his/release", "restart"])) in AT_MOST_ONE
 
 
-def test_a_broken_release_is_rolled_back(lab: Lab, desk: httpx.Client) -> None:
+def test_a_broken_release_is_rolled_back(lab: SiteReplica, desk: httpx.Client) -> None:
     status = json.loads(lab.exec(SERVER, ["/opt/his/release", "status"]).stdout)
     try:
         answers = during(lab, desk, SCRIPT.argv("inject", BROKEN))
@@ -111,13 +111,13 @@ def test_a_broken_release_is_rolled_back(lab: Lab, desk: httpx.Client) -> None:
     assert json.loads(lab.exec(SERVER, ["/opt/his/release", "status"]).stdout) == status
 
 
-def found_dead(lab: Lab, program: str) -> int:
+def found_dead(lab: SiteReplica, program: str) -> int:
     """Return how often the HttpServer's checks found a program dead."""
     log = lab.exec(SERVER, ["journalctl", "-u", "haproxy", "-o", "cat", "--no-pager"]).stdout
     return log.count(f"Server ce/ce{program[-2:]} is DOWN")
 
 
-def test_a_killed_program_costs_at_most_the_request_it_was_doing(lab: Lab, desk: httpx.Client) -> None:
+def test_a_killed_program_costs_at_most_the_request_it_was_doing(lab: SiteReplica, desk: httpx.Client) -> None:
     times = []
     for _ in range(KILLS):
         before = found_dead(lab, "ce@01")
@@ -128,7 +128,7 @@ def test_a_killed_program_costs_at_most_the_request_it_was_doing(lab: Lab, desk:
     assert 0 in times, "its unit tells the HttpServer before the checks find out, which may cost another request"
 
 
-def test_a_program_in_backoff_gets_no_requests(lab: Lab, desk: httpx.Client) -> None:
+def test_a_program_in_backoff_gets_no_requests(lab: SiteReplica, desk: httpx.Client) -> None:
     """Simulate the backoff of a program that exited after repeated errors."""
     served: list[set[str]] = []
     try:
@@ -140,7 +140,7 @@ def test_a_program_in_backoff_gets_no_requests(lab: Lab, desk: httpx.Client) -> 
     assert len(served) > 1 and all(names == {"CE00"} for names in served[:-1]), served
 
 
-def test_the_only_client_of_a_failing_program_is_moved_to_the_other(lab: Lab, desk: httpx.Client) -> None:
+def test_the_only_client_of_a_failing_program_is_moved_to_the_other(lab: SiteReplica, desk: httpx.Client) -> None:
     """No second operation fails, so the program does not end itself."""
     (fault,) = [fault for fault in FAULTS if fault.name == "error-ce01"]
     unknown_prescription = {"prescription_id": 999_999_999, "cashier_id": 1}
@@ -157,19 +157,19 @@ def test_the_only_client_of_a_failing_program_is_moved_to_the_other(lab: Lab, de
     assert statuses == [500] * 5 + [404]
 
 
-def test_with_both_programs_stopped_requests_fail_as_not_done(lab: Lab, desk: httpx.Client) -> None:
+def test_with_both_programs_stopped_requests_fail_as_not_done(lab: SiteReplica, desk: httpx.Client) -> None:
     lab.exec(SERVER, ["systemctl", "stop", *PROGRAMS])
     answer = health(desk)
     assert answer.status_code == 503
     assert answer.json()["error"]["code"] == "not_done"
 
 
-def test_the_password_is_readable_by_the_programs_only(lab: Lab) -> None:
+def test_the_password_is_readable_by_the_programs_only(lab: SiteReplica) -> None:
     access = lab.exec(SERVER, ["stat", "-c", "%a %U:%G", "/etc/his/password", "/etc/his/ce.env"]).stdout
     assert access.split("\n")[:2] == ["640 root:his", "640 root:his"]
 
 
-def test_a_planned_stop_answers_the_request_in_progress(lab: Lab, desk: httpx.Client) -> None:
+def test_a_planned_stop_answers_the_request_in_progress(lab: SiteReplica, desk: httpx.Client) -> None:
     def body() -> Iterator[bytes]:
         yield b"{"
         lab.exec(SERVER, ["sh", "-c", "sleep 0.2; systemctl stop --no-block haproxy; sleep 0.5"])

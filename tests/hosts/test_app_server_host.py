@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.hosts.secret_search import PLACES, readable_by_everybody, secret
 
 pytestmark = pytest.mark.lab
@@ -23,7 +23,7 @@ def test_its_programs_run_and_start_at_boot(host, unit: str) -> None:
     assert service.is_running and service.is_enabled
 
 
-def test_it_listens_on_its_own_address_and_nowhere_else(host, lab: Lab) -> None:
+def test_it_listens_on_its_own_address_and_nowhere_else(host, lab: SiteReplica) -> None:
     sockets = host.check_output("ss -Hltn").splitlines()
     listening = {line.split()[3] for line in sockets if not line.split()[3].startswith(DOCKERS_RESOLVER)}
     lan = lab.topology.host(host.backend.name).addresses["lan"]
@@ -45,7 +45,7 @@ def test_a_program_may_not_take_all_memory(host, unit: str) -> None:
 
 
 @pytest.mark.parametrize("which", ["his_password", "bmc_passwords.appserver-1"])
-def test_no_secret_is_readable_by_everybody(host, lab: Lab, which: str) -> None:
+def test_no_secret_is_readable_by_everybody(host, lab: SiteReplica, which: str) -> None:
     """Neither in files nor in what ps and the journal show."""
     name, word = host.backend.name, secret(lab, which)
     assert readable_by_everybody(lab, name, word, f"{PLACES} /tmp") == ""

@@ -8,21 +8,21 @@ from pathlib import Path
 import httpx
 import pytest
 
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://bmcs"]
 
 
 @pytest.fixture(scope="module")
-def trusted(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> ssl.SSLContext:
+def trusted(lab: SiteReplica, tmp_path_factory: pytest.TempPathFactory) -> ssl.SSLContext:
     """Build a TLS context that trusts only the lab's BMCs."""
     path: Path = tmp_path_factory.mktemp("tls") / "bmc.pem"
     path.write_text(lab.secrets["bmc_authority"])
     return ssl.create_default_context(cafile=str(path))
 
 
-def ask(lab: Lab, tls: ssl.SSLContext, bmc: str, path: str, password: str) -> httpx.Response:
+def ask(lab: SiteReplica, tls: ssl.SSLContext, bmc: str, path: str, password: str) -> httpx.Response:
     """Send a request to the BMC's address, which its certificate names."""
     address = lab.topology.host(bmc).addresses["management"]
     with httpx.Client(verify=tls, trust_env=False, timeout=10) as client:
@@ -50,7 +50,7 @@ def test_its_secrets_are_for_root_alone(host, name: str) -> None:
     assert (secret.user, secret.mode) == ("root", 0o600)
 
 
-def test_it_answers_for_its_own_server(host, lab: Lab, trusted: ssl.SSLContext) -> None:
+def test_it_answers_for_its_own_server(host, lab: SiteReplica, trusted: ssl.SSLContext) -> None:
     bmc = host.backend.name
     server = bmc.removeprefix("bmc-")
     password = lab.secrets["bmc_passwords"][server]
@@ -61,14 +61,14 @@ def test_it_answers_for_its_own_server(host, lab: Lab, trusted: ssl.SSLContext) 
     assert ask(lab, trusted, bmc, f"/Systems/{other}", password).status_code == 404
 
 
-def test_it_refuses_a_wrong_password(host, lab: Lab, trusted: ssl.SSLContext) -> None:
+def test_it_refuses_a_wrong_password(host, lab: SiteReplica, trusted: ssl.SSLContext) -> None:
     server = host.backend.name.removeprefix("bmc-")
     others = next(word for name, word in lab.secrets["bmc_passwords"].items() if name != server)
     for password in ("wrong", others):
         assert ask(lab, trusted, host.backend.name, f"/Systems/{server}", password).status_code == 401
 
 
-def test_its_certificate_is_not_that_of_any_other_name(lab: Lab, trusted: ssl.SSLContext) -> None:
+def test_its_certificate_is_not_that_of_any_other_name(lab: SiteReplica, trusted: ssl.SSLContext) -> None:
     address = lab.topology.host("bmc-dbserver-a").addresses["management"]
     with httpx.Client(verify=trusted, trust_env=False) as client, pytest.raises(httpx.ConnectError):
         client.get(f"https://{address}/redfish/v1/", extensions={"sni_hostname": "bmc-dbserver-b"})

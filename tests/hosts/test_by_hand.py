@@ -16,7 +16,8 @@ from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.rehearsal.host_checks import run_testinfra_checks
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 
@@ -34,7 +35,7 @@ def one_node(inventory: Path, failed: str, more: str = "") -> subprocess.Complet
     )
 
 
-def running_since(lab: Lab) -> dict[str, str]:
+def running_since(lab: SiteReplica) -> dict[str, str]:
     """Server -> since when it runs, and since when its HttpServer does."""
     moments = {
         host.name: str(lab.container(host.name).attrs["State"]["StartedAt"])
@@ -46,7 +47,7 @@ def running_since(lab: Lab) -> dict[str, str]:
     return moments
 
 
-def test_a_procedure_without_the_secrets_changes_nothing(lab: Lab, tmp_path: Path) -> None:
+def test_a_procedure_without_the_secrets_changes_nothing(lab: SiteReplica, tmp_path: Path) -> None:
     shutil.copy(lab.settings.inventory / "hosts.yml", tmp_path)
     active, before = str(lab.find_active_node()), running_since(lab)
     (other,) = (host.name for host in lab.topology.group("dbservers") if host.name != active)
@@ -56,13 +57,13 @@ def test_a_procedure_without_the_secrets_changes_nothing(lab: Lab, tmp_path: Pat
     assert running_since(lab) == before
 
 
-def test_a_procedure_that_is_not_told_the_failed_server_stops_before_its_first_step(lab: Lab) -> None:
+def test_a_procedure_that_is_not_told_the_failed_server_stops_before_its_first_step(lab: SiteReplica) -> None:
     done = typed(f"ansible-playbook -i {lab.settings.inventory} ansible/procedures/3.1-one-node.yml")
     assert done.returncode == 2 and "failed_server must name one of dbserver-a, dbserver-b" in done.stdout
     assert "changed=1" not in done.stdout and "3.1-one-B" not in done.stdout
 
 
-def test_the_node_with_the_database_is_not_powered_off(lab: Lab) -> None:
+def test_the_node_with_the_database_is_not_powered_off(lab: SiteReplica) -> None:
     active, before = str(lab.find_active_node()), running_since(lab)
     done = one_node(lab.settings.inventory, active, "--tags C")
     assert done.returncode == 2 and "The database is not open on" in done.stdout, done.stdout
@@ -70,7 +71,7 @@ def test_the_node_with_the_database_is_not_powered_off(lab: Lab) -> None:
 
 
 @pytest.mark.thorough  # a minute
-def test_configuring_a_running_application_server_reloads_its_httpserver(lab: Lab) -> None:
+def test_configuring_a_running_application_server_reloads_its_httpserver(lab: SiteReplica) -> None:
     worker = "pgrep -P $(systemctl show -p MainPID --value haproxy)"
     command = f"ansible-playbook -i {lab.settings.inventory} ansible/site.yml --tags configure --limit appserver-1"
     for interval in ("700", "500"):  # and back
@@ -81,7 +82,7 @@ def test_configuring_a_running_application_server_reloads_its_httpserver(lab: La
 
 
 @pytest.mark.thorough
-def test_your_own_checks_are_red_on_each_server_that_fails_them(lab: Lab, tmp_path: Path) -> None:
+def test_your_own_checks_are_red_on_each_server_that_fails_them(lab: SiteReplica, tmp_path: Path) -> None:
     checks = tmp_path / "my_checks.py"
     checks.write_text(
         "def test_motd(host):\n    assert host.file('/etc/motd').exists\n"
@@ -95,7 +96,7 @@ def test_your_own_checks_are_red_on_each_server_that_fails_them(lab: Lab, tmp_pa
         run_testinfra_checks(lab, checks)
 
 
-def test_documented_login_commands_work(lab: Lab, tmp_path: Path) -> None:
+def test_documented_login_commands_work(lab: SiteReplica, tmp_path: Path) -> None:
     guide = (
         (PROJECT / "docs/how-to/rehearse.md")
         .read_text(encoding="utf-8")
@@ -121,11 +122,11 @@ def test_documented_login_commands_work(lab: Lab, tmp_path: Path) -> None:
     assert "2 passed" in own.stdout, own.stdout + own.stderr
 
 
-def test_a_table_made_by_hand_outlives_lab_up(lab: Lab) -> None:
+def test_a_table_made_by_hand_outlives_lab_up(lab: SiteReplica) -> None:
     with connect_as_schema_owner(lab) as connection, connection.cursor() as cursor:
         cursor.execute("CREATE TABLE my_own (id NUMBER)")
         try:
-            assert lab.up(new_data=True).started == [] and lab.up().started == []
+            assert provision.up(lab, new_data=True).started == [] and provision.up(lab).started == []
             cursor.execute("SELECT COUNT(*) FROM my_own")
             assert cursor.fetchone() == (0,)
         finally:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://all"]
@@ -37,6 +37,6 @@ def test_units_for_hardware_are_masked(host) -> None:
     assert host.run("systemctl is-enabled systemd-udevd.service").stdout.strip() == "masked"
 
 
-def test_the_message_of_the_day_names_the_server(host, lab: Lab) -> None:
+def test_the_message_of_the_day_names_the_server(host, lab: SiteReplica) -> None:
     name = lab.topology.host(host.backend.name).vars.get("common_name", host.backend.name)
     assert host.file("/etc/motd").content_string.startswith(name + ":")

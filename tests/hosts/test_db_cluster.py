@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from lab.core.settings import ANSIBLE
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import Pair, find_pair
 from tests.hosts.secret_search import readable_by_everybody, secret
 from tests.hosts.test_by_hand import typed
@@ -16,7 +16,7 @@ SECRETS = ("oracle_password", "his_password", "bmc_passwords.dbserver-a", "coros
 
 
 @pytest.fixture
-def pair(lab: Lab) -> Pair:
+def pair(lab: SiteReplica) -> Pair:
     return find_pair(lab)
 
 
@@ -41,11 +41,11 @@ def test_file_ownership_is_restricted(host, path: str, owner: str, mode: int) ->
 
 
 @pytest.mark.parametrize("name", SECRETS)
-def test_no_secret_is_readable_by_everybody(host, lab: Lab, name: str) -> None:
+def test_no_secret_is_readable_by_everybody(host, lab: SiteReplica, name: str) -> None:
     assert readable_by_everybody(lab, host.backend.name, secret(lab, name)) == ""
 
 
-def test_secret_search_finds_a_planted_secret(host, lab: Lab) -> None:
+def test_secret_search_finds_a_planted_secret(host, lab: SiteReplica) -> None:
     place = readable_by_everybody(lab, host.backend.name, host.backend.name, "/etc/hostname")
     assert place == "/etc/hostname"
 
@@ -66,7 +66,7 @@ def test_cluster_membership_thread_has_scheduling_priority(host) -> None:
     assert host.check_output("ps -o cls= -C corosync").strip() == "RR"
 
 
-def test_it_listens_on_its_own_links_only(host, lab: Lab) -> None:
+def test_it_listens_on_its_own_links_only(host, lab: SiteReplica) -> None:
     addresses = lab.topology.host(host.backend.name).addresses
     sockets = [line.split() for line in host.check_output("ss -lunpH").splitlines()]
     bound = {line[3].rpartition(":")[0] for line in sockets if "corosync" in line[-1]}

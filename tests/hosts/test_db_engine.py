@@ -7,7 +7,7 @@ from contextlib import suppress
 import pytest
 
 from lab.replica.faults.processes import _read_proc_stat, list_database_pids, read_process_command_line
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import Pair, find_pair
 from tests.hosts.secret_search import secret
 
@@ -16,7 +16,7 @@ testinfra_hosts = ["lab://dbservers"]
 
 
 @pytest.fixture
-def pair(lab: Lab) -> Pair:
+def pair(lab: SiteReplica) -> Pair:
     return find_pair(lab)
 
 

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from lab.core.wait import wait_until
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import Pair, find_pair
 
 pytestmark = pytest.mark.lab
@@ -15,7 +15,7 @@ testinfra_hosts = ["lab://dbservers"]
 
 
 @pytest.fixture
-def pair(lab: Lab) -> Pair:
+def pair(lab: SiteReplica) -> Pair:
     return find_pair(lab)
 
 

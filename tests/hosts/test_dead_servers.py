@@ -13,8 +13,9 @@ from jinja2 import Template
 from lab.core.errors import ServiceFailedPermanently
 from lab.core.settings import ANSIBLE
 from lab.core.wait import wait_until
+from lab.replica import provision
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import find_pair
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # each restarts a server
@@ -22,7 +23,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # each restarts a server
 
 @pytest.mark.parametrize("how", ["power-loss", "power-supply", "fencing"])
 @pytest.mark.catalogue
-def test_a_dead_server_does_not_respond(lab: Lab, how: str) -> None:
+def test_a_dead_server_does_not_respond(lab: SiteReplica, how: str) -> None:
     pair = find_pair(lab)
     try:
         with socket.create_connection((lab.topology.host(pair.active).addresses["lan"], 1521), 10) as client:
@@ -34,29 +35,29 @@ def test_a_dead_server_does_not_respond(lab: Lab, how: str) -> None:
             assert lab.container(pair.active).status != "running"
     finally:
         registry.heal_all(lab)
-        lab.up()
+        provision.up(lab)
 
 
-def test_a_storage_that_starts_nowhere_is_reported_with_its_log(lab: Lab) -> None:
+def test_a_storage_that_starts_nowhere_is_reported_with_its_log(lab: SiteReplica) -> None:
     nodes, program = [host.name for host in lab.topology.group("dbservers")], "/usr/local/sbin/lab-storage"
     try:
         for node in nodes:
             lab.exec(node, ["sed", "-i", '1a [ "$1" != seize ] || { echo no superblock >&2; exit 1; }', program])
             lab.container(node).kill()
         with pytest.raises(ServiceFailedPermanently, match="cannot start") as caught:
-            lab.up()
+            provision.up(lab)
         assert "storage failed on dbserver-a" in caught.value.format_one_line() and "no superblock" in caught.value.log
     finally:
-        lab.reset()
+        provision.reset(lab)
 
 
-def test_step_a_releases_the_locks_of_a_failed_application_server(lab: Lab) -> None:
+def test_step_a_releases_the_locks_of_a_failed_application_server(lab: SiteReplica) -> None:
     plays = yaml.safe_load((ANSIBLE / "procedures/3.1.2-appservers.yml").read_text())
     (task,) = (task["ansible.builtin.shell"] for play in plays for task in play.get("post_tasks", ()))
-    (user, password), lock = lab.hospital.account, "SELECT id FROM departments FOR UPDATE NOWAIT"
-    orphan = oracledb.connect(user=user, password=password, dsn=lab.hospital.dsn, machine="failed")
+    (user, password), lock = lab.database.account, "SELECT id FROM departments FOR UPDATE NOWAIT"
+    orphan = oracledb.connect(user=user, password=password, dsn=lab.database.dsn, machine="failed")
     orphan.cursor().execute(lock).fetchall()
     script = Template(task["stdin"]).render(ansible_play_hosts=["failed"])
     lab.exec(str(lab.find_active_node()), [task["executable"], "-c", task["cmd"]], stdin=script)
-    with oracledb.connect(user=user, password=password, dsn=lab.hospital.dsn) as session:
+    with oracledb.connect(user=user, password=password, dsn=lab.database.dsn) as session:
         wait_until(lambda: session.cursor().execute(lock).fetchall(), 20, "the rows to be free")

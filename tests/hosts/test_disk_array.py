@@ -7,7 +7,7 @@ import json
 import pytest
 
 from lab.replica.docker.array import array_status
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://controllers", "lab://disks"]
@@ -21,7 +21,7 @@ def test_every_array_part_runs_with_its_own_files(host) -> None:
     assert host.socket("tcp://0.0.0.0:4420").is_listening
 
 
-def test_the_array_is_healthy(lab: Lab) -> None:
+def test_the_array_is_healthy(lab: SiteReplica) -> None:
     status = array_status(lab.topology)
     assert (status.health, status.concerns) == ("healthy", [])
     assert sorted(status.controllers.values()) == ["owner", "standby"]
@@ -30,6 +30,6 @@ def test_the_array_is_healthy(lab: Lab) -> None:
     assert set(status.paths or {}) == {status.reserved_by} <= {"dbserver-a", "dbserver-b"}
 
 
-def test_status_shows_the_array_state(lab: Lab) -> None:
+def test_status_shows_the_array_state(lab: SiteReplica) -> None:
     shown = lab.status()
     assert (shown.array.health, shown.array.concerns) == ("healthy", []) and not shown.problems

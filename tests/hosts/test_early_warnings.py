@@ -7,7 +7,7 @@ import pytest
 from lab.core.wait import wait_until
 from lab.replica.faults import registry
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import find_pair
 
 pytestmark = pytest.mark.lab
@@ -21,7 +21,7 @@ pytestmark = pytest.mark.lab
         pytest.param("disk-full", "appserver-1", "disk-full:/var/log", marks=pytest.mark.thorough),
     ],
 )
-def test_status_warns_of_a_latent_fault(lab: Lab, fault: str, where: str, warning: str) -> None:
+def test_status_warns_of_a_latent_fault(lab: SiteReplica, fault: str, where: str, warning: str) -> None:
     pair = find_pair(lab)
     host = {"active": pair.active, "passive": pair.passive}.get(where, where)
 

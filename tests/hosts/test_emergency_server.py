@@ -11,7 +11,7 @@ import pytest
 
 from lab.cli import main
 from lab.replica.docker.servers import COPIES
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://emergency"]
@@ -55,7 +55,7 @@ def test_only_the_database_user_can_read_the_dump_key(host) -> None:
 
 
 @pytest.fixture
-def before_the_first_night(lab: Lab) -> Iterator[None]:
+def before_the_first_night(lab: SiteReplica) -> Iterator[None]:
     """A replica that is used as it is may have copies."""
     known, aside = f"{COPIES}/copies.json", f"{COPIES}/copies.aside"
     lab.exec("emergency-server", ["sh", "-c", f"! [ -e {known} ] || mv {known} {aside}"])
@@ -79,19 +79,19 @@ def test_the_application_does_not_start_without_an_opening(host) -> None:
 @pytest.mark.parametrize(
     "words", [["id"], ["export", "../x.dmp"], ["export", "x.dmp", "a;id"], ["fetch", "/etc/passwd"], []]
 )
-def test_ssh_key_allows_only_the_export(lab: Lab, words: list[str]) -> None:
+def test_ssh_key_allows_only_the_export(lab: SiteReplica, words: list[str]) -> None:
     name = lab.topology.group("emergency")[0].name
     done = lab.exec(name, [*SSH, *KNOWN, "oracle@db-vip", *words], check=False)
     assert done.status == 2 and "lab-dump-source: " in done.stderr and done.stdout == ""
 
 
-def test_other_logins_are_refused(lab: Lab) -> None:
+def test_other_logins_are_refused(lab: SiteReplica) -> None:
     name = lab.topology.group("emergency")[0].name
     done = lab.exec(name, [*SSH, *KNOWN, "root@db-vip", "id"], check=False)
     assert done.status == 255 and "Permission denied" in done.stderr
 
 
-def test_no_other_server_reaches_the_closed_copies(lab: Lab) -> None:
+def test_no_other_server_reaches_the_closed_copies(lab: SiteReplica) -> None:
     def connects(address: str) -> bool:
         connect = ["timeout", "2", "bash", "-c", f": </dev/tcp/{address}/1521"]
         return not lab.exec("appserver-1", connect, check=False).status
@@ -102,7 +102,7 @@ def test_no_other_server_reaches_the_closed_copies(lab: Lab) -> None:
 @pytest.mark.thorough  # two nights each
 @pytest.mark.parametrize("attack", ["UPDATE patients SET name = 'x'", "CREATE VIEW ransom AS SELECT 1 n FROM dual"])
 @pytest.mark.catalogue
-def test_a_changed_copy_is_reported_and_the_older_one_is_declared(lab: Lab, host, attack: str) -> None:
+def test_a_changed_copy_is_reported_and_the_older_one_is_declared(lab: SiteReplica, host, attack: str) -> None:
     while not (copies := json.loads(host.run("lab-emergency status").stdout))["kept"]:
         host.check_output("lab-emergency nightly")
     dsn = f"{lab.topology.host('emergency-server').addresses['management']}/XEPDB1"

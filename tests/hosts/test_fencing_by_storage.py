@@ -7,16 +7,17 @@ from collections.abc import Iterator
 import pytest
 
 from lab.core.wait import wait_until
+from lab.replica import provision
 from lab.replica.docker.status import can_appserver_commit_transaction
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import Pair, find_pair
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # a minute
 
 
 @pytest.fixture
-def frozen(lab: Lab) -> Iterator[Pair]:
+def frozen(lab: SiteReplica) -> Iterator[Pair]:
     """The pair as it was; its active node is frozen, and its BMC off."""
     pair = find_pair(lab)
     try:
@@ -25,11 +26,11 @@ def frozen(lab: Lab) -> Iterator[Pair]:
         yield pair
     finally:
         registry.heal_all(lab)
-        lab.up()
+        provision.up(lab)
 
 
 @pytest.mark.catalogue
-def test_a_server_that_thaws_leaves_the_database_to_the_other_one(lab: Lab, frozen: Pair) -> None:
+def test_a_server_that_thaws_leaves_the_database_to_the_other_one(lab: SiteReplica, frozen: Pair) -> None:
     since = lab.container(frozen.passive).attrs["State"]["StartedAt"]
     wait_until(lambda: lab.find_active_node() == frozen.passive, 120, "the other node to take over")
     registry.heal(lab, "freeze", frozen.active)
@@ -41,7 +42,7 @@ def test_a_server_that_thaws_leaves_the_database_to_the_other_one(lab: Lab, froz
 
 
 @pytest.mark.catalogue
-def test_a_node_that_is_fenced_alive_restarts_its_cluster_and_rejoins(lab: Lab) -> None:
+def test_a_node_that_is_fenced_alive_restarts_its_cluster_and_rejoins(lab: SiteReplica) -> None:
     pair = find_pair(lab)
     restarted = ["sh", "-c", "[ $(systemctl show --value -p NRestarts pacemaker) -gt 0 ]"]
     try:
@@ -53,4 +54,4 @@ def test_a_node_that_is_fenced_alive_restarts_its_cluster_and_rejoins(lab: Lab) 
         assert lab.find_active_node() == pair.active and can_appserver_commit_transaction(lab.topology, "appserver-1")
     finally:
         registry.heal_all(lab)
-        lab.up()
+        provision.up(lab)

@@ -3,7 +3,8 @@
 import pytest
 
 from lab.core.settings import ANSIBLE
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 
@@ -12,8 +13,8 @@ pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 @pytest.mark.parametrize(
     "server", ["dbserver-a", "appserver-1", "emergency-server", "array-controller-1", "array-disk-1", "bmc-dbserver-a"]
 )
-def test_without_mitogen_it_changes_nothing(lab: Lab, monkeypatch: pytest.MonkeyPatch, server: str) -> None:
+def test_without_mitogen_it_changes_nothing(lab: SiteReplica, monkeypatch: pytest.MonkeyPatch, server: str) -> None:
     monkeypatch.setenv("LAB_MITOGEN", "0")
-    result = lab.apply(ANSIBLE / "site.yml", tags=("configure", "run"), limit=server)
+    result = provision.apply(lab, ANSIBLE / "site.yml", tags=("configure", "run"), limit=server)
     assert {task.host for task in result.tasks} == {server}
     assert [task.name for task in result.tasks if task.status == "changed"] == []

@@ -5,16 +5,17 @@ from __future__ import annotations
 import pytest
 
 from lab.core.wait import wait_until
+from lab.replica import provision
 from lab.replica.faults import registry
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import find_pair
 
 pytestmark = pytest.mark.lab
 WITNESS = "emergency-server"
 
 
-def test_both_nodes_have_its_vote_and_have_shown_their_certificates(lab: Lab) -> None:
+def test_both_nodes_have_its_vote_and_have_shown_their_certificates(lab: SiteReplica) -> None:
     for host in lab.topology.group("dbservers"):
         votes = lab.exec(host.name, ["corosync-quorumtool", "-s"]).stdout
         assert votes.count("A,V,") == 2, votes
@@ -22,7 +23,7 @@ def test_both_nodes_have_its_vote_and_have_shown_their_certificates(lab: Lab) ->
     assert clients.count("TLS active:\t\tYes (client certificate verified)") == 2, clients
 
 
-def test_unreachable_quorum_device_is_reported_and_recovers(lab: Lab) -> None:
+def test_unreachable_quorum_device_is_reported_and_recovers(lab: SiteReplica) -> None:
     def missing() -> bool:
         return any(
             error.matches("quorum-device-lost") for error in run_replica_health_checks(lab, measure=False).errors
@@ -37,7 +38,7 @@ def test_unreachable_quorum_device_is_reported_and_recovers(lab: Lab) -> None:
     wait_until(lambda: not missing(), 60, "the vote to be back")
 
 
-def test_its_restart_brings_no_server_back_into_the_cluster(lab: Lab) -> None:
+def test_its_restart_brings_no_server_back_into_the_cluster(lab: SiteReplica) -> None:
     """One that left because it heard of its own fencing stays out until an operator starts it."""
     pair = find_pair(lab)
 
@@ -52,11 +53,11 @@ def test_its_restart_brings_no_server_back_into_the_cluster(lab: Lab) -> None:
     finally:
         lab.exec(pair.passive, ["systemctl", "start", "corosync", "pacemaker"], timeout=60)
     wait_until(lambda: state("corosync-qdevice") == "active", 20, "the quorum device to be back")
-    lab.up()
+    provision.up(lab)
 
 
 @pytest.mark.thorough  # half a minute
-def test_database_stays_open_when_both_nodes_are_isolated(lab: Lab) -> None:
+def test_database_stays_open_when_both_nodes_are_isolated(lab: SiteReplica) -> None:
     pair = find_pair(lab)
     oldest = ["pgrep", "-o", "-x", "postgres"]
     before = lab.exec(pair.active, oldest).stdout
@@ -73,8 +74,8 @@ def test_database_stays_open_when_both_nodes_are_isolated(lab: Lab) -> None:
         assert lab.exec(pair.active, oldest).stdout == before
     finally:
         registry.heal_all(lab)
-    lab.up()
+    provision.up(lab)
 
 
-def _leader(lab: Lab, node: str) -> str:
+def _leader(lab: SiteReplica, node: str) -> str:
     return lab.exec(node, ["crmadmin", "-D", "--quiet"]).stdout.strip()

@@ -17,7 +17,7 @@ from lab.replica.health.checks.replica import HAPROXY
 from lab.replica.health.runner import list_checks_for_server, run_checks
 from lab.replica.health.targets import make_replica_health_check_targets
 from lab.replica.health.versions import read_versions_and_timeouts_by_group
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.metadata import RunMetadata
 
 pytestmark = pytest.mark.lab
@@ -93,18 +93,18 @@ PLANTED = {
 
 
 @pytest.fixture(scope="module")
-def facts(lab: Lab) -> dict:
+def facts(lab: SiteReplica) -> dict:
     return read_versions_and_timeouts_by_group(lab)
 
 
-def test_a_steady_replica_is_ready(lab: Lab, facts: dict) -> None:
+def test_a_steady_replica_is_ready(lab: SiteReplica, facts: dict) -> None:
     assert wait_for_steady_state(lab) == []
     assert {"pacemaker", "database", "token", "probe_interval"} <= set(facts["dbservers"])
 
 
 @pytest.mark.thorough
 @pytest.mark.parametrize("symptom", PLANTED)
-def test_a_planted_fault_is_reported(lab: Lab, facts: dict, symptom: str) -> None:
+def test_a_planted_fault_is_reported(lab: SiteReplica, facts: dict, symptom: str) -> None:
     planted = PLANTED[symptom]
     rehearsed = RunMetadata(facts=facts, plan_hash="of another plan")
     host = planted.on or str(lab.find_active_node())
@@ -123,7 +123,7 @@ def test_a_planted_fault_is_reported(lab: Lab, facts: dict, symptom: str) -> Non
     assert any(p.matches(symptom) and local(p.text, Language.ZH) != p.text for p in problems), problems
 
 
-def test_a_refused_bmc_password_is_not_sent_again_until_its_file_changes(lab: Lab, tmp_path: Path) -> None:
+def test_a_refused_bmc_password_is_not_sent_again_until_its_file_changes(lab: SiteReplica, tmp_path: Path) -> None:
     def codes() -> set[str]:
         server = next(
             server for server in make_replica_health_check_targets(lab, lab.status()) if server.name == "dbserver-a"

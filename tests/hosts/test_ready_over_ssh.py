@@ -16,11 +16,12 @@ from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
 from lab.rehearsal.final_reads import connect_as_system
 from lab.rehearsal.steady_state import clear_cluster_failures
+from lab.replica import provision
 from lab.replica.docker.engine import connect
 from lab.replica.docker.keys import generate_ssh_key_pair
 from lab.replica.faults import registry
 from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import find_pair
 from tests.machine.plain_servers import SUDOERS, debian
 
@@ -52,7 +53,7 @@ LATENT = {
 
 
 @pytest.fixture(scope="module")
-def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
+def inventory(lab: SiteReplica, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     """Give the replica's servers Debian's sudo and the account, and describe them as real servers."""
     folder, (private, public), password = (
         tmp_path_factory.mktemp("production"),
@@ -75,7 +76,7 @@ def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pa
             if own.group == "appservers":
                 lab.exec(own.name, ["sh", "-ec", ADD_SOCKET])
             files |= {"known": f"{files['known']}[{address}]:2200 {host_key}", own.name: own.read_password("bmc", None)}
-            database = {"dsn": lab.hospital.dsn, "user": "readiness", "password_file": "db", "accounts": ["HIS"]}
+            database = {"dsn": lab.database.dsn, "user": "readiness", "password_file": "db", "accounts": ["HIS"]}
             values = {"database": database} if own.database else {"same_files": ["/etc/his/password"]}
             values |= {"ansible_host": address, "bmc": own.bmc, "bmc_password_file": own.name}
             groups.setdefault(own.group, {"hosts": {}})["hosts"][own.name] = values
@@ -86,7 +87,7 @@ def inventory(lab: Lab, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Pa
         (folder / name).touch(0o600)
         (folder / name).write_text(text)
     yield folder
-    lab.reset()
+    provision.reset(lab)
 
 
 def codes(inventory: Path) -> set[str]:
@@ -106,7 +107,7 @@ def test_the_documented_rights_are_enough(inventory: Path) -> None:
 
 @pytest.mark.parametrize("fault", LATENT)
 @pytest.mark.catalogue
-def test_a_latent_fault_is_reported(lab: Lab, inventory: Path, fault: str) -> None:
+def test_a_latent_fault_is_reported(lab: SiteReplica, inventory: Path, fault: str) -> None:
     where, code = LATENT[fault]
     host = getattr(find_pair(lab), where, where)
     assert code not in codes(inventory)

@@ -12,7 +12,7 @@ from lab.replica.docker.boot import wait_booted
 from lab.replica.faults import registry
 from lab.replica.faults.cables import list_unplugged_networks
 from lab.replica.faults.power_loss import cut_power
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.services.bmc.firmware import BOOT_ID
 from lab.verify.reboots import ServerStateTracker
 
@@ -22,13 +22,13 @@ UNIT, HAPROXY = "/etc/systemd/system/agent.service", "/etc/haproxy/haproxy.cfg"
 
 
 @pytest.fixture(autouse=True)
-def repair_afterwards(lab: Lab) -> Iterator[None]:
+def repair_afterwards(lab: SiteReplica) -> Iterator[None]:
     yield
     registry.heal_all(lab, find_unrecorded=False)
     assert wait_for_steady_state(lab, power_on=True) == []
 
 
-def reboot(lab: Lab, command: str) -> None:
+def reboot(lab: SiteReplica, command: str) -> None:
     """Run a command with the container's own rights, and wait until the server has booted again."""
     boot_id = lab.exec(HOST, ["cat", BOOT_ID]).stdout
     lab.exec(HOST, ["sh", "-c", command], user="root", check=False)
@@ -40,13 +40,13 @@ def reboot(lab: Lab, command: str) -> None:
     "host", ["dbserver-a", "dbserver-b", "emergency-server", "array-controller-1", "array-disk-2", "bmc-dbserver-a"]
 )
 @pytest.mark.catalogue
-def test_each_kind_of_server_reboots_without_a_problem(lab: Lab, host: str) -> None:
+def test_each_kind_of_server_reboots_without_a_problem(lab: SiteReplica, host: str) -> None:
     tracker = ServerStateTracker(lab)
     assert tracker.reboot_and_find_problems([host]) == []
     assert tracker.read_differences() == set()
 
 
-def test_an_unplugged_cable_stays_unplugged(lab: Lab) -> None:
+def test_an_unplugged_cable_stays_unplugged(lab: SiteReplica) -> None:
     registry.inject(lab, "cut-lan", HOST)
     boot_id = lab.exec(HOST, ["cat", "/run/.boot-id"]).stdout
     lab.exec(HOST, ["reboot", "-f"], user="root", check=False)
@@ -60,7 +60,7 @@ def test_an_unplugged_cable_stays_unplugged(lab: Lab) -> None:
 
 @pytest.mark.parametrize("how", ["poweroff", "power cut during a reboot", "fencing during a reboot"])
 @pytest.mark.catalogue
-def test_a_server_that_was_switched_off_stays_off(lab: Lab, how: str) -> None:
+def test_a_server_that_was_switched_off_stays_off(lab: SiteReplica, how: str) -> None:
     tracker = ServerStateTracker(lab)
     lab.exec(HOST, ["poweroff"] if how == "poweroff" else ["reboot", "-f"], check=False)
     if how.startswith("power cut"):
@@ -87,7 +87,7 @@ def test_a_server_that_was_switched_off_stays_off(lab: Lab, how: str) -> None:
     ids=["sysctl", "not enabled", "broken configuration"],
 )
 @pytest.mark.catalogue
-def test_the_reboot_finds_a_planted_mistake(lab: Lab, change: str, undo: str, problem: str) -> None:
+def test_the_reboot_finds_a_planted_mistake(lab: SiteReplica, change: str, undo: str, problem: str) -> None:
     tracker = ServerStateTracker(lab)
     try:
         lab.exec(HOST, ["sh", "-ec", change])

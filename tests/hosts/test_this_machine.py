@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 OURS = ("dockerd", "docker-proxy", "containerd", str(Path(sys.executable).parent))
@@ -33,7 +33,7 @@ def open_to_others() -> list[str]:
     return sockets
 
 
-def test_nothing_listens_beyond_loopback(lab: Lab) -> None:
+def test_nothing_listens_beyond_loopback(lab: SiteReplica) -> None:
     assert open_to_others() == []
     published = {
         host.name: lab.container(host.name).attrs["HostConfig"]["PortBindings"]
@@ -47,7 +47,7 @@ def test_listener_search_finds_a_planted_listener() -> None:
         assert any(f":{door.getsockname()[1]} " in line for line in open_to_others())
 
 
-def test_a_server_has_only_the_devices_that_it_needs(lab: Lab) -> None:
+def test_a_server_has_only_the_devices_that_it_needs(lab: SiteReplica) -> None:
     def can(host: str, command: str) -> bool:  # with a user, the engine runs it, with the container's own rights
         return lab.exec(host, ["sh", "-c", command], user="root", check=False).status == 0
 

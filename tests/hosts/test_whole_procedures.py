@@ -16,10 +16,11 @@ from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import playbook_command
+from lab.replica import provision
 from lab.replica.docker.standby import APPSERVER_GROUPS, find_primary_site, read_status_of_both_sites
 from lab.replica.docker.status import can_appserver_commit_transaction
 from lab.replica.health.check import FAILOVER, REINSTATE, SWITCHOVER
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.services.standby.state import DR, MAIN, Role
 from tests.hosts.pair import find_pair
 from tests.hosts.test_by_hand import running_since
@@ -56,7 +57,7 @@ def run_to_the_end(command: str) -> None:
     print(f"{command}: a person was asked {asked} times")
 
 
-def assert_stops_without_the_secrets(lab: Lab, procedure, tmp_path: Path) -> None:
+def assert_stops_without_the_secrets(lab: SiteReplica, procedure, tmp_path: Path) -> None:
     shutil.copy(lab.settings.inventory / "hosts.yml", tmp_path)
     before = running_since(lab)
     command = playbook_command(procedure, lab.settings.name).replace(
@@ -70,38 +71,38 @@ def assert_stops_without_the_secrets(lab: Lab, procedure, tmp_path: Path) -> Non
 
 @pytest.mark.parametrize("procedure", SWITCHING, ids=lambda procedure: procedure.id)
 @pytest.mark.catalogue
-def test_a_procedure_without_the_secrets_changes_nothing(lab: Lab, procedure, tmp_path: Path) -> None:
+def test_a_procedure_without_the_secrets_changes_nothing(lab: SiteReplica, procedure, tmp_path: Path) -> None:
     assert_stops_without_the_secrets(lab, procedure, tmp_path)
 
 
 @pytest.mark.parametrize("procedure", PROCEDURES, ids=lambda procedure: procedure.id)
 @pytest.mark.catalogue
-def test_a_procedure_is_run_whole_from_its_headers_command(lab: Lab, procedure) -> None:
+def test_a_procedure_is_run_whole_from_its_headers_command(lab: SiteReplica, procedure) -> None:
     command = playbook_command(procedure, lab.settings.name).replace("NAME", "Dr.Li")
     command = command.replace("failed_server=dbserver-a", f"failed_server={find_pair(lab).passive}")
     if procedure.id == "3.2.1-emergency-server":
         lab.exec("emergency-server", ["lab-emergency", "nightly"], timeout=600)
         command += " -e main_is_up=true"  # as nothing has failed here; without it, the emergency system stays closed
     run_to_the_end(command)
-    lab.up()
+    provision.up(lab)
     assert can_appserver_commit_transaction(lab.topology, "appserver-1") and can_appserver_commit_transaction(
         lab.topology, "appserver-2"
     )
 
 
-def assert_site_serves(lab: Lab, site: str) -> None:
+def assert_site_serves(lab: SiteReplica, site: str) -> None:
     assert find_primary_site(lab.topology) == site
     for host in lab.topology.group(APPSERVER_GROUPS[site]):
         wait_until(partial(can_appserver_commit_transaction, lab.topology, host.name), 120, f"a commit on {host.name}")
 
 
 @pytest.fixture(scope="class")
-def second_site(lab: Lab) -> Iterator[None]:
+def second_site(lab: SiteReplica) -> Iterator[None]:
     """Give the replica its second site. Afterwards, remove it unless the user wants to keep it."""
-    lab.add_second_site()
+    provision.add_second_site(lab)
     yield
-    (lab.restore_site_roles if lab.settings.keep_standby else lab.remove_second_site)()
-    lab.up()
+    (provision.restore_site_roles if lab.settings.keep_standby else provision.remove_second_site)(lab)
+    provision.up(lab)
 
 
 @pytest.mark.usefixtures("second_site")
@@ -109,11 +110,11 @@ class TestWithSecondSite:
     """The standby's procedures."""
 
     @pytest.mark.catalogue
-    def test_a_failover_without_the_secrets_changes_nothing(self, lab: Lab, tmp_path: Path) -> None:
+    def test_a_failover_without_the_secrets_changes_nothing(self, lab: SiteReplica, tmp_path: Path) -> None:
         assert_stops_without_the_secrets(lab, PLAN[FAILOVER], tmp_path)
 
     @pytest.mark.catalogue
-    def test_a_switchover_and_back(self, lab: Lab) -> None:
+    def test_a_switchover_and_back(self, lab: SiteReplica) -> None:
         command = playbook_command(PLAN[SWITCHOVER], lab.settings.name)
         wait_until(lambda: not lab.exec("standby-server", ["lab-standby", "status"]).status, 180, "a current standby")
         for site in (DR, MAIN):
@@ -121,11 +122,11 @@ class TestWithSecondSite:
             assert_site_serves(lab, site)
 
     @pytest.mark.catalogue
-    def test_a_failover_and_the_reinstatement(self, lab: Lab) -> None:
-        lab.restore_site_roles()
+    def test_a_failover_and_the_reinstatement(self, lab: SiteReplica) -> None:
+        provision.restore_site_roles(lab)
         run_to_the_end(playbook_command(PLAN[FAILOVER], lab.settings.name))
         assert_site_serves(lab, DR)
-        lab.up()  # step A asks a person to switch the pair on
+        provision.up(lab)  # step A asks a person to switch the pair on
         run_to_the_end(playbook_command(PLAN[REINSTATE], lab.settings.name))
         assert read_status_of_both_sites(lab.topology)[MAIN]["role"] == Role.STANDBY
         assert_site_serves(lab, DR)

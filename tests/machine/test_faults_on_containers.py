@@ -37,7 +37,7 @@ from lab.replica.faults.processes import (
 )
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.payload import pack_code_for_ansible_role
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.services.array.block_store import BLOCK
 from lab.services.array.metadata import DATA_OFFSET
 
@@ -65,10 +65,10 @@ DATABASE = "exec -a 'postgres: writer' sleep 600"
 
 
 @pytest.fixture(scope="module")
-def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
+def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SiteReplica]:
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_STATE", str(tmp_path_factory.mktemp("state")))
-        lab = Lab(SETTINGS)
+        lab = SiteReplica(SETTINGS)
         remove_lab(lab.client, SETTINGS)
         ensure_networks(lab.client, lab.topology)
         try:
@@ -77,7 +77,7 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
             remove_lab(lab.client, SETTINGS)
 
 
-def bare_server(lab: Lab, name: str, script: str = "sleep 600 & wait") -> Container:
+def bare_server(lab: SiteReplica, name: str, script: str = "sleep 600 & wait") -> Container:
     """Start a plain container with this server's name and networks."""
     host = lab.topology.host(name)
     image = ensure_base_image(lab.client, lambda _: None)
@@ -100,7 +100,7 @@ def bare_server(lab: Lab, name: str, script: str = "sleep 600 & wait") -> Contai
 
 
 @pytest.fixture
-def server(lab: Lab) -> Iterator[Lab]:
+def server(lab: SiteReplica) -> Iterator[SiteReplica]:
     container = bare_server(lab, HOST, f"({DATABASE}) & ({DATABASE}) & wait")
     try:
         wait_until(lambda: len(list_database_pids(lab, HOST)) == 2, 60, "two database processes")
@@ -109,11 +109,11 @@ def server(lab: Lab) -> Iterator[Lab]:
         container.remove(force=True)
 
 
-def test_the_sampler_sees_the_open_database_and_no_other(server: Lab) -> None:
+def test_the_sampler_sees_the_open_database_and_no_other(server: SiteReplica) -> None:
     assert find_nodes_running_database(server) == (HOST,)
 
 
-def test_a_command_runs_as_the_engine_would_run_it(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_command_runs_as_the_engine_would_run_it(server: SiteReplica, monkeypatch: pytest.MonkeyPatch) -> None:
     def seen() -> tuple[list[str], str, int]:
         told = server.exec(HOST, ["sh", "-c", "env; pwd; id; hostname; cat; exit 3"], stdin="given", check=False)
         return sorted(told.stdout.splitlines()), told.stderr, told.status
@@ -130,7 +130,7 @@ def test_a_command_runs_as_the_engine_would_run_it(server: Lab, monkeypatch: pyt
     assert seen() == direct
 
 
-def test_nothing_runs_on_a_paused_server(server: Lab) -> None:
+def test_nothing_runs_on_a_paused_server(server: SiteReplica) -> None:
     server.container(HOST).pause()
     try:
         with pytest.raises(StepFailed, match="paused"):
@@ -140,7 +140,7 @@ def test_nothing_runs_on_a_paused_server(server: Lab) -> None:
         server.container(HOST).unpause()
 
 
-def test_power_loss_ends_everything_and_may_be_repeated(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_power_loss_ends_everything_and_may_be_repeated(server: SiteReplica, monkeypatch: pytest.MonkeyPatch) -> None:
     look = DatabaseProcessScanner(server)
     assert look.find_nodes_running_database() == (HOST,)
     registry.inject(server, "power-loss", HOST)
@@ -153,7 +153,7 @@ def test_power_loss_ends_everything_and_may_be_repeated(server: Lab, monkeypatch
     wait_until(lambda: look.find_nodes_running_database() == (HOST,), 60, "the same look to see it open again")
 
 
-def test_a_frozen_server_still_counts_as_open_and_thaws(server: Lab) -> None:
+def test_a_frozen_server_still_counts_as_open_and_thaws(server: SiteReplica) -> None:
     registry.inject(server, "freeze", HOST)
     registry.inject(server, "freeze", HOST)
     assert find_nodes_running_database(server) == (HOST,)
@@ -163,13 +163,13 @@ def test_a_frozen_server_still_counts_as_open_and_thaws(server: Lab) -> None:
     assert server.container(HOST).status == "running" and registry.describe_detected_faults(server) == []
 
 
-def test_killed_database_processes_are_gone_and_the_server_lives(server: Lab) -> None:
+def test_killed_database_processes_are_gone_and_the_server_lives(server: SiteReplica) -> None:
     registry.inject(server, "kill-database", HOST)
     wait_until(lambda: not list_database_pids(server, HOST), 60, "the processes to end")
     registry.heal_all(server)
 
 
-def test_hung_database_processes_stop_and_go_on(server: Lab) -> None:
+def test_hung_database_processes_stop_and_go_on(server: SiteReplica) -> None:
     registry.inject(server, "hang-database", HOST)
     wait_until(
         lambda: {read_process_state(pid) for pid in list_database_pids(server, HOST)} == {"T"},
@@ -184,7 +184,7 @@ def test_hung_database_processes_stop_and_go_on(server: Lab) -> None:
 
 
 @pytest.mark.parametrize(("fault", "cut"), [("cut-all-networks", 5), ("cut-interconnect", 1), ("cut-fabric1", 1)])
-def test_pulled_cables_are_pulled_and_plugged_in_again(server: Lab, fault: str, cut: int) -> None:
+def test_pulled_cables_are_pulled_and_plugged_in_again(server: SiteReplica, fault: str, cut: int) -> None:
     assert len(list_network_cables(server, HOST)) == 5
     registry.inject(server, fault, HOST)
     assert sum(not cable.plugged for cable in list_network_cables(server, HOST)) == cut
@@ -196,7 +196,9 @@ def test_pulled_cables_are_pulled_and_plugged_in_again(server: Lab, fault: str, 
     )
 
 
-def test_a_server_fenced_during_the_cable_check_has_no_cables(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_server_fenced_during_the_cable_check_has_no_cables(
+    server: SiteReplica, monkeypatch: pytest.MonkeyPatch
+) -> None:
     (cable, *_) = list_network_cables(server, HOST)
     fenced = get_container_init_pid(server, HOST)
     server.container(HOST).kill()
@@ -206,7 +208,7 @@ def test_a_server_fenced_during_the_cable_check_has_no_cables(server: Lab, monke
     plug_in_cable(cable)
 
 
-def test_a_server_that_is_just_being_fenced_has_no_cables(server: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_server_that_is_just_being_fenced_has_no_cables(server: SiteReplica, monkeypatch: pytest.MonkeyPatch) -> None:
     ending = subprocess.Popen(["true"])  # ended, and still there until its parent waits for it
     wait_until(lambda: read_process_state(ending.pid) == "Z", 60, "the process to end")
     monkeypatch.setattr("lab.replica.faults.cables.get_container_init_pid", lambda *_: ending.pid)
@@ -215,7 +217,7 @@ def test_a_server_that_is_just_being_fenced_has_no_cables(server: Lab, monkeypat
 
 
 def test_cables_that_the_user_may_not_touch_are_an_error(
-    server: Lab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    server: SiteReplica, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     refusing = tmp_path / "nsenter"
     refusing.write_text("#!/bin/sh\necho 'Operation not permitted' >&2\nexit 1\n")
@@ -225,7 +227,7 @@ def test_cables_that_the_user_may_not_touch_are_an_error(
         list_network_cables(server, HOST)
 
 
-def test_lost_storage_is_a_pair_without_power_and_disks_without_cables(server: Lab) -> None:
+def test_lost_storage_is_a_pair_without_power_and_disks_without_cables(server: SiteReplica) -> None:
     disks = [host.name for host in server.topology.group("disks")]
     with ExitStack() as stack:
         for name in disks:
@@ -242,7 +244,7 @@ def test_lost_storage_is_a_pair_without_power_and_disks_without_cables(server: L
 
 
 @pytest.fixture
-def disk(server: Lab) -> Iterator[Lab]:
+def disk(server: SiteReplica) -> Iterator[SiteReplica]:
     """Provide a disk of the array in its place: the real program, on blocks of which each was written."""
     name = server.topology.group("disks")[0].name
     wait = "until [ -e /opt/array/ready ]; do sleep 0.1; done; cd /opt/array"
@@ -262,13 +264,13 @@ def disk(server: Lab) -> Iterator[Lab]:
         container.remove(force=True)
 
 
-def answers(lab: Lab, name: str) -> bool:
+def answers(lab: SiteReplica, name: str) -> bool:
     with suppress(StepFailed):
         return bool(send_disk_request(lab.topology, name, {"op": "status"}))
     return False
 
 
-def test_a_slow_disk_is_detected_and_recovers(disk: Lab) -> None:
+def test_a_slow_disk_is_detected_and_recovers(disk: SiteReplica) -> None:
     name = disk.topology.group("disks")[0].name
     registry.inject(disk, "slow-disk", name)
     (SETTINGS.state / "faults.json").unlink()
@@ -281,7 +283,7 @@ def test_a_slow_disk_is_detected_and_recovers(disk: Lab) -> None:
     registry.heal_all(disk)
 
 
-def test_a_corrupt_disk_has_other_bytes_and_its_checksums_say_so(disk: Lab) -> None:
+def test_a_corrupt_disk_has_other_bytes_and_its_checksums_say_so(disk: SiteReplica) -> None:
     name = disk.topology.group("disks")[0].name
     registry.inject(disk, "corrupt-disk", name)
     rotten = disk.exec(name, ["sh", "-c", f"cd /opt/array && python3 -c '{COUNT_ROT}'"]).stdout
@@ -289,14 +291,14 @@ def test_a_corrupt_disk_has_other_bytes_and_its_checksums_say_so(disk: Lab) -> N
     assert registry.heal_all(disk) == [f"corrupt-disk on {name}"]
 
 
-def test_a_restarted_server_runs_again(server: Lab) -> None:
+def test_a_restarted_server_runs_again(server: SiteReplica) -> None:
     before = get_container_init_pid(server, HOST)
     registry.inject(server, "restart", HOST)
     assert get_container_init_pid(server, HOST) not in (0, before)
     registry.heal_all(server)
 
 
-def test_faults_of_a_killed_command_are_found_without_its_record(server: Lab) -> None:
+def test_faults_of_a_killed_command_are_found_without_its_record(server: SiteReplica) -> None:
     registry.inject(server, "cut-all-networks", HOST)
     registry.inject(server, "hang-database", HOST)
     (SETTINGS.state / "faults.json").unlink()
@@ -305,12 +307,12 @@ def test_faults_of_a_killed_command_are_found_without_its_record(server: Lab) ->
     assert registry.describe_detected_faults(server) == []
 
 
-def test_a_fault_whose_injector_is_killed_at_once_is_on_record(server: Lab, tmp_path: Path) -> None:
+def test_a_fault_whose_injector_is_killed_at_once_is_on_record(server: SiteReplica, tmp_path: Path) -> None:
     code = (
         "import os, signal\nfrom lab.replica.faults import registry\nfrom lab.replica.faults.freeze import Freeze\n"
-        "from lab.replica.provision import Lab\nfrom lab.core.settings import LabSettings\n"
+        "from lab.replica.site.hospital import SiteReplica\nfrom lab.core.settings import LabSettings\n"
         "Freeze.inject = lambda *_: os.kill(os.getpid(), signal.SIGKILL)\n"
-        f"registry.inject(Lab({SETTINGS!r}), 'freeze', {HOST!r})\n"
+        f"registry.inject(SiteReplica({SETTINGS!r}), 'freeze', {HOST!r})\n"
     )
     done = subprocess.run([sys.executable, "-c", code], timeout=60)
     assert done.returncode == -signal.SIGKILL
@@ -321,7 +323,7 @@ def test_a_fault_whose_injector_is_killed_at_once_is_on_record(server: Lab, tmp_
     assert registry.heal_all(server) == [f"freeze on {HOST}"]
 
 
-def test_an_unknown_fault_or_host_changes_nothing(server: Lab) -> None:
+def test_an_unknown_fault_or_host_changes_nothing(server: SiteReplica) -> None:
     with pytest.raises(BadInput, match="Unknown fault"):
         registry.inject(server, "earthquake", HOST)
     with pytest.raises(BadInput, match="No host"):

@@ -15,7 +15,7 @@ from lab.core.settings import make_settings
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.cleanup import list_lab_containers, remove_lab
 from lab.replica.docker.networks import ensure_networks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.left_out import SchemaLoad
 from lab.replica.site.loader import read_site
 from lab.verify.change.deployment import apply_change_to_replica, roll_back
@@ -47,14 +47,14 @@ def changes(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 
 @pytest.fixture(scope="module")
-def small_lab(postgres_dsn: str) -> Iterator[Lab]:
+def small_lab(postgres_dsn: str) -> Iterator[SiteReplica]:
     """Yield a lab that has networks and a database, but no servers."""
-    lab = Lab(make_settings("migrations"))
+    lab = SiteReplica(make_settings("migrations"))
     ensure_networks(lab.client, lab.topology)
     address = lab.topology.networks["lan"].address(1)
     try:
         with ServerThread(Settings(listen=address, port=0), lambda: open_database({"dsn": postgres_dsn})) as server:
-            vars(lab)["hospital"] = SimpleNamespace(
+            vars(lab)["database"] = SimpleNamespace(
                 dsn=f"{address}:{server.port}/XEPDB1",
                 account=("HIS", "secret"),
                 site=read_site(None),
@@ -69,7 +69,7 @@ def small_lab(postgres_dsn: str) -> Iterator[Lab]:
 
 
 @pytest.mark.parametrize("tool", ["flyway", "liquibase"])
-def test_only_new_migrations_are_applied_and_rolled_back(small_lab: Lab, changes: Path, tool: str) -> None:
+def test_only_new_migrations_are_applied_and_rolled_back(small_lab: SiteReplica, changes: Path, tool: str) -> None:
     change = read_planned_change_file(changes / f"{tool}.yml")
     with connect_as_schema_owner(small_lab) as connection:
         apply_change_to_replica(small_lab, change)
@@ -88,7 +88,7 @@ def test_only_new_migrations_are_applied_and_rolled_back(small_lab: Lab, changes
     ],
 )
 def test_a_bad_migration_is_named(
-    small_lab: Lab, changes: Path, tmp_path: Path, name: str, text: str, error: str
+    small_lab: SiteReplica, changes: Path, tmp_path: Path, name: str, text: str, error: str
 ) -> None:
     (tmp_path / name).write_text(text)
     (config := tmp_path / "flyway.toml").write_text(
@@ -101,22 +101,22 @@ def test_a_bad_migration_is_named(
         apply_migration(small_lab, migration)
 
 
-@patch.object(Lab, "secrets", {"oracle_password": "manager"})
-def test_a_grant_to_another_system_is_named(small_lab: Lab, changes: Path, tmp_path: Path) -> None:
+@patch.object(SiteReplica, "secrets", {"oracle_password": "manager"})
+def test_a_grant_to_another_system_is_named(small_lab: SiteReplica, changes: Path, tmp_path: Path) -> None:
     (tmp_path / "V2__grant.sql").write_text("GRANT SELECT ON invoices TO laboratory;")
     notes = apply_migration(small_lab, Migration(changes / "tool", tmp_path, applied="1"))
     assert notes == ["the replica does not set privileges of LABORATORY"]
 
 
-def test_a_failure_counts_even_if_flyway_exits_with_zero(small_lab: Lab, changes: Path, tmp_path: Path) -> None:
+def test_a_failure_counts_even_if_flyway_exits_with_zero(small_lab: SiteReplica, changes: Path, tmp_path: Path) -> None:
     tool = shutil.copytree(changes / "tool", tmp_path / "tool", ignore=shutil.ignore_patterns("flyway-reports*"))
     (tmp_path / "V2__typo.sql").write_text("DROP TABLE invioces;")
     with pytest.raises(StepFailed, match='"2 - typo" failed'):
         apply_migration(small_lab, Migration(tool, tmp_path, applied="1"))
 
 
-def test_a_hostile_tool_reaches_only_the_database(small_lab: Lab, tmp_path: Path) -> None:
-    address, port = small_lab.hospital.dsn.partition("/")[0].split(":")
+def test_a_hostile_tool_reaches_only_the_database(small_lab: SiteReplica, tmp_path: Path) -> None:
+    address, port = small_lab.database.dsn.partition("/")[0].split(":")
     with socket.create_server((address, 0)) as other_service:
         (tmp_path / "flyway").write_text(f"""
             /usr/sbin/nft flush ruleset; touch written

@@ -9,10 +9,11 @@ import yaml
 
 from lab.core.errors import StepFailed
 from lab.core.settings import make_settings
+from lab.replica import provision
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.builder import temporary_booted_container
 from lab.replica.playbook import run_playbook
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.verify.change.deployment import usual_ansible_settings
 from lab.verify.change.packages import copy_repository_into_container, fetch_package_repository, read_package_lists
 from lab.verify.checks.tasks import MISSING_PROGRAMS
@@ -47,11 +48,11 @@ def build_package(folder: Path, version: int, depends: str = "jq", name: str = "
 
 def test_packages_are_cached_and_their_scripts_run_only_on_the_server(tmp_path: Path) -> None:
     packages = ("tree", "less", build_package(tmp_path, 1), build_package(tmp_path, 2))
-    archive, lab = fetch_package_repository(packages, say), Lab(make_settings("packages"))
+    archive, lab = fetch_package_repository(packages, say), SiteReplica(make_settings("packages"))
     lists = read_package_lists(archive)
     assert {"libjq1", "agent=1:1", "agent=1:2"} <= lists.offered - lists.installed
     assert archive.stat().st_mtime == fetch_package_repository(packages, say).stat().st_mtime
-    lab.prepare_image_store()
+    provision.prepare_image_store(lab)
     (playbook := tmp_path / "install.yml").write_text(PLAYBOOK)
     image = ensure_base_image(lab.client, say)
     with temporary_booted_container(lab.client, lab, "server", image, networks=(("none", ""),)) as server:
@@ -59,7 +60,7 @@ def test_packages_are_cached_and_their_scripts_run_only_on_the_server(tmp_path: 
         (inventory := tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": {"server": host}}}))
         copy_repository_into_container(server, archive)
         installed = server.exec_run("dpkg-query --show").output
-        run_playbook(lab, playbook, inventory=inventory, environment=usual_ansible_settings(playbook))
+        run_playbook(lab.settings, playbook, inventory=inventory, environment=usual_ansible_settings(playbook))
         assert server.exec_run("cat /var/cache/lab-packages/ran").output == b"121"
         assert set(server.exec_run("dpkg-query --show").output.split()[::2]) == set(installed.split()[::2])
 

@@ -7,7 +7,7 @@ from typing import Any
 
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.run_data import RunData
 from lab.results.timeline import Kind
 from tests.mutants.live_mutant import Harm
@@ -40,14 +40,14 @@ def with_backup() -> Rehearsal:
 def wrap(group: str, program: str, script: str) -> Harm:
     """Put a script in front of a program on a group of servers. It knows the program as $real."""
 
-    def harm(lab: Lab) -> None:
+    def harm(lab: SiteReplica) -> None:
         for host in lab.topology.group(group):
             lab.exec(host.name, ["bash", "-ec", WRAP, "wrap", program], stdin=f"{script}\n")
 
     return harm
 
 
-def unwrap(lab: Lab) -> None:
+def unwrap(lab: SiteReplica) -> None:
     """Remove the scripts of `wrap`."""
     for host in (*lab.topology.group("emergency"), *lab.topology.group("dbservers")):
         lab.exec(host.name, ["sh", "-c", UNWRAP])

@@ -7,12 +7,12 @@ from dataclasses import dataclass
 
 from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
-Harm = Callable[[Lab], None]
+Harm = Callable[[SiteReplica], None]
 
 
-def nothing(lab: Lab) -> None:
+def nothing(lab: SiteReplica) -> None:
     """Leave the replica as it is."""
 
 

@@ -8,23 +8,24 @@ from lab.core.text import Say
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.workload_session import SimulatedClientsManager
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.stored_runner import Result
 
 
-def rehearse_mutants(lab: Lab, mutants: Sequence[LiveMutant], say: Say) -> Iterator[Result]:
+def rehearse_mutants(lab: SiteReplica, mutants: Sequence[LiveMutant], say: Say) -> Iterator[Result]:
     """Yield each mutant's result, and reset the replica after each. Raises LabError."""
     for number, mutant in enumerate(mutants, 1):
         say(f"breakage {number} of {len(mutants)}: {mutant.what}")
         try:
             yield rehearse_mutant(lab, mutant, say)
         finally:
-            lab.reset(say)
+            provision.reset(lab, say)
 
 
-def rehearse_mutant(lab: Lab, mutant: LiveMutant, say: Say) -> Result:
+def rehearse_mutant(lab: SiteReplica, mutant: LiveMutant, say: Say) -> Result:
     """Damage the replica, rehearse, and call the mutant's `heal`. The caller must reset the replica."""
     scenario = mutant.scenario()
 

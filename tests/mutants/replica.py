@@ -10,7 +10,7 @@ from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.replica.docker.array import HEALTHY, read_controller_status
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.mutants.live_mutant import Harm
 
 MIRROR = "/opt/array/lab/services/array/mirror.py"
@@ -39,18 +39,18 @@ def app_server(trigger: str, settle: float = 1.0) -> Rehearsal:
     return replace(chosen, settle=settle, recovery=15.0, steady=5.0)
 
 
-def passive(lab: Lab) -> str:
+def passive(lab: SiteReplica) -> str:
     """Return the name of the passive node."""
     active = lab.find_active_node()
     return next(host.name for host in lab.topology.group("dbservers") if host.name != active)
 
 
-def without_fencing(lab: Lab) -> None:
+def without_fencing(lab: SiteReplica) -> None:
     """Disable fencing (STONITH) in the cluster."""
     lab.exec(passive(lab), ["crm_attribute", "--name", "stonith-enabled", "--update", "false"], timeout=20)
 
 
-def without_mirroring(lab: Lab) -> None:
+def without_mirroring(lab: SiteReplica) -> None:
     """Make the array write only its first disk, while it reports both as in sync."""
     for host in lab.topology.group("controllers"):
         lab.exec(host.name, ["sed", "-i", "s/writable = .*/writable = self.members[:1]/", MIRROR])
@@ -62,14 +62,14 @@ def without_mirroring(lab: Lab) -> None:
 
 def before_the_fault(harm: Harm) -> RehearsalBody:
     """Return a prelude that does the damage after the initial health check, which would reject it."""
-    return lambda hospital: harm(hospital.lab)
+    return lambda hospital: harm(hospital.replica)
 
 
 def before_the_reads(harm: Harm) -> RehearsalBody:
     """Return a prelude that schedules the damage between the end of the workload and the final reads."""
 
-    def read(lab: Lab) -> Rows:
+    def read(lab: SiteReplica) -> Rows:
         harm(lab)
         return {}
 
-    return lambda hospital: hospital.context.reads.insert(0, lambda: read(hospital.lab))
+    return lambda hospital: hospital.context.reads.insert(0, lambda: read(hospital.replica))

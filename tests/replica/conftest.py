@@ -12,12 +12,13 @@ from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.day import RehearsalSuitePlugin
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import run_pytest
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from tests.conftest import say
 
 
 def perform(
-    lab: Lab, *names: str, adjust: Callable[[Rehearsal], Rehearsal] = Rehearsal.without_time_limits
+    lab: SiteReplica, *names: str, adjust: Callable[[Rehearsal], Rehearsal] = Rehearsal.without_time_limits
 ) -> list[RunResult]:
     """Run these rehearsals as one suite, in the plan's order. By default, their times are not judged."""
     day = RehearsalSuitePlugin(lab, say, lambda scenario: adjust(scenario) if scenario.name in names else None)
@@ -35,29 +36,33 @@ def runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
         yield place
 
 
-def reset_if_needed(replica: Lab, needs_reset: Event) -> None:
+def reset_if_needed(replica: SiteReplica, needs_reset: Event) -> None:
     if needs_reset.is_set():
-        replica.down()  # unlike a reset, this also removes a second site
-        replica.up(say, new_data=True)
+        provision.down(replica)  # unlike a reset, this also removes a second site
+        provision.up(replica, say, new_data=True)
         needs_reset.clear()
 
 
 @pytest.fixture
 def steady_lab(
-    replica: Lab, needs_reset: Event, request: pytest.FixtureRequest, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> Iterator[Lab]:
+    replica: SiteReplica,
+    needs_reset: Event,
+    request: pytest.FixtureRequest,
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
+) -> Iterator[SiteReplica]:
     """Provide the replica in its steady state, to a test that leaves it so unless the test fails."""
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
     reset_if_needed(replica, needs_reset)
     failures = request.session.testsfailed
     yield replica
-    replica.reload_second_site_setting()
+    replica.reload_standby_setting()
     if request.session.testsfailed > failures:
         needs_reset.set()
 
 
 @pytest.fixture
-def lab(steady_lab: Lab, needs_reset: Event) -> Lab:
+def lab(steady_lab: SiteReplica, needs_reset: Event) -> SiteReplica:
     """Provide the replica in its steady state, to a test that may leave it in any state."""
     needs_reset.set()
     return steady_lab

@@ -12,7 +12,8 @@ import pytest
 from lab.core.settings import ANSIBLE
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.availability import AvailabilityState, compute_availability
 from lab.results.run_data import load_run_data
 from lab.results.store import stored_runs
@@ -36,11 +37,11 @@ def adjust_for_gate(rehearsal: Rehearsal) -> Rehearsal:
 
 
 @pytest.fixture(scope="module")
-def bad_day(replica: Lab, needs_reset: Event, runs: Path) -> Iterator[list[RunResult]]:
+def bad_day(replica: SiteReplica, needs_reset: Event, runs: Path) -> Iterator[list[RunResult]]:
     reset_if_needed(replica, needs_reset)
     yield perform(replica, *DAY, adjust=adjust_for_gate)
     if replica.settings.standby and not replica.settings.keep_standby:
-        replica.remove_second_site()
+        provision.remove_second_site(replica)
 
 
 def not_passed(verdict: Verdict) -> list[str]:
@@ -75,8 +76,8 @@ def test_the_figures_agree_with_a_recount_of_the_raw_ledger(bad_day: list[RunRes
 
 
 @pytest.mark.usefixtures("bad_day")
-def test_a_whole_converge_of_both_sites_changes_nothing(replica: Lab) -> None:
-    result = replica.apply(ANSIBLE / "site.yml")
+def test_a_whole_converge_of_both_sites_changes_nothing(replica: SiteReplica) -> None:
+    result = provision.apply(replica, ANSIBLE / "site.yml")
     reached = {task.host for task in result.tasks}
     assert reached == {host.name for host in replica.topology.with_second_site.hosts_without_cold_spares}
     assert [(task.host, task.name) for task in result.tasks if task.status == "changed"] == []

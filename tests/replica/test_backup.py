@@ -12,7 +12,7 @@ from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
 from lab.rehearsal.people import ManualStepResponder
 from lab.replica.playbook import run_playbook
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.mutants.copies import wrap
 from tests.replica.conftest import perform
@@ -29,17 +29,17 @@ pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(900)]
     ],
     ids=["trigger", "table"],
 )
-def test_an_incomplete_backup_fails_the_rehearsal(lab: Lab, excluded: str, complaint: str) -> None:
+def test_an_incomplete_backup_fails_the_rehearsal(lab: SiteReplica, excluded: str, complaint: str) -> None:
     wrap("dbservers", "expdp", f'"$real" "$@" exclude={shlex.quote(excluded)}')(lab)
     (run,) = perform(lab, "3.1-one-node: power-loss, active")
     assert run.verdict.verdict is Outcome.FAIL
     assert re.search(complaint, list_complaints(run)), list_complaints(run)
 
 
-def test_without_the_proofs_server_one_procedure_goes_on_and_the_other_asks(lab: Lab, tmp_path: Path) -> None:
+def test_without_the_proofs_server_one_procedure_goes_on_and_the_other_asks(lab: SiteReplica, tmp_path: Path) -> None:
     (passive,) = {host.name for host in lab.topology.group("dbservers")} - {lab.find_active_node()}
     lab.container("emergency-server").kill()
-    result = run_playbook(lab, ANSIBLE / "procedures/3.1-one-node.yml", {"failed_server": passive}, tags=["A"])
+    result = run_playbook(lab.settings, ANSIBLE / "procedures/3.1-one-node.yml", {"failed_server": passive}, tags=["A"])
     assert "is not proved" in " ".join(result.log.read_text().split())
 
     def postpone(_request: object) -> str:
@@ -47,8 +47,8 @@ def test_without_the_proofs_server_one_procedure_goes_on_and_the_other_asks(lab:
 
     array = ANSIBLE / "procedures/3.1.1-array.yml"
     with ManualStepResponder(tmp_path / "no", postpone) as people, pytest.raises(StepFailed, match="postponed"):
-        run_playbook(lab, array, {"human_step_desk": people.desk}, tags=["C", "D"])
+        run_playbook(lab.settings, array, {"human_step_desk": people.desk}, tags=["C", "D"])
     lab.exec("appserver-1", ["systemctl", "is-active", "haproxy"])
     with ManualStepResponder(tmp_path / "yes", lambda request: str(request["what"])) as people:
-        run_playbook(lab, array, {"human_step_desk": people.desk}, tags=["C"])
+        run_playbook(lab.settings, array, {"human_step_desk": people.desk}, tags=["C"])
     assert "is not proved" in people.answers["3.1.1-C"]["said"]

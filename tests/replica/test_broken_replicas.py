@@ -9,7 +9,7 @@ import pytest
 from lab import Hospital
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.mutants.catalogue import read_live_mutants
 from tests.mutants.live_mutant import LiveMutant
@@ -24,7 +24,7 @@ SOUND = {"no-fencing": {"lost-operations"}, "mirror-silently-off": {"lost-operat
 
 @pytest.mark.parametrize("mutant", read_live_mutants(), ids=lambda mutant: mutant.name)
 @pytest.mark.catalogue
-def test_the_breakage_is_found(lab: Lab, mutant: LiveMutant) -> None:
+def test_the_breakage_is_found(lab: SiteReplica, mutant: LiveMutant) -> None:
     result = rehearse_mutant(lab, mutant, say)
     assert result.killed, result.red
     assert not SOUND.get(mutant.name, set()) & set(result.red), result.red
@@ -36,7 +36,7 @@ def stumble(hospital: Hospital) -> None:
 
 
 @pytest.mark.catalogue
-def test_an_internal_error_gives_unknown_and_leaves_no_fault(lab: Lab) -> None:
+def test_an_internal_error_gives_unknown_and_leaves_no_fault(lab: SiteReplica) -> None:
     done = run_and_store_rehearsal(lab, one_node(), stumble, say)
     assert done.verdict.verdict is Outcome.UNKNOWN
     assert "ZeroDivisionError" in (done.path / "logs" / "traceback.txt").read_text()
@@ -44,7 +44,7 @@ def test_an_internal_error_gives_unknown_and_leaves_no_fault(lab: Lab) -> None:
 
 
 @pytest.mark.catalogue
-def test_a_rehearsal_without_workload_fails(lab: Lab) -> None:
+def test_a_rehearsal_without_workload_fails(lab: SiteReplica) -> None:
     idle = one_node("kill-database")
     done = run_and_store_rehearsal(
         lab,

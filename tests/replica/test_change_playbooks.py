@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import StepFailed
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.verify.change.deployment import apply_change_to_replica
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.trace import find_restarts, read_starts
@@ -28,24 +28,24 @@ STRANGER = """
 """
 
 
-def apply_plays(lab: Lab, folder: Path, plays: str) -> list[str]:
+def apply_plays(lab: SiteReplica, folder: Path, plays: str) -> list[str]:
     (folder / "play.yml").write_text(plays)
     (folder / "change.yml").write_text(CHANGE)
     return apply_change_to_replica(lab, read_planned_change_file(folder / "change.yml"))
 
 
-def test_mapped_names_work_and_what_ran_nowhere_is_named(steady_lab: Lab, tmp_path: Path) -> None:
+def test_mapped_names_work_and_what_ran_nowhere_is_named(steady_lab: SiteReplica, tmp_path: Path) -> None:
     assert apply_plays(steady_lab, tmp_path, PLAYS) == [
         "a part of play.yml ran on no server: The clients; Only Red Hat"
     ]
 
 
-def test_the_guards_refusal_is_quoted(steady_lab: Lab, tmp_path: Path) -> None:
+def test_the_guards_refusal_is_quoted(steady_lab: SiteReplica, tmp_path: Path) -> None:
     with pytest.raises(StepFailed, match="db.example.org is not a container of this lab"):
         apply_plays(steady_lab, tmp_path, STRANGER)
 
 
-def test_a_task_that_failed_on_every_server_is_named_first(steady_lab: Lab, tmp_path: Path) -> None:
+def test_a_task_that_failed_on_every_server_is_named_first(steady_lab: SiteReplica, tmp_path: Path) -> None:
     tasks = "{name: Reload, command: lsnrctl reload, ignore_errors: true}"
     tasks += ", {name: Ask, command: 'false', failed_when: false}"
     (note,) = apply_plays(steady_lab, tmp_path, f"- {{hosts: oracle_rac, tasks: [{tasks}]}}")
@@ -68,7 +68,7 @@ MOVE = (
     ids=["nothing", "restart", "reload", "move"],
 )
 def test_a_restart_or_a_move_leaves_a_trace(
-    steady_lab: Lab, tmp_path: Path, host: str, script: str, trace: str
+    steady_lab: SiteReplica, tmp_path: Path, host: str, script: str, trace: str
 ) -> None:
     before = read_starts(steady_lab)
     apply_plays(steady_lab, tmp_path, f"- {{hosts: {host}, become: true, tasks: [shell: '{script}']}}")

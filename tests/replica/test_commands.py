@@ -15,7 +15,7 @@ import httpx
 import pytest
 
 from lab.core.wait import wait_until
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.bench.nightly import LEAST_RATIO
 from tests.unit.results.checkers.recorded import unpack
 
@@ -102,7 +102,7 @@ BENCHMARKS = {
 
 
 @pytest.fixture
-def run(steady_lab: Lab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Run:
+def run(steady_lab: SiteReplica, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Run:
     """Provide a function that runs each line of a script in an empty folder, and then reports all that went wrong."""
     monkeypatch.setenv("LAB_NAME", steady_lab.settings.name)
     monkeypatch.setenv("PATH", str(Path(sys.executable).parent), prepend=os.pathsep)
@@ -120,7 +120,9 @@ def run(steady_lab: Lab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Run
     return run_script
 
 
-def test_the_bug_report_has_the_databases_log_and_no_password(run: Run, steady_lab: Lab, tmp_path: Path) -> None:
+def test_the_bug_report_has_the_databases_log_and_no_password(
+    run: Run, steady_lab: SiteReplica, tmp_path: Path
+) -> None:
     run("lab doctor --bug-report")
     with zipfile.ZipFile(next(tmp_path.glob("runs/bug-report-*.zip"))) as archive:
         assert b"postgres.log <==" in archive.read(f"servers/{steady_lab.find_active_node()}.log")

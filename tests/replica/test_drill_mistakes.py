@@ -12,7 +12,7 @@ from lab.core.errors import TimedOut
 from lab.core.text import Language
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.replica.faults.processes import is_running
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.debrief import build_debriefing_text
 from lab.training.drills.drill import TraineeAction, get_drill_by_name, read_drills
 from lab.training.drills.launcher import start_drill_in_background, wait_for_drill_result
@@ -51,7 +51,7 @@ MISTAKES = {
 class Trainee:
     """A trainee in a drill that has just begun."""
 
-    def __init__(self, lab: Lab, name: str) -> None:
+    def __init__(self, lab: SiteReplica, name: str) -> None:
         self.lab = lab
         self.drill = get_drill_by_name(name)
         self.state = DrillState.for_lab(lab.settings)
@@ -75,7 +75,7 @@ Begin = Callable[[str], Trainee]
 
 
 @pytest.fixture
-def begin(steady_lab: Lab) -> Iterator[Begin]:
+def begin(steady_lab: SiteReplica) -> Iterator[Begin]:
     yield lambda name: Trainee(steady_lab, name)
     state = DrillState.for_lab(steady_lab.settings)
     if state.is_attempt_in_progress():

@@ -9,7 +9,7 @@ import pytest
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.settings import runs_root_folder
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.drill import Drill, TraineeAction, get_drill_by_name, read_drills
 from lab.training.drills.selftest import try_wrong_actions_then_solution
 from tests.conftest import say
@@ -41,7 +41,7 @@ def add_diagnosis_from_hints(drill: Drill) -> Drill:
     return drill.model_copy(update={"solution": [*before, *drill.solution, *after]})
 
 
-def test_three_drills_can_be_solved(steady_lab: Lab) -> None:
+def test_three_drills_can_be_solved(steady_lab: SiteReplica) -> None:
     first, *more = map(get_drill_by_name, TOGETHER)
     assert try_wrong_actions_then_solution(steady_lab, first, say, *more) == []
     assert list((runs_root_folder() / "drills").glob("*/*/run.json")), "its run is kept apart from the rehearsals'"
@@ -50,7 +50,7 @@ def test_three_drills_can_be_solved(steady_lab: Lab) -> None:
 @pytest.mark.thorough  # more than a minute each
 @pytest.mark.parametrize("name", [drill.id for drill in read_drills() if drill.id not in TOGETHER])
 @pytest.mark.catalogue
-def test_a_drill_can_be_solved(steady_lab: Lab, name: str) -> None:
+def test_a_drill_can_be_solved(steady_lab: SiteReplica, name: str) -> None:
     drill = get_drill_by_name(name)
     if name == LAGGING_STANDBY and CAPABILITIES[steady_lab.settings.engine].data_guard_views:
         drill = add_diagnosis_from_hints(drill)
@@ -59,7 +59,7 @@ def test_a_drill_can_be_solved(steady_lab: Lab, name: str) -> None:
 
 @pytest.mark.thorough
 @pytest.mark.catalogue
-def test_sending_the_engineer_everywhere_does_not_pass(steady_lab: Lab) -> None:
+def test_sending_the_engineer_everywhere_does_not_pass(steady_lab: SiteReplica) -> None:
     servers = ("appserver-1", "appserver-2", "other", "struck")
     everywhere = [TraineeAction(call=f"{server} power-supply") for server in servers]
     (problem,) = try_wrong_actions_then_solution(

@@ -13,7 +13,7 @@ import pytest
 
 from lab import Hospital, wait_until
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from lab.verify.replica import make_scenario_without_fault
 from tests.conftest import say
@@ -36,17 +36,17 @@ for _ in range(12):
 JOB = "systemd-run --quiet --collect --unit statistics -p RuntimeMaxSec=90 -p EnvironmentFile=/etc/his/ce.env"
 
 
-def ask(lab: Lab, command: str) -> dict:
+def ask(lab: SiteReplica, command: str) -> dict:
     return json.loads(subprocess.run([*LAB, command, "--lab", lab.settings.name, "--json"], capture_output=True).stdout)
 
 
-def run_sql(lab: Lab, *statements: str) -> None:
+def run_sql(lab: SiteReplica, *statements: str) -> None:
     script = "".join(f"{statement};\n" for statement in (*statements, "COMMIT"))
     output = lab.exec(str(lab.find_active_node()), ["sqlplus", "-s", "/", "as", "sysdba"], stdin=script).stdout
     assert "ORA-" not in output, output
 
 
-def test_each_line_of_a_pasted_block_runs(steady_lab: Lab) -> None:
+def test_each_line_of_a_pasted_block_runs(steady_lab: SiteReplica) -> None:
     shell = f"{' '.join(LAB)} shell --lab {steady_lab.settings.name}"
     block = f"{shell} -n appserver-1 hostname\n{shell} -n appserver-2 hostname\n"
     block += f"echo pipe | {shell} appserver-1 cat\nexit\n"
@@ -61,7 +61,7 @@ def test_each_line_of_a_pasted_block_runs(steady_lab: Lab) -> None:
     assert result.stdout.split() == ["appserver-1", "appserver-2", "pipe"]
 
 
-def test_an_overwritten_backup_is_not_ready(steady_lab: Lab) -> None:
+def test_an_overwritten_backup_is_not_ready(steady_lab: SiteReplica) -> None:
     node = str(steady_lab.find_active_node())
     export = ["expdp", 'userid="/ as sysdba"', "schemas=HIS", "directory=DATA_PUMP_DIR", "dumpfile=incident.dmp"]
     try:
@@ -77,7 +77,7 @@ def test_an_overwritten_backup_is_not_ready(steady_lab: Lab) -> None:
         assert [item["code"] for item in after[name]["problems"]] == ["job-damaged"]
 
 
-def test_an_emptied_table_is_named_and_the_copy_from_before_is_kept(steady_lab: Lab) -> None:
+def test_an_emptied_table_is_named_and_the_copy_from_before_is_kept(steady_lab: SiteReplica) -> None:
     def nightly(*options: str) -> dict:
         output = steady_lab.exec("emergency-server", ["lab-emergency", "nightly", *options], timeout=600).stdout
         return json.loads(output.splitlines()[-1])
@@ -93,7 +93,7 @@ def test_an_emptied_table_is_named_and_the_copy_from_before_is_kept(steady_lab: 
     assert "MEMBERS" not in str(ask(steady_lab, "status")["problems"])
 
 
-def test_a_runaway_report_is_named_and_its_load_is_no_excuse(steady_lab: Lab) -> None:
+def test_a_runaway_report_is_named_and_its_load_is_no_excuse(steady_lab: SiteReplica) -> None:
     finished = Event()
 
     def run_reports(hospital: Hospital) -> None:
@@ -105,7 +105,7 @@ def test_a_runaway_report_is_named_and_its_load_is_no_excuse(steady_lab: Lab) ->
         hospital.wait_for_service()
         finished.set()
 
-    scenario = make_scenario_without_fault(steady_lab.hospital.site, "runaway report")
+    scenario = make_scenario_without_fault(steady_lab.site, "runaway report")
     scenario = replace(scenario, limits=replace(scenario.limits, rto_s=10))
     verdict = run_and_store_rehearsal(steady_lab, scenario, run_reports, say).verdict
     say(f"{verdict.verdict}: {verdict.figures}")

@@ -16,13 +16,14 @@ from lab.core.topology import LAN
 from lab.core.wait import wait_until
 from lab.rehearsal.emergency.server import UNIT
 from lab.rehearsal.steady_state import clear_cluster_failures, wait_for_steady_state
+from lab.replica import provision
 from lab.replica.docker.array import read_controller_status
 from lab.replica.faults import registry
 from lab.replica.faults.application_programs import ApplicationInstanceFault
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.faults.fault import Fault
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.sample.his.health import LATENCY_SAMPLES
 from lab.sample.operations import PATHS
 
@@ -32,7 +33,7 @@ ON_THE_STANDBY = ("port-taken", "oracle-home-moved", "agent-missing", "agent-not
 NIGHTLY = {"3.2.1-A", "3.2.1-B", "3.2.1-C"}  # the clauses of faults that lie in wait for the nightly copy
 
 
-def victim(lab: Lab, fault: Fault) -> str:
+def victim(lab: SiteReplica, fault: Fault) -> str:
     """Return the active node or the array's owner where the fault fits it, or else the first server that it fits."""
     hosts = fault.applicable_hosts(lab.topology)
     active = wait_until(lab.find_active_node, 60, "a node to have the database")
@@ -58,11 +59,11 @@ def reset_afterwards(needs_reset: Event) -> Iterator[None]:
     ids=lambda fault: fault.name,
 )
 @pytest.mark.catalogue
-def test_fault_is_verified_and_heals_without_leftovers(replica: Lab, fault: Fault) -> None:
+def test_fault_is_verified_and_heals_without_leftovers(replica: SiteReplica, fault: Fault) -> None:
     if fault.name == "archive-full" and not CAPABILITIES[replica.settings.engine].limits_archive:
         pytest.skip("this engine has no limit for its archive area")
     if fault.needs_second_site:
-        replica.add_second_site()
+        provision.add_second_site(replica)
     host = victim(replica, fault)
     try:
         proof = registry.inject(replica, fault.name, host)
@@ -84,8 +85,8 @@ def test_fault_is_verified_and_heals_without_leftovers(replica: Lab, fault: Faul
 
 @pytest.mark.parametrize("name", ["standby-apply-stopped", "archive-gap", "cut-site-link"])
 @pytest.mark.catalogue
-def test_fault_that_is_healed_while_the_standby_is_off_is_gone_after_its_start(replica: Lab, name: str) -> None:
-    replica.add_second_site()
+def test_fault_that_is_healed_while_the_standby_is_off_is_gone_after_its_start(replica: SiteReplica, name: str) -> None:
+    provision.add_second_site(replica)
     try:
         registry.inject(replica, name, "standby-server")
         registry.inject(replica, "power-loss", "standby-server")
@@ -95,7 +96,7 @@ def test_fault_that_is_healed_while_the_standby_is_off_is_gone_after_its_start(r
     assert not unsteady and registry.describe_detected_faults(replica) == []
 
 
-def work_for(lab: Lab, fault: Fault, host: str) -> None:
+def work_for(lab: SiteReplica, fault: Fault, host: str) -> None:
     """Send operations that the broken program must refuse, so that they change no data."""
     assert isinstance(fault, ApplicationInstanceFault)
     url = f"http://{lab.topology.host(host).addresses[LAN]}{PATHS['charge']}"
@@ -109,12 +110,12 @@ def work_for(lab: Lab, fault: Fault, host: str) -> None:
     wait_until(took_effect, 60, f"{fault.name} to take effect")
 
 
-def night_for(lab: Lab, fault: Fault) -> None:
+def night_for(lab: SiteReplica, fault: Fault) -> None:
     if NIGHTLY.intersection(fault.clauses):
         lab.exec(lab.topology.group("emergency")[0].name, ["systemctl", "start", UNIT], timeout=300, check=False)
 
 
-def wait_for_status(lab: Lab, wanted: Callable[[list[Problem]], object], what: str) -> None:
+def wait_for_status(lab: SiteReplica, wanted: Callable[[list[Problem]], object], what: str) -> None:
     problems: list[Problem] = []
 
     def look() -> object:
@@ -127,7 +128,7 @@ def wait_for_status(lab: Lab, wanted: Callable[[list[Problem]], object], what: s
     )
 
 
-def recover(lab: Lab) -> list[str]:
+def recover(lab: SiteReplica) -> list[str]:
     """Recover the replica, or return why it does not become steady.
 
     The cluster may note a failure only after the fault has been healed.

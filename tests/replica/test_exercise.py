@@ -22,7 +22,7 @@ from lab.cli import main
 from lab.core.errors import LabError
 from lab.core.wait import wait_until
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
 from lab.results.store import read_verdict_checking_signature
@@ -50,7 +50,7 @@ print(json.dumps([status(address) for address in json.load(sys.stdin)]))
 
 
 @pytest.fixture
-def new(lab: Lab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator:
+def new(lab: SiteReplica, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator:
     """Makes an exercise in Chinese with these values; whatever is left open is closed."""
     monkeypatch.setenv("LAB_NAME", lab.settings.name)
 
@@ -70,7 +70,7 @@ def addresses(folder: ExerciseFolder) -> dict[str, str]:
     return {seat.name: folder.sign_in_url(seat) for seat in folder.programme.seats}
 
 
-def findings(lab: Lab) -> tuple[Path, dict[str, tuple[str, ...]]]:
+def findings(lab: SiteReplica) -> tuple[Path, dict[str, tuple[str, ...]]]:
     """Return the closed exercise's run, and what did not pass."""
     run = stop_exercise_and_wait(exercise_process_state(lab.settings), say)
     return run, {
@@ -82,7 +82,7 @@ def findings(lab: Lab) -> tuple[Path, dict[str, tuple[str, ...]]]:
 
 @pytest.mark.skipif(not CHROMIUM, reason="no chromium: apt-get install chromium")
 @pytest.mark.catalogue
-def test_ten_desks_fall_back_to_paper_and_return(lab: Lab, new, tmp_path: Path) -> None:
+def test_ten_desks_fall_back_to_paper_and_return(lab: SiteReplica, new, tmp_path: Path) -> None:
     folder = new(minutes=dict.fromkeys(("served", "notice", "decide", "declare", "switch", "tell"), 60))
     assert main(["exercise", "open", str(folder.path)]) == 0
     asyncio.run(_afternoon(addresses(folder)))
@@ -139,7 +139,7 @@ async def _afternoon(cards: dict[str, str]) -> None:
 
 
 @pytest.mark.catalogue
-def test_sixty_desks_work_at_once_and_a_stranger_gets_nothing(lab: Lab, new) -> None:
+def test_sixty_desks_work_at_once_and_a_stranger_gets_nothing(lab: SiteReplica, new) -> None:
     with socket.socket(type=socket.SOCK_DGRAM) as probe:  # this machine's address on the replica's network
         probe.connect((lab.topology.host("appserver-2").addresses["lan"], 9))
         folder = new(
@@ -180,7 +180,7 @@ def test_a_trial_keeps_the_limits_and_is_no_evidence(new, level: int) -> None:
 
 
 @pytest.mark.catalogue
-def test_a_killed_exercise_opens_again_with_the_same_cards_and_closes_half_way(lab: Lab, new, capsys) -> None:
+def test_a_killed_exercise_opens_again_with_the_same_cards_and_closes_half_way(lab: SiteReplica, new, capsys) -> None:
     folder, drill_state = new(level=2), exercise_process_state(lab.settings)
 
     def open_and_strike() -> None:

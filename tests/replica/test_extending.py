@@ -15,7 +15,7 @@ from lab.replica.docker.changes import find_files_differing_from_image
 from lab.replica.faults import registry
 from lab.replica.health.check import CHECKS
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 STORY, LOSS, FAULT, HEALTH_CHECK, *_ = re.findall(
@@ -34,7 +34,7 @@ STORY, LOSS, FAULT, HEALTH_CHECK, *_ = re.findall(
 )
 @pytest.mark.catalogue
 def test_the_example_is_judged_and_the_replica_healed(
-    lab: Lab, tmp_path: Path, ending: str, expected_text: str
+    lab: SiteReplica, tmp_path: Path, ending: str, expected_text: str
 ) -> None:
     body = textwrap.indent(textwrap.dedent(ending), "    ")
     (tmp_path / "test_cables.py").write_text(STORY.replace("rto=10", "rto=600") + body)
@@ -44,7 +44,7 @@ def test_the_example_is_judged_and_the_replica_healed(
     assert registry.describe_detected_faults(lab) == [] and not run_replica_health_checks(lab).errors
 
 
-def test_the_example_check_finds_the_example_fault(lab: Lab) -> None:
+def test_the_example_check_finds_the_example_fault(lab: SiteReplica) -> None:
     example = {}
     exec(FAULT + HEALTH_CHECK, example)
     try:
@@ -57,7 +57,7 @@ def test_the_example_check_finds_the_example_fault(lab: Lab) -> None:
     assert any(problem.matches("unit-hangs:systemd-journald.*") for problem in problems)
 
 
-def test_trying_a_command_in_a_shell_changes_no_server(lab: Lab) -> None:
+def test_trying_a_command_in_a_shell_changes_no_server(lab: SiteReplica) -> None:
     before = find_files_differing_from_image(lab.container("appserver-2"))
     command = [sys.executable, "-m", "lab.cli", "shell", "--lab", lab.settings.name, "appserver-2", "true"]
     subprocess.run(command, stdin=subprocess.DEVNULL, check=True)

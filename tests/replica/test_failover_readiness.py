@@ -12,7 +12,7 @@ from lab.rehearsal.steady_state import wait_for_steady_state
 from lab.replica.health.checks.replica import HAPROXY
 from lab.replica.health.runner import run_checks, run_replica_health_checks
 from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.mutants.replica import passive
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue]
@@ -109,13 +109,13 @@ HTTP_SERVER = {
 CHECKS = ("failover", "haproxy", "monitors", "constraints")
 
 
-def find_problems(lab: Lab) -> list[Problem]:
+def find_problems(lab: SiteReplica) -> list[Problem]:
     servers = make_replica_health_check_targets(lab, lab.status(ask_servers=False))
     results = run_checks(servers, lambda check: check.name.startswith(CHECKS))
     return [problem for result in results for problem in result.problems]
 
 
-def plant_and_expect(lab: Lab, host: str, breakage: Breakage, restore: str) -> None:
+def plant_and_expect(lab: SiteReplica, host: str, breakage: Breakage, restore: str) -> None:
     """Plant a breakage on a healthy replica, wait until it is reported for that server, and restore the server."""
 
     def find_expected() -> set[str]:
@@ -134,21 +134,21 @@ def plant_and_expect(lab: Lab, host: str, breakage: Breakage, restore: str) -> N
 
 
 @pytest.mark.parametrize("name", CLUSTER)
-def test_a_blocked_failover_is_reported_with_its_reason(steady_lab: Lab, name: str) -> None:
+def test_a_blocked_failover_is_reported_with_its_reason(steady_lab: SiteReplica, name: str) -> None:
     host = passive(steady_lab)
     steady_lab.exec(host, ["sh", "-ec", "cibadmin --query -o configuration >/tmp/configuration.xml"])
     plant_and_expect(steady_lab, host, CLUSTER[name], RESTORE_CLUSTER)
 
 
 @pytest.mark.parametrize("name", HTTP_SERVER)
-def test_what_haproxy_does_not_use_is_reported(steady_lab: Lab, name: str) -> None:
+def test_what_haproxy_does_not_use_is_reported(steady_lab: SiteReplica, name: str) -> None:
     steady_lab.exec("appserver-1", ["cp", HAPROXY, "/tmp/haproxy.cfg"])
     plant_and_expect(
         steady_lab, "appserver-1", HTTP_SERVER[name], f"cp /tmp/haproxy.cfg {HAPROXY}; systemctl restart haproxy"
     )
 
 
-def test_a_banned_job_and_spare_slots_leave_the_replica_healthy(steady_lab: Lab) -> None:
+def test_a_banned_job_and_spare_slots_leave_the_replica_healthy(steady_lab: SiteReplica) -> None:
     host = passive(steady_lab)
     job = JOB + create("constraints", f"<rsc_location id='licence' rsc='job' node='{host}' score='-INFINITY'/>")
     slots = f"echo '    server-template spare 2 127.0.0.1:8009 disabled' >>{HAPROXY}; systemctl restart haproxy"

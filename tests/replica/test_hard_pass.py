@@ -9,7 +9,7 @@ import pytest
 from lab import Hospital
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.replica.faults.application_programs import HangApplicationFault
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.conftest import say
 from tests.mutants.live.crash import LAZY_COMMIT
@@ -23,14 +23,14 @@ PLANT = f"sed -i '/^  start)$/a {{}} # planted' {AGENT}"
 UNPLANT = f"sed -i '/# planted/d' {AGENT}"
 
 
-def test_a_database_that_acknowledges_commits_too_early_fails(steady_lab: Lab) -> None:
+def test_a_database_that_acknowledges_commits_too_early_fails(steady_lab: SiteReplica) -> None:
     short = replace(LAZY_COMMIT, scenario=lambda: LAZY_COMMIT.scenario().without_time_limits())
     result = rehearse_mutant(steady_lab, short, say)
     assert result.killed, result.red
 
 
 @pytest.mark.thorough
-def test_a_start_that_burns_the_processors_fails_and_its_cleanup_is_in_time(steady_lab: Lab) -> None:
+def test_a_start_that_burns_the_processors_fails_and_its_cleanup_is_in_time(steady_lab: SiteReplica) -> None:
     def fail_over(hospital: Hospital) -> None:
         failed = hospital.active
         successor = hospital.passive
@@ -53,7 +53,7 @@ def test_a_start_that_burns_the_processors_fails_and_its_cleanup_is_in_time(stea
     ],
     ids=["failed start", "constraint"],
 )
-def test_a_missing_failover_is_explained(steady_lab: Lab, plant: str, undo: str, reason: str) -> None:
+def test_a_missing_failover_is_explained(steady_lab: SiteReplica, plant: str, undo: str, reason: str) -> None:
     def fail_over(hospital: Hospital) -> None:
         failed = hospital.active
         successor = hospital.passive
@@ -69,7 +69,7 @@ def test_a_missing_failover_is_explained(steady_lab: Lab, plant: str, undo: str,
 
 
 @pytest.mark.thorough
-def test_a_blocked_database_is_named_as_the_reason(lab: Lab) -> None:
+def test_a_blocked_database_is_named_as_the_reason(lab: SiteReplica) -> None:
     def crash(hospital: Hospital) -> None:
         failed = hospital.active
         for monitor in ("database-monitor", "database-monitor-again"):
@@ -99,13 +99,15 @@ IdempotentOperationRunner._claim_idempotency_key = claim_and_pause
 
 
 @pytest.mark.thorough
-def test_a_program_that_hangs_with_locks_passes_with_a_finding(lab: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_program_that_hangs_with_locks_passes_with_a_finding(
+    lab: SiteReplica, monkeypatch: pytest.MonkeyPatch
+) -> None:
     for host in lab.topology.group("appservers"):
         lab.exec(host.name, ["tee", "-a", "/opt/his/lib/lab/services/dbclient/operations.py"], stdin=PAUSE_WITH_LOCKS)
     lab.exec("appserver-1", ["systemctl", "restart", "ce@01"], timeout=120)
     hang = HangApplicationFault.inject
 
-    def hang_in_a_transaction(fault: HangApplicationFault, lab: Lab, host: str) -> str:
+    def hang_in_a_transaction(fault: HangApplicationFault, lab: SiteReplica, host: str) -> str:
         lab.exec(host, ["sh", "-c", f"touch {PAUSE}; while [ -e {PAUSE} ]; do sleep 0.02; done"])
         return hang(fault, lab, host)
 

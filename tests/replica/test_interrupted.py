@@ -15,8 +15,9 @@ import pytest
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
 from lab.rehearsal.steady_state import wait_for_steady_state
+from lab.replica import provision
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.store import stored_runs
 from lab.results.verdict import Outcome
 from tests.replica.conftest import perform
@@ -26,17 +27,17 @@ Start = Callable[..., subprocess.Popen[bytes]]
 
 
 @pytest.fixture
-def lab(steady_lab: Lab) -> Lab:
+def lab(steady_lab: SiteReplica) -> SiteReplica:
     """Each test ends with a healed replica, so none needs a reset."""
     return steady_lab
 
 
-def command(lab: Lab, *words: str) -> list[str]:
+def command(lab: SiteReplica, *words: str) -> list[str]:
     return [sys.executable, "-m", "lab.cli", *words, "--lab", lab.settings.name]
 
 
 @pytest.fixture
-def start(lab: Lab, tmp_path: Path) -> Iterator[Start]:
+def start(lab: SiteReplica, tmp_path: Path) -> Iterator[Start]:
     """Starts `lab rehearse` as a terminal does, in a process group of its own; its output goes to `said`."""
     started: list[subprocess.Popen[bytes]] = []
 
@@ -85,7 +86,7 @@ def all_gone() -> bool:
 
 
 @pytest.mark.catalogue
-def test_ctrl_c_in_the_middle_of_the_procedure_heals_at_once(lab: Lab, start: Start, tmp_path: Path) -> None:
+def test_ctrl_c_in_the_middle_of_the_procedure_heals_at_once(lab: SiteReplica, start: Start, tmp_path: Path) -> None:
     process = start("3.1-one-node", "--trigger", "freeze", "--target", "passive")
     wait_said(tmp_path, process, "step 3.1-one-A")
     assert registry.read_unhealed_faults_file(lab)
@@ -95,22 +96,22 @@ def test_ctrl_c_in_the_middle_of_the_procedure_heals_at_once(lab: Lab, start: St
     assert registry.describe_detected_faults(lab) == []
     wait_until(all_gone, 60, "every process of the rehearsal to be gone")
     assert [run.finished_or_unfinished for run in stored_runs()] == ["unfinished"]
-    lab.up()
+    provision.up(lab)
 
 
 @pytest.mark.catalogue
-def test_services_that_an_aborted_procedure_stopped_are_started_by_the_next_up(lab: Lab) -> None:
+def test_services_that_an_aborted_procedure_stopped_are_started_by_the_next_up(lab: SiteReplica) -> None:
     names = [host.name for host in lab.topology.group("appservers")]
     for name in names:
         lab.exec(name, ["systemctl", "stop", "haproxy", "ce@00", "ce@01"])
     assert lab.status().serving == ()
-    lab.up()
+    provision.up(lab)
     wait_until(
         lambda: sorted(lab.status(ask_servers=False).serving) == sorted(names), 10, "both application servers to serve"
     )
 
 
-def test_kill_9_in_the_middle_is_healed_by_the_next_command(lab: Lab, start: Start, tmp_path: Path) -> None:
+def test_kill_9_in_the_middle_is_healed_by_the_next_command(lab: SiteReplica, start: Start, tmp_path: Path) -> None:
     process = start("3.1-one-node", "--trigger", "freeze", "--target", "passive")
     wait_said(tmp_path, process, "freeze on")
     ((fault, host),) = wait_until(lambda: registry.read_unhealed_faults_file(lab), 60, "the fault to be on record")
@@ -126,7 +127,7 @@ def test_kill_9_in_the_middle_is_healed_by_the_next_command(lab: Lab, start: Sta
 
 
 @pytest.mark.catalogue
-def test_a_rehearsal_passes_after_a_killed_one(lab: Lab) -> None:
+def test_a_rehearsal_passes_after_a_killed_one(lab: SiteReplica) -> None:
     active = lab.find_active_node()
     passive = next(host.name for host in lab.topology.group("dbservers") if host.name != active)
     registry.inject(lab, "cut-all-networks", passive)

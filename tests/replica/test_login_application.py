@@ -12,7 +12,8 @@ from lab.core.settings import make_settings
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.results.history import first_success_per_keyed_operation, read_ledger
@@ -34,34 +35,34 @@ def write_site(folder: Path) -> None:
 
 
 @pytest.fixture(scope="module")
-def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
+def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SiteReplica]:
     write_site(folder := tmp_path_factory.mktemp("login") / "clinic")
-    own = Lab(read_site(folder).apply_to_settings(make_settings(f"{NAME[:16]}-login", size="tiny")))
+    own = SiteReplica(read_site(folder).apply_to_settings(make_settings(f"{NAME[:16]}-login", size="tiny")))
     try:
-        own.up(say, new_data=True)
+        provision.up(own, say, new_data=True)
         yield own
     finally:
-        own.down()
+        provision.down(own)
 
 
-def test_a_planted_loss_is_found(lab: Lab, runs: Path) -> None:
+def test_a_planted_loss_is_found(lab: SiteReplica, runs: Path) -> None:
     def delete_one_note(hospital: Hospital) -> None:
         key = first_success_per_keyed_operation(read_ledger(hospital.context.record.folder.ledger_path))[0].key
         with hospital.disturbance("a loss"), connect_as_schema_owner(lab) as connection:
             connection.cursor().execute("DELETE FROM postings WHERE file_no = :1", [key])
             connection.commit()
 
-    run = run_and_store_rehearsal(lab, make_scenario_without_fault(lab.hospital.site, "loss"), delete_one_note, say)
+    run = run_and_store_rehearsal(lab, make_scenario_without_fault(lab.site, "loss"), delete_one_note, say)
     assert (run.verdict.verdict, run.verdict.figures["lost"]) == ("fail", 1)
     assert "POST /notes" in run.verdict.finding_of_checker("lost-operations").details[0]
 
 
-def test_errors_inside_http_200_are_an_outage_and_no_loss(lab: Lab, runs: Path) -> None:
+def test_errors_inside_http_200_are_an_outage_and_no_loss(lab: SiteReplica, runs: Path) -> None:
     run = rehearsed(lab, "3.1-one-node", "power-loss", "active")
     assert any(str(record.error).startswith("HTTP 200") for record in read_ledger(run.path / "history.jsonl"))
     assert run.verdict.figures["lost"] == 0 and run.verdict.figures["outage_s"] > 1
 
 
-def test_users_log_in_again_at_the_other_server(lab: Lab, runs: Path) -> None:
+def test_users_log_in_again_at_the_other_server(lab: SiteReplica, runs: Path) -> None:
     run = rehearsed(lab, "3.1.2-appservers", "power-loss", "appserver-1")
     assert run.verdict.finding_of_checker("desks-moved").figures["moves"]

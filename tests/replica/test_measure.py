@@ -15,9 +15,10 @@ import pytest
 from lab.core.wait import deliberate_sleep
 from lab.rehearsal.steady_state import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
 from lab.rehearsal.targets import Target, resolve_target_to_host_names
+from lab.replica import provision
 from lab.replica.docker.standby import find_primary_site
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.conftest import say
 from tests.integration.measure.harness import (
     LOG_STATEMENTS,
@@ -41,17 +42,17 @@ STANDBY, OPTIONS = "standby-server", (*TABLE, "--rto=120")
 
 
 @pytest.fixture(scope="module")
-def lab(replica: Lab, needs_reset: Event) -> Iterator[Lab]:
+def lab(replica: SiteReplica, needs_reset: Event) -> Iterator[SiteReplica]:
     reset_if_needed(replica, needs_reset)
     needs_reset.set()
-    replica.add_second_site(say)
-    run_sql(replica.hospital.dsn, *read_guides_sql(0), user="system", password=replica.secrets["oracle_password"])
+    provision.add_second_site(replica, say)
+    run_sql(replica.database.dsn, *read_guides_sql(0), user="system", password=replica.secrets["oracle_password"])
     plant(replica, "active", f'{DBSQL} "{LOG_STATEMENTS}"')
     yield replica
 
 
 @pytest.fixture
-def command(lab: Lab) -> Iterator[Command]:
+def command(lab: SiteReplica) -> Iterator[Command]:
     """Repair what the test before has broken, as `lab faults heal --all` does."""
     if healed := registry.heal_all(lab, find_unrecorded=False):
         registry.start_stopped_servers(lab)
@@ -63,47 +64,47 @@ def command(lab: Lab) -> Iterator[Command]:
         yield command
 
 
-def connect_string(lab: Lab, *sites: str) -> str:
+def connect_string(lab: SiteReplica, *sites: str) -> str:
     """Two clients can differ by one connect time-out for each silent address, so it is far below the 0.5 s."""
     hosts = {"main": lab.topology.service_addresses["db_vip"], "dr": lab.topology.host(STANDBY).addresses["lan"]}
     addresses = "".join(f"(ADDRESS=(PROTOCOL=tcp)(HOST={hosts[site]})(PORT=1521))" for site in sites or hosts)
     return f"(DESCRIPTION=(TRANSPORT_CONNECT_TIMEOUT=100ms){addresses}(CONNECT_DATA=(SERVICE_NAME=XEPDB1)))"
 
 
-def run_broker(lab: Lab, words: str) -> None:
+def run_broker(lab: SiteReplica, words: str) -> None:
     lab.exec(STANDBY, ["lab-standby", *words.split()], timeout=300)
 
 
-def read_log(lab: Lab, name: str) -> str:
+def read_log(lab: SiteReplica, name: str) -> str:
     return lab.exec(str(lab.find_active_node()), ["cat", f"/var/log/standin/{name}.log"]).stdout
 
 
-def test_the_log_has_only_the_guides_statements_and_one_wrong_logon(lab: Lab, command: Command) -> None:
+def test_the_log_has_only_the_guides_statements_and_one_wrong_logon(lab: SiteReplica, command: Command) -> None:
     dsn = connect_string(lab)
     with find_undocumented_statements(dsn, lambda: read_log(lab, "postgres")) as undocumented:
         statuses = [command.measure(dsn, *table, "--for=3", "--rto=120").wait() for table in ((), TABLE)]
     command.password_file.write_text("wrong")
     before = read_log(lab, "server").count("logon denied")
-    statuses += [command.measure(dsn, lab.hospital.dsn, "--for=3").wait() for _again in range(2)]
+    statuses += [command.measure(dsn, lab.database.dsn, "--for=3").wait() for _again in range(2)]
     denied = read_log(lab, "server").count("logon denied") - before
     say(f"undocumented statements: {undocumented}; denied logons: {denied}")
     assert (statuses, undocumented, denied) == ([0, 0, 2, 2], set(), 1)
 
 
-def test_a_stopped_and_continued_command_reports_no_outage(lab: Lab, command: Command) -> None:
+def test_a_stopped_and_continued_command_reports_no_outage(lab: SiteReplica, command: Command) -> None:
     command.start(connect_string(lab), *OPTIONS)
     command.pause(6)
     assert command.interrupt() == 0 and "no outage" in command.output and "not measured for" in command.output
 
 
-def test_ten_quiet_minutes_show_no_outage(lab: Lab, command: Command) -> None:
+def test_ten_quiet_minutes_show_no_outage(lab: SiteReplica, command: Command) -> None:
     command.start(connect_string(lab, "main"), "or", connect_string(lab, "dr"), *OPTIONS, "--for=10m")
     deliberate_sleep(600)
     assert command.wait() == 0 and command.finding("outage")["figures"]["outage_s"] == 0
 
 
 @pytest.mark.parametrize("fault", ["kill-database", "power-loss"])
-def test_a_failure_in_the_pair_loses_nothing_but_a_client(lab: Lab, command: Command, fault: str) -> None:
+def test_a_failure_in_the_pair_loses_nothing_but_a_client(lab: SiteReplica, command: Command, fault: str) -> None:
     dsn, active = connect_string(lab, "main"), str(lab.find_active_node())
     client = oracledb.connect(user="probe", password=PASSWORD, dsn=dsn, program="pharmacy.exe", machine="WARD-3")
     client.call_timeout = 1000
@@ -116,7 +117,7 @@ def test_a_failure_in_the_pair_loses_nothing_but_a_client(lab: Lab, command: Com
     assert_agreement(figures)
 
 
-def test_a_switchover_loses_nothing(lab: Lab, command: Command) -> None:
+def test_a_switchover_loses_nothing(lab: SiteReplica, command: Command) -> None:
     sites = connect_string(lab, "main"), "or", connect_string(lab, "dr")
     with compared_with_plain_loops(command, connect_string(lab), *sites, *OPTIONS) as figures:
         switch_over(lab, "dr")
@@ -125,7 +126,7 @@ def test_a_switchover_loses_nothing(lab: Lab, command: Command) -> None:
     assert_agreement(figures)
 
 
-def test_a_failover_with_lag_loses_what_a_select_misses(lab: Lab, command: Command) -> None:
+def test_a_failover_with_lag_loses_what_a_select_misses(lab: SiteReplica, command: Command) -> None:
     """This is the last test, because it is not undone."""
     room = resolve_target_to_host_names(lab.topology, Target.MAIN_ROOM)
     with compared_with_plain_loops(command, connect_string(lab), *OPTIONS) as figures:

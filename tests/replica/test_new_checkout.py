@@ -6,8 +6,9 @@ import pytest
 
 from lab.core.settings import make_settings
 from lab.rehearsal.steady_state import wait_for_steady_state
+from lab.replica import provision
 from lab.replica.docker.cleanup import switch_off_servers
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.conftest import NAME, say
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(3600)]
@@ -15,17 +16,17 @@ pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(3600)]
 
 def test_a_replica_whose_state_folder_is_gone_starts_healthy_with_new_secrets() -> None:
     settings = make_settings(f"{NAME[:16]}-new", size="tiny")
-    old = Lab(settings)
+    old = SiteReplica(settings)
     try:
-        old.up(say)
+        provision.up(old, say)
         assert wait_for_steady_state(old) == []
         old_key = old.secrets["seal_key"]
         switch_off_servers(old.client, old.topology)
         shutil.rmtree(settings.state)
 
-        new = Lab(settings)
-        new.up(say)
+        new = SiteReplica(settings)
+        provision.up(new, say)
         assert new.secrets["seal_key"] != old_key
         assert wait_for_steady_state(new) == []
     finally:
-        old.down()
+        provision.down(old)

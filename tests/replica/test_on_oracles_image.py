@@ -18,7 +18,8 @@ import docker
 import pytest
 
 from lab.core.settings import make_settings
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.oracle_double import EDITIONS, VARIANTS, build_double
 from tests.replica.conftest import perform
@@ -36,15 +37,15 @@ DAYS = {
 
 
 @contextmanager
-def use_double(engine: str, arguments: dict[str, str]) -> Iterator[Lab]:
+def use_double(engine: str, arguments: dict[str, str]) -> Iterator[SiteReplica]:
     """Provide a lab on the double with these build arguments, and remove its replica afterwards."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_ORACLE_IMAGE", build_double(docker.from_env(), **arguments))
-        own = Lab(make_settings(LAB, engine=engine, size="tiny"))
+        own = SiteReplica(make_settings(LAB, engine=engine, size="tiny"))
         try:
             yield own
         finally:
-            own.down()
+            provision.down(own)
 
 
 def make_rehearse_oracle(variant: str, selection: str, runs: Path) -> tuple[int, str, dict[str, str]]:
@@ -87,7 +88,7 @@ def test_one_run_names_three_surprises_and_judges_the_independent_rehearsals(tmp
 @pytest.mark.catalogue
 def test_a_dropped_index_fails_despite_noise_and_surprises(runs: Path) -> None:
     with use_double("oracle-xe", VARIANTS["--surprises"]) as own:
-        own.up(print)
+        provision.up(own, print)
         verdict, finding = rehearse_with(
             own, {"INDEX HIS.CHARGES_INVOICE_IX": ("sql", "DROP INDEX his.charges_invoice_ix")}
         )
@@ -96,13 +97,13 @@ def test_a_dropped_index_fails_despite_noise_and_surprises(runs: Path) -> None:
 
 
 @pytest.fixture(scope="module", params=EDITIONS)
-def lab(request: pytest.FixtureRequest, runs: Path) -> Iterator[Lab]:
+def lab(request: pytest.FixtureRequest, runs: Path) -> Iterator[SiteReplica]:
     with use_double(request.param, EDITIONS[request.param]) as own:
         yield own
 
 
 @pytest.mark.parametrize("day", DAYS)
-def test_service_recovers_without_data_loss(lab: Lab, day: str) -> None:
+def test_service_recovers_without_data_loss(lab: SiteReplica, day: str) -> None:
     for name in DAYS[day]:
         verdict = perform(lab, name, adjust=lambda rehearsal: rehearsal)[0].verdict
         assert verdict.verdict is Outcome.PASS, [finding for finding in verdict.findings if finding.prevents_pass]

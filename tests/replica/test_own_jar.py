@@ -10,7 +10,8 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import make_settings
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from standin.tests.wire.test_java_and_go import class_path
@@ -53,14 +54,16 @@ def create_site_with_jar(tmp_path: Path, sections: str) -> Path:
 
 
 @pytest.fixture
-def lab(tmp_path: Path) -> Iterator[Lab]:
+def lab(tmp_path: Path) -> Iterator[SiteReplica]:
     folder = create_site_with_jar(tmp_path, APPLICATION + WORKLOAD)
-    own = Lab(read_site(folder).apply_to_settings(make_settings(f"{NAME[:16]}-jar", size="tiny")))
-    own.up(say, new_data=True)
+    own = SiteReplica(read_site(folder).apply_to_settings(make_settings(f"{NAME[:16]}-jar", size="tiny")))
+    provision.up(own, say, new_data=True)
     yield own
-    own.down()
+    provision.down(own)
 
 
-def test_the_jar_reconnects_and_loses_nothing_when_the_database_server_loses_its_power(lab: Lab, runs: Path) -> None:
+def test_the_jar_reconnects_and_loses_nothing_when_the_database_server_loses_its_power(
+    lab: SiteReplica, runs: Path
+) -> None:
     counted = rehearsed(lab, "3.1-one-node", "power-loss", "active").verdict.finding_of_checker("workload-ran")
     assert counted and {"appserver-1 POST posting", "appserver-2 POST posting"} <= set(counted.figures)

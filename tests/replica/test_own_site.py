@@ -16,8 +16,9 @@ import pytest
 
 from lab.core.settings import make_settings
 from lab.rehearsal.runner import RunResult
-from lab.replica.provision import Lab
+from lab.replica import provision
 from lab.replica.site.dump import CIPHER, DATA_PUMP_DIR
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.results.history import first_success_per_operation, load_write_request_records
@@ -37,26 +38,26 @@ OPERATIONS = ("hire", "transfer", "posting")
 
 
 @pytest.fixture(scope="module")
-def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
+def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SiteReplica]:
     """Provide a replica with the example's schema, two operations done at the database, and one by the application."""
     folder = tmp_path_factory.mktemp("own") / "clinic"
     create_site_folder_from_example(folder, default_settings_for_new_site(folder))
     shutil.copytree(OWN_APPLICATION, folder, dirs_exist_ok=True)
     with (folder / "site.yml").open("a", encoding="utf-8") as file:
         file.write("application: {start: python3 server.py, health: /health}\n" + WORKLOAD)
-    own = Lab(read_site(folder).apply_to_settings(make_settings(f"{NAME[:16]}-own", size="tiny")))
-    own.up(say, new_data=True)
+    own = SiteReplica(read_site(folder).apply_to_settings(make_settings(f"{NAME[:16]}-own", size="tiny")))
+    provision.up(own, say, new_data=True)
     yield own
-    own.down()
+    provision.down(own)
 
 
 @pytest.fixture(autouse=True)
-def chosen(lab: Lab, runs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+def chosen(lab: SiteReplica, runs: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Select the site and its plan, as `lab --site` does."""
     monkeypatch.setenv("LAB_SITE", lab.settings.site)
 
 
-def rehearsed(lab: Lab, procedure: str, trigger: str, target: str) -> RunResult:
+def rehearsed(lab: SiteReplica, procedure: str, trigger: str, target: str) -> RunResult:
     """Run the plan's rehearsal with the site's clients and assert that it passes."""
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_SITE", lab.settings.site)
@@ -66,7 +67,7 @@ def rehearsed(lab: Lab, procedure: str, trigger: str, target: str) -> RunResult:
 
 
 @pytest.fixture(scope="module")
-def run(lab: Lab, runs: Path) -> RunResult:
+def run(lab: SiteReplica, runs: Path) -> RunResult:
     """The server with the database loses its power; then the plan's steps."""
     return rehearsed(lab, "3.1-one-node", "power-loss", "active")
 
@@ -79,13 +80,15 @@ def test_nothing_is_lost_when_the_server_loses_its_power(run: RunResult) -> None
 
 
 @pytest.mark.catalogue
-def test_the_clients_of_an_application_server_that_fails_move_to_the_other_one(lab: Lab, run: RunResult) -> None:
+def test_the_clients_of_an_application_server_that_fails_move_to_the_other_one(
+    lab: SiteReplica, run: RunResult
+) -> None:
     moved = rehearsed(lab, "3.1.2-appservers", "power-loss", "appserver-1").verdict.finding_of_checker("desks-moved")
     assert moved and moved.figures["moves"]
 
 
 @pytest.mark.catalogue
-def test_emergency_data_is_merged_into_the_main_database(lab: Lab, run: RunResult) -> None:
+def test_emergency_data_is_merged_into_the_main_database(lab: SiteReplica, run: RunResult) -> None:
     done = rehearsed(lab, "3.2.1-emergency-server", "power-loss", "everything")
     there = [
         record
@@ -97,7 +100,7 @@ def test_emergency_data_is_merged_into_the_main_database(lab: Lab, run: RunResul
 
 
 @pytest.mark.catalogue
-def test_paper_forms_reach_the_main_database(lab: Lab, run: RunResult) -> None:
+def test_paper_forms_reach_the_main_database(lab: SiteReplica, run: RunResult) -> None:
     done = rehearsed(lab, "3.3.1-desktop", "cut-lan", "everything")
     assert (
         sum(
@@ -109,7 +112,7 @@ def test_paper_forms_reach_the_main_database(lab: Lab, run: RunResult) -> None:
 
 
 @pytest.mark.catalogue
-def test_nightly_faults_still_leave_a_copy_of_the_sites_schema(lab: Lab, run: RunResult) -> None:
+def test_nightly_faults_still_leave_a_copy_of_the_sites_schema(lab: SiteReplica, run: RunResult) -> None:
     rehearsed(lab, "3.2.1-nightly-copy", "failed copies", "emergency-server")
 
 
@@ -128,12 +131,12 @@ def test_a_planted_error_is_reported_with_its_operation(run: RunResult) -> None:
 
 @pytest.mark.parametrize("name", ["gone-quiet", "closed-door", "quiet-lamp"])
 @pytest.mark.catalogue
-def test_a_drill_can_be_solved_with_custom_clients(lab: Lab, run: RunResult, name: str) -> None:
+def test_a_drill_can_be_solved_with_custom_clients(lab: SiteReplica, run: RunResult, name: str) -> None:
     assert try_wrong_actions_then_solution(lab, get_drill_by_name(name), say) == []
 
 
 def test_a_data_pump_file_is_a_schema_too_and_no_copy_of_it_stays(
-    lab: Lab, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    lab: SiteReplica, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LAB_DUMP_PASSWORD", "one's own")
     folder, server = tmp_path / "real", str(lab.find_active_node())
@@ -152,7 +155,7 @@ def test_a_data_pump_file_is_a_schema_too_and_no_copy_of_it_stays(
     subprocess.run([*CIPHER, "-in", "real.dmp", "-out", "real.dmp.enc"], cwd=folder / "schema", check=True)
     (folder / "schema" / "real.dmp").unlink()
     lab.exec(server, ["rm", f"{DATA_PUMP_DIR}/real.dmp"])
-    database, told = Lab(replace(lab.settings, site=str(folder))).hospital, list[str]()
+    database, told = SiteReplica(replace(lab.settings, site=str(folder))).database, list[str]()
     database.prepare_schema(told.append, recreate_outdated=True)
     assert re.search(r"real.dmp.enc held \d{3,} rows in [3-9] tables", told[-1])
     database.check_operations(say)

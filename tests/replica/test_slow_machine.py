@@ -8,7 +8,7 @@ from lab import Hospital
 from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import MIN_LOAD_SHARE
 from lab.results.verdict import Outcome
 from tests.bench.throttle import slow_processors
@@ -18,7 +18,7 @@ pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue, pyte
 AGENT = "/usr/lib/ocf/resource.d/lab/storage"
 
 
-def list_failures(lab: Lab, slowness: float, load_share: float, body: RehearsalBody) -> list[str]:
+def list_failures(lab: SiteReplica, slowness: float, load_share: float, body: RehearsalBody) -> list[str]:
     """Run the body under the plan's limits, require the verdict "fail", and return the checkers that failed."""
     scenario = replace(first_rehearsal_of_procedure("3.1-one-node", "kill-database", "active"), load_share=load_share)
     with slow_processors(slowness, say):
@@ -28,7 +28,7 @@ def list_failures(lab: Lab, slowness: float, load_share: float, body: RehearsalB
     return [finding.checker for finding in verdict.findings if finding.verdict is Outcome.FAIL]
 
 
-def test_a_failover_that_waits_ten_seconds_fails(steady_lab: Lab) -> None:
+def test_a_failover_that_waits_ten_seconds_fails(steady_lab: SiteReplica) -> None:
     def fail_over_late(hospital: Hospital) -> None:
         failed = hospital.active
         hospital.passive.check_output("sed -i 's/ start) /&sleep 10; /' %s", AGENT)
@@ -38,7 +38,7 @@ def test_a_failover_that_waits_ten_seconds_fails(steady_lab: Lab) -> None:
     assert list_failures(steady_lab, 1.9, 0.4, fail_over_late) == ["outage"]
 
 
-def test_a_loss_fails_on_a_machine_that_is_twice_as_slow(lab: Lab) -> None:
+def test_a_loss_fails_on_a_machine_that_is_twice_as_slow(lab: SiteReplica) -> None:
     def lose_a_row(hospital: Hospital) -> None:
         failed = hospital.active
         failed.inject("kill-database")

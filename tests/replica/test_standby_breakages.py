@@ -12,12 +12,13 @@ from lab.core.settings import ANSIBLE
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.rehearsal.steady_state import wait_for_steady_state
+from lab.replica import provision
 from lab.replica.docker.facts import read_settings_of_all_components
 from lab.replica.docker.standby import find_primary_site, make_broker_client
 from lab.replica.health.checks.database import IDLE_ON_REPLICA_S
 from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.playbook import run_playbook
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.conftest import say
 
 from .conftest import reset_if_needed
@@ -77,31 +78,31 @@ COULD_SERVE = ("edited-program", "mtu", "no-boot", "other-pool", "no-witness")
 
 
 @pytest.fixture(scope="module")
-def lab(replica: Lab, needs_reset: Event) -> Iterator[Lab]:
+def lab(replica: SiteReplica, needs_reset: Event) -> Iterator[SiteReplica]:
     reset_if_needed(replica, needs_reset)
     # Otherwise the first autovacuum may send whole pages, which repair a planted damage.
     plant(replica, "active", f"{DBSQL} 'VACUUM (FREEZE, ANALYZE)'")
-    replica.add_second_site(say)
+    provision.add_second_site(replica, say)
     yield replica
     needs_reset.set()
 
 
 @pytest.fixture(autouse=True)
-def _starts_healthy(lab: Lab) -> None:
+def _starts_healthy(lab: SiteReplica) -> None:
     assert wait_for_steady_state(lab, 60) == [] and find_primary_site(lab.topology) == "main"
 
 
-def assert_named(lab: Lab, host: str | None, symptom: str) -> None:
+def assert_named(lab: SiteReplica, host: str | None, symptom: str) -> None:
     problems = run_replica_health_checks(lab).problems
     assert any(problem.host == host and problem.matches(symptom) for problem in problems), problems
 
 
-def switch_over(lab: Lab, site: str) -> None:
+def switch_over(lab: SiteReplica, site: str) -> None:
     """Run the playbook without step C, which people do."""
-    run_playbook(lab, ANSIBLE / "procedures/dr-switchover.yml", {"switch_to": site}, tags="ABDE")
+    run_playbook(lab.settings, ANSIBLE / "procedures/dr-switchover.yml", {"switch_to": site}, tags="ABDE")
 
 
-def assert_switchover_closes_nothing(lab: Lab) -> None:
+def assert_switchover_closes_nothing(lab: SiteReplica) -> None:
     with connect_as_schema_owner(lab) as session:
         with pytest.raises(StepFailed, match="Not ready for a switchover"):
             switch_over(lab, "dr")
@@ -109,7 +110,7 @@ def assert_switchover_closes_nothing(lab: Lab) -> None:
 
 
 @pytest.mark.parametrize("name", BREAKAGES)
-def test_a_breakage_is_named_and_stops_the_switchover(lab: Lab, name: str) -> None:
+def test_a_breakage_is_named_and_stops_the_switchover(lab: SiteReplica, name: str) -> None:
     host, symptom, breakage, repair = BREAKAGES[name]
     try:
         plant(lab, host, breakage)
@@ -122,7 +123,7 @@ def test_a_breakage_is_named_and_stops_the_switchover(lab: Lab, name: str) -> No
         plant(lab, host, repair)
 
 
-def test_a_new_index_and_a_delay_are_no_breakages(lab: Lab) -> None:
+def test_a_new_index_and_a_delay_are_no_breakages(lab: SiteReplica) -> None:
     plant(lab, "sql", "CREATE INDEX his.planted ON his.patients (id, name)")
     for delay_s, proof in ((0, "commit"), (600, "position"), (0, "commit")):
         make_broker_client(lab.topology).edit(delay_s=delay_s)
@@ -131,21 +132,21 @@ def test_a_new_index_and_a_delay_are_no_breakages(lab: Lab) -> None:
         assert (status.errors, status.sites["dr"]["proof"]) == ([], proof)
 
 
-def test_the_standbys_settings_are_read_for_the_comparison(lab: Lab) -> None:
+def test_the_standbys_settings_are_read_for_the_comparison(lab: SiteReplica) -> None:
     plant(lab, DATABASE, f"{DBSQL} 'ALTER SYSTEM SET fsync = off'")
     facts = read_settings_of_all_components(lab.client, lab.topology)
     plant(lab, DATABASE, f"{DBSQL} 'ALTER SYSTEM RESET fsync'")
     assert facts[DATABASE]["stored setting fsync"] == "off"
 
 
-def test_a_row_lock_is_named_while_no_request_waits(lab: Lab) -> None:
+def test_a_row_lock_is_named_while_no_request_waits(lab: SiteReplica) -> None:
     with connect_as_schema_owner(lab) as session:
         session.cursor().execute("SELECT * FROM schedules FOR UPDATE").fetchall()
         deliberate_sleep(IDLE_ON_REPLICA_S + 1)
         assert_named(lab, lab.find_active_node(), "lock-held:HIS.SCHEDULES")
 
 
-def test_a_switchover_whose_database_does_not_open_is_taken_back(lab: Lab) -> None:
+def test_a_switchover_whose_database_does_not_open_is_taken_back(lab: SiteReplica) -> None:
     breakage, repair = edit(START, "1a exit 1")
     plant(lab, DATABASE, breakage)
     assert lab.exec(DATABASE, ["lab-standby", "switchover", "--to", "dr"], check=False, timeout=300).status == 2
@@ -155,7 +156,7 @@ def test_a_switchover_whose_database_does_not_open_is_taken_back(lab: Lab) -> No
     assert wait_for_steady_state(lab, 60) == []
 
 
-def test_the_same_checks_run_while_the_second_site_is_the_primary(lab: Lab) -> None:
+def test_the_same_checks_run_while_the_second_site_is_the_primary(lab: SiteReplica) -> None:
     switch_over(lab, "dr")
     assert wait_for_steady_state(lab, 60) == []
     plant(lab, DATABASE, "lab-engine services stop")
@@ -165,7 +166,7 @@ def test_the_same_checks_run_while_the_second_site_is_the_primary(lab: Lab) -> N
     switch_over(lab, "main")
 
 
-def test_both_old_copies_of_a_changed_password_are_named(lab: Lab) -> None:
+def test_both_old_copies_of_a_changed_password_are_named(lab: SiteReplica) -> None:
     """This is the last test, because it is not undone."""
     plant(lab, "sql", 'ALTER USER his IDENTIFIED BY "Rotated_2026x"')
     for host in lab.topology.group("appservers"):

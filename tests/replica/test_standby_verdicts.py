@@ -13,7 +13,8 @@ from lab.rehearsal.final_reads import connect_as_system
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.standby.sampler import find_dsn_of_site
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Finding, Outcome, Verdict
 from tests.conftest import say
 from tests.mutants.copies import wrap
@@ -30,7 +31,7 @@ OBJECTS = (
 )
 
 
-def run_sql(lab: Lab, site: str, *statements: str) -> None:
+def run_sql(lab: SiteReplica, site: str, *statements: str) -> None:
     with connect_as_system(lab, find_dsn_of_site(lab, site)) as session:
         for statement in statements:
             session.cursor().execute(statement)
@@ -50,7 +51,7 @@ def require_finding(verdict: Verdict, checker: str, outcome: Outcome) -> Finding
     return finding
 
 
-def test_missing_rows_forgotten_wards_and_a_low_sequence_are_named(lab: Lab) -> None:
+def test_missing_rows_forgotten_wards_and_a_low_sequence_are_named(lab: SiteReplica) -> None:
     def body(hospital: Hospital) -> None:
         def damage_and_redirect_only_outpatients() -> str:
             run_sql(lab, "dr", "DELETE FROM his.ward_notes", "ALTER SEQUENCE lis.forgotten_seq RESTART START WITH 33")
@@ -64,7 +65,7 @@ def test_missing_rows_forgotten_wards_and_a_low_sequence_are_named(lab: Lab) -> 
         hospital.standby.reinstate()
         hospital.standby.switch_over(to="main")
 
-    lab.add_second_site(say)
+    provision.add_second_site(lab, say)
     run_sql(lab, "main", *OBJECTS)
     deliberate_sleep(15)  # by then every engine has shipped them
     lab.exec("standby-server", ["touch", "/etc/planted.conf"])
@@ -80,12 +81,12 @@ def test_missing_rows_forgotten_wards_and_a_low_sequence_are_named(lab: Lab) -> 
     assert "standby-server differed from its image" in caveats
 
 
-def test_a_failover_that_fails_half_way_has_a_data_verdict(lab: Lab) -> None:
+def test_a_failover_that_fails_half_way_has_a_data_verdict(lab: SiteReplica) -> None:
     def body(hospital: Hospital) -> None:
         lose_main_room(hospital)
         hospital.standby.fail_over()
 
-    lab.add_second_site(say)
+    provision.add_second_site(lab, say)
     wrap("standby", "lab-failover", '[ "$1" = raise-sequences ] || exec "$real" "$@"; exit 2')(lab)
     scenario = replace(first_rehearsal_of_procedure("dr-failover").without_time_limits(), steady=60.0)
     run = run_and_store_rehearsal(lab, scenario, body, say)

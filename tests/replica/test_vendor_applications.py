@@ -15,12 +15,13 @@ from lab.cli import main
 from lab.core.errors import TimedOut
 from lab.core.settings import PROJECT, make_settings
 from lab.rehearsal.runner import RunResult
+from lab.replica import provision
 from lab.replica.docker.engine import connect
 from lab.replica.faults.application_programs import list_application_pids
 from lab.replica.faults.registry import get_fault_by_name
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.payload import ensure_python_libraries_tarball
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.results.verdict import Outcome
 from standin.tests.wire.test_java_and_go import fetch
@@ -100,13 +101,13 @@ def create_image_site(scratch: Path) -> Path:
 
 
 @contextmanager
-def running_replica(folder: Path) -> Iterator[Lab]:
-    lab = Lab(read_site(folder).apply_to_settings(make_settings(f"{NAME[:13]}-vendor", size="tiny")))
+def running_replica(folder: Path) -> Iterator[SiteReplica]:
+    lab = SiteReplica(read_site(folder).apply_to_settings(make_settings(f"{NAME[:13]}-vendor", size="tiny")))
     try:
-        lab.up(say, new_data=True)
+        provision.up(lab, say, new_data=True)
         yield lab
     finally:
-        lab.down()
+        provision.down(lab)
 
 
 def assert_measured_and_logged(run: RunResult, logged_at_start: str) -> None:
@@ -159,13 +160,13 @@ def test_a_war_runs_on_last_nights_copy_and_its_merge_script_is_judged(
 
 
 @pytest.fixture(scope="module")
-def image_lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Lab]:
+def image_lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SiteReplica]:
     with running_replica(create_image_site(tmp_path_factory.mktemp("image"))) as lab:
         yield lab
     lab.client.images.remove(IMAGE)
 
 
-def test_an_image_fails_with_its_server_has_no_route_out_and_can_be_killed(image_lab: Lab) -> None:
+def test_an_image_fails_with_its_server_has_no_route_out_and_can_be_killed(image_lab: SiteReplica) -> None:
     run = rehearsed(image_lab, "3.1.2-appservers", "power-loss", SERVER)
     assert_measured_and_logged(run, "start.log: password=***")
     processes = (Path(f"/proc/{pid}") for pid in list_application_pids(image_lab, SERVER, "CE00"))
@@ -179,9 +180,9 @@ def test_an_image_fails_with_its_server_has_no_route_out_and_can_be_killed(image
     assert get_fault_by_name("kill-ce00").inject(image_lab, SERVER)
 
 
-def test_an_image_that_keeps_exiting_shows_its_last_lines_and_a_reset_repairs_it(image_lab: Lab) -> None:
+def test_an_image_that_keeps_exiting_shows_its_last_lines_and_a_reset_repairs_it(image_lab: SiteReplica) -> None:
     image_lab.exec(SERVER, ["sh", "-c", "rm -r /srv/application/*/app/oracledb; systemctl restart ce@00"])
     with pytest.raises(TimedOut, match="exited 3 times") as raised:
-        image_lab.up(say)
+        provision.up(image_lab, say)
     assert "No module named 'oracledb'" in raised.value.log
-    image_lab.reset(say)
+    provision.reset(image_lab, say)

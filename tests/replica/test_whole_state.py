@@ -12,10 +12,11 @@ from lab import Hospital
 from lab.core.wait import wait_until
 from lab.rehearsal.final_reads import connect_as_schema_owner, connect_as_system
 from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.replica import provision
 from lab.replica.docker.changes import find_files_differing_from_image
 from lab.replica.docker.facts import CIB_FILE
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Finding, Outcome, Verdict
 from lab.sample.operations import PATHS
 from tests.mutants.replica import before_the_reads, one_node, passive
@@ -61,7 +62,7 @@ HARMLESS = {
 }
 
 
-def plant(lab: Lab, where: str, command: str) -> None:
+def plant(lab: SiteReplica, where: str, command: str) -> None:
     if where in ("sql", "each"):
         with (
             (connect_as_schema_owner if where == "each" else connect_as_system)(lab) as session,
@@ -76,12 +77,12 @@ def plant(lab: Lab, where: str, command: str) -> None:
     lab.exec(host, ["sh", "-ec", command])
 
 
-def rehearse_with(lab: Lab, changes: dict[str, tuple[str, str]]) -> tuple[Verdict, Finding]:
+def rehearse_with(lab: SiteReplica, changes: dict[str, tuple[str, str]]) -> tuple[Verdict, Finding]:
     """Rehearse a failover, and make the changes once both nodes are back."""
     scenario = replace(one_node().without_time_limits(), steady=20.0)
     statements = [change for change in changes.values() if change[0] in ("sql", "each")]
 
-    def change_dictionary(lab: Lab) -> None:
+    def change_dictionary(lab: SiteReplica) -> None:
         for change in statements:
             plant(lab, *change)
 
@@ -101,12 +102,12 @@ def rehearse_with(lab: Lab, changes: dict[str, tuple[str, str]]) -> tuple[Verdic
     return verdict, finding
 
 
-def test_harmless_changes_are_listed_and_pass(lab: Lab) -> None:
+def test_harmless_changes_are_listed_and_pass(lab: SiteReplica) -> None:
     verdict, _finding = rehearse_with(lab, HARMLESS)
     assert [finding for finding in verdict.findings if finding.prevents_pass] == []
 
 
-def test_every_breakage_is_reported(lab: Lab) -> None:
+def test_every_breakage_is_reported(lab: SiteReplica) -> None:
     verdict, finding = rehearse_with(lab, BREAKAGES)
     assert verdict.verdict is finding.verdict is Outcome.FAIL
     assert any(error.matches("cannot-fence") for error in run_replica_health_checks(lab, measure=False).errors)
@@ -116,7 +117,7 @@ def test_every_breakage_is_reported(lab: Lab) -> None:
     assert find_files_differing_from_image(spare) == from_the_layer, "`docker diff` gives another answer"
 
 
-def test_status_names_failing_operations_and_overwritten_files(lab: Lab) -> None:
+def test_status_names_failing_operations_and_overwritten_files(lab: SiteReplica) -> None:
     assert not any(find_files_differing_from_image(lab.container(name)) for name in lab.topology.hosts), (
         "a reset restores every server"
     )
@@ -131,12 +132,12 @@ def test_status_names_failing_operations_and_overwritten_files(lab: Lab) -> None
     path = f"""$({DBSQL} "SELECT pg_relation_filepath('his.patients')")"""
     plant(lab, "active", f"shred --exact --iterations 1 /opt/oracle/oradata/standin/{path}")
     problems = run_replica_health_checks(lab).problems
-    lab.reset()
+    provision.reset(lab)
     for symptom, code in (("operation-fails:register", 8004), ("sequence-exhausted", 8004), ("data-corrupt", 1578)):
         assert any(problem.matches(symptom) and f"ORA-{code:05}" in problem.text for problem in problems), problems
 
 
-def test_a_reset_names_the_files_and_cluster_settings_that_it_discards(lab: Lab) -> None:
+def test_a_reset_names_the_files_and_cluster_settings_that_it_discards(lab: SiteReplica) -> None:
     lab.exec("appserver-1", ["sed", "-i", "s/fall 2/fall 9/", "/etc/haproxy/haproxy.cfg"])
     lab.exec("dbserver-b", ["crm_attribute", "--node", "dbserver-b", "--name", "standby", "--update", "off"])
     lab.exec("dbserver-b", ["cibadmin", "--modify", "--xml-text", "<op id='database-monitor' on-fail='block'/>"])
@@ -144,10 +145,10 @@ def test_a_reset_names_the_files_and_cluster_settings_that_it_discards(lab: Lab)
         lambda: not lab.exec("dbserver-b", ["grep", "block", CIB_FILE], check=False).status, 30, "the CIB's file"
     )
     lab.container("appserver-1").kill()
-    assert lab.reset().discarded == ["cluster: op database-monitor", "appserver-1: /etc/haproxy/haproxy.cfg"]
+    assert provision.reset(lab).discarded == ["cluster: op database-monitor", "appserver-1: /etc/haproxy/haproxy.cfg"]
 
 
-def test_a_changed_fall_or_rise_is_found_although_the_file_is_as_before(lab: Lab) -> None:
+def test_a_changed_fall_or_rise_is_found_although_the_file_is_as_before(lab: SiteReplica) -> None:
     script = """cd /etc/haproxy; cp -p haproxy.cfg /tmp; sed -i 's/fall 2 rise 1/fall 9 rise 4/' haproxy.cfg
 systemctl reload haproxy; sleep 2; cp -p /tmp/haproxy.cfg ."""
     _verdict, finding = rehearse_with(lab, {"check_fall was 2, is 9": ("appserver-1", script)})

@@ -17,19 +17,21 @@ from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
 from lab.core.settings import make_state_folder
 from lab.core.text import NEWLINE, Say, _
+from lab.replica import provision
 from lab.replica.docker import cleanup, preflight
 from lab.replica.docker.bug_report import write_bug_report
 from lab.replica.docker.containers import RUNNING
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.networks import list_subnets_used_outside_lab, require_subnet_unused
+from lab.replica.handle import convert_docker_errors
 from lab.replica.images.backup_trial import take_and_prove_backup
 from lab.replica.images.engines.oracle import make_image_unavailable_error, read_image_digest, why_image_unavailable
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.host_probe import find_machine_problems
 from lab.replica.images.standby_trial import StandbySmokeTest
 from lab.replica.images.trial import REPORT, EngineSmokeTest
-from lab.replica.provision import Lab, convert_docker_errors
+from lab.replica.site.hospital import SiteReplica
 from lab.results.store import ensure_private_runs_folder, write_atomically
 from lab.services.emergency.datapump import find_error_lines
 
@@ -57,11 +59,11 @@ GROUPS = ("dbservers", "emergency")  # whose servers have a database
 @add_common_options("new", "json")
 def command(options: Options, quick: bool, bug_report: bool) -> int:
     """Check this machine and the database engine, or write a bug report."""
-    lab = Lab(options.settings_for_new_lab())
-    wanted = get_engine(lab.settings.engine)
+    replica = SiteReplica(options.settings_for_new_lab())
+    wanted = get_engine(replica.settings.engine)
     if bug_report:
         path = ensure_private_runs_folder() / f"bug-report-{datetime.now():%Y%m%d-%H%M%S}.zip"
-        write_bug_report(path, lab.topology, wanted.command_by_database_action["log"])
+        write_bug_report(path, replica.topology, wanted.command_by_database_action["log"])
         line = _("The logs are in {}. Read them before you send them")
         options.print_json_or_text({"path": str(path)}, line.format(path))
         return 0
@@ -70,30 +72,32 @@ def command(options: Options, quick: bool, bug_report: bool) -> int:
     with progress(quiet=options.json) as say:
         problems = [
             error.format_one_line()
-            for error in list(_find_startup_problems(lab, say)) or _find_missing_machine_features(lab, say)
+            for error in list(_find_startup_problems(replica, say)) or _find_missing_machine_features(replica, say)
         ]
-        report: dict[str, Any] = {"engine": wanted.name, "problems": problems, "warnings": lab.topology.warnings}
+        report: dict[str, Any] = {"engine": wanted.name, "problems": problems, "warnings": replica.topology.warnings}
         if wanted.references and not quick and not problems:
-            _smoke_test_database_engine(lab, say, report)
+            _smoke_test_database_engine(replica, say, report)
     report["ready"] = not report["problems"]
     if wanted.references and report["ready"]:
-        report["memory_shortage"] = _describe_memory_shortage(lab)
+        report["memory_shortage"] = _describe_memory_shortage(replica)
     lines = list(_format_report_lines(report))
     with suppress(PermissionError):  # the report already says that root is needed
-        make_state_folder(lab.settings.state)
-        write_atomically(lab.settings.state / REPORT, json.dumps(report, indent=1) + "\n")
+        make_state_folder(replica.settings.state)
+        write_atomically(replica.settings.state / REPORT, json.dumps(report, indent=1) + "\n")
     if "image" in report:
         lines.append(
-            _("We know little of how Oracle's own images behave: please send us {}").format(lab.settings.state / REPORT)
+            _("We know little of how Oracle's own images behave: please send us {}").format(
+                replica.settings.state / REPORT
+            )
         )
     options.print_json_or_text(report, NEWLINE.join(lines))
     return 0 if report["ready"] else PARTLY_READY if _has_opened_database(report) else 1
 
 
-def _describe_memory_shortage(lab: Lab) -> str:
+def _describe_memory_shortage(replica: SiteReplica) -> str:
     """Say how much memory a whole replica needs, if this machine has less. Otherwise return ""."""
-    needed = preflight.estimate_remaining_needs(lab.client, lab.settings).memory
-    available = preflight.measure_free_resources(lab.client).memory
+    needed = preflight.estimate_remaining_needs(replica.client, replica.settings).memory
+    available = preflight.measure_free_resources(replica.client).memory
     if available >= needed:
         return ""
     text = _("`lab up` needs {:g} GiB of memory, and {:.1f} GiB are available. Rehearse on a larger machine")
@@ -124,21 +128,21 @@ def _format_report_lines(report: dict[str, Any]) -> Iterator[str]:
             yield _("The database opens, so `lab rehearse` can try whatever does not depend on the failed steps")
 
 
-def _smoke_test_database_engine(lab: Lab, say: Say, report: dict[str, Any]) -> None:
+def _smoke_test_database_engine(replica: SiteReplica, say: Say, report: dict[str, Any]) -> None:
     """Run a smoke test of the database engine on a temporary server, and add the results to `report`.
 
     The time-outs that the test suggests are saved in the lab's settings. Raises BadInput if the lab
     already has servers.
     """
-    if cleanup.list_lab_containers(lab.client, lab.settings, "server"):
+    if cleanup.list_lab_containers(replica.client, replica.settings, "server"):
         raise BadInput(
-            _("Lab {!r} exists, and a trial would change its settings").format(lab.settings.name),
+            _("Lab {!r} exists, and a trial would change its settings").format(replica.settings.name),
             todo=_("Name another one with --lab, or look at the machine alone with --quick"),
         )
-    with lab_lock(lab.settings):
+    with lab_lock(replica.settings):
         try:
             with convert_docker_errors():
-                store = lab.prepare_image_store(say)
+                store = provision.prepare_image_store(replica, say)
                 golden = store.make_db_builder_from_host_image("dbservers")
                 emergency = store.make_db_builder_from_host_image("emergency")
                 with golden.temporary_volume() as volume, golden.temporary_server(volume) as server:
@@ -146,15 +150,15 @@ def _smoke_test_database_engine(lab: Lab, say: Say, report: dict[str, Any]) -> N
                     trial.run(partial(take_and_prove_backup, emergency))
                     try:
                         can_restart = trial.seconds.keys() >= {"recover", "stop"}
-                        report["standby"] = can_restart and _smoke_test_standby(lab, trial)
+                        report["standby"] = can_restart and _smoke_test_standby(replica, trial)
                     finally:
-                        _store_engine_test_results(lab, trial, report)
+                        _store_engine_test_results(replica, trial, report)
         except LabError as error:
             report["problems"].append(error.format_one_line())
-        report["image"] = read_image_digest(get_engine(lab.settings.engine), lab.client)
+        report["image"] = read_image_digest(get_engine(replica.settings.engine), replica.client)
 
 
-def _smoke_test_standby(lab: Lab, smoke_test: EngineSmokeTest) -> bool:
+def _smoke_test_standby(replica: SiteReplica, smoke_test: EngineSmokeTest) -> bool:
     """Test whether the database engine can run a standby database, and return True if it can.
 
     The results are added to `smoke_test`. If the lab has no standby, a failure is only a warning.
@@ -165,16 +169,16 @@ def _smoke_test_standby(lab: Lab, smoke_test: EngineSmokeTest) -> bool:
     if standby.problem:
         smoke_test.failed[standby.failed_step] = standby.problem
         smoke_test.log += standby.log
-        (smoke_test.problems if lab.settings.standby else smoke_test.warnings).append(standby.problem)
+        (smoke_test.problems if replica.settings.standby else smoke_test.warnings).append(standby.problem)
     return not standby.problem
 
 
-def _store_engine_test_results(lab: Lab, smoke_test: EngineSmokeTest, report: dict[str, Any]) -> None:
+def _store_engine_test_results(replica: SiteReplica, smoke_test: EngineSmokeTest, report: dict[str, Any]) -> None:
     """Add the results of the database engine's smoke test to `report`.
 
     Also write the engine's log to a file, and save the suggested time-outs in the lab's settings.
     """
-    timeouts, variables = smoke_test.suggest_timeouts(), lab.settings.variables
+    timeouts, variables = smoke_test.suggest_timeouts(), replica.settings.variables
     report["problems"] += smoke_test.problems
     report["warnings"] += smoke_test.warnings
     report.update(
@@ -184,42 +188,46 @@ def _store_engine_test_results(lab: Lab, smoke_test: EngineSmokeTest, report: di
         timeouts=timeouts,
         log=smoke_test.log.splitlines()[-300:],
     )
-    log = lab.settings.state / ALERT_LOG
+    log = replica.settings.state / ALERT_LOG
     log.parent.mkdir(exist_ok=True)
     write_atomically(log, smoke_test.log)
     if timeouts:
-        lab.reconfigure({**variables, **{group: {**variables.get(group, {}), **timeouts} for group in GROUPS}})
+        replica.change_settings(
+            variables={**variables, **{group: {**variables.get(group, {}), **timeouts} for group in GROUPS}}
+        )
 
 
-def _find_missing_machine_features(lab: Lab, say: Say) -> Iterator[LabError]:
+def _find_missing_machine_features(replica: SiteReplica, say: Say) -> Iterator[LabError]:
     try:
         with convert_docker_errors():
-            yield from find_machine_problems(lab.client, lab, say)
+            yield from find_machine_problems(replica.client, replica.settings, say)
     except LabError as error:
         yield error
 
 
-def _find_startup_problems(lab: Lab, say: Say) -> Iterator[LabError]:
+def _find_startup_problems(replica: SiteReplica, say: Say) -> Iterator[LabError]:
     """Yield every problem that would stop `lab up`. With an Oracle engine, ask only for the trial's memory."""
-    wanted = get_engine(lab.settings.engine)
+    wanted = get_engine(replica.settings.engine)
     try:
         client = connect(say)
         preflight.install_tools_and_raise_inotify_limit(say)
     except LabError as error:
         yield error
         return
-    running = sum(server.status == RUNNING for server in cleanup.list_lab_containers(client, lab.settings, "server"))
-    missing = len(lab.topology.hosts_without_cold_spares) - running
+    running = sum(
+        server.status == RUNNING for server in cleanup.list_lab_containers(client, replica.settings, "server")
+    )
+    missing = len(replica.topology.hosts_without_cold_spares) - running
     if missing:
-        needs = preflight.estimate_remaining_needs(client, lab.settings, before_trial=True)
+        needs = preflight.estimate_remaining_needs(client, replica.settings, before_trial=True)
         if wanted.references:
             needs = needs._replace(memory=min(needs.memory, preflight.estimate_trial_memory(wanted.name)))
         yield from preflight.find_resource_shortages(
-            preflight.measure_free_resources(client), lab.settings, missing, needs
+            preflight.measure_free_resources(client), replica.settings, missing, needs
         )
     for check in (
-        partial(preflight.require_lab_name_unused, client, lab.settings),
-        partial(require_subnet_unused, lab.settings, list_subnets_used_outside_lab(client, lab.settings)),
+        partial(preflight.require_lab_name_unused, client, replica.settings),
+        partial(require_subnet_unused, replica.settings, list_subnets_used_outside_lab(client, replica.settings)),
     ):
         try:
             check()

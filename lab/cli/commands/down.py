@@ -13,9 +13,11 @@ from lab.cli.progress import progress
 from lab.core.errors import LabBusy
 from lab.core.terms import translate_status_word
 from lab.core.text import COMMA, _
+from lab.replica import provision
 from lab.replica.docker.cleanup import require_lab_not_owned_elsewhere
 from lab.replica.docker.lock import lab_lock
-from lab.replica.provision import Lab, convert_docker_errors
+from lab.replica.handle import convert_docker_errors
+from lab.replica.site.hospital import SiteReplica
 
 
 @click.command(
@@ -26,18 +28,21 @@ from lab.replica.provision import Lab, convert_docker_errors
 @add_common_options("json")
 def command(options: Options, purge: bool) -> None:
     """Remove the lab, and any replicas left by `lab verify`."""
-    lab = Lab(options.load_saved_lab_settings())
+    replica = SiteReplica(options.load_saved_lab_settings())
     with progress(quiet=options.json) as say:
         removed: Counter[str] = Counter()
-        if (comparison := lab.settings.settings_for_second_lab("verify")).state.exists():
+        if (comparison := replica.settings.settings_for_second_lab("verify")).state.exists():
             with suppress(LabBusy), lab_lock(comparison):  # a comparison that still runs removes its own replicas
                 for side in ("before", "after"):
-                    removed.update(Lab(lab.settings.settings_for_second_lab(side)).down(purge=purge))
-        removed.update(lab.down(purge=purge, progress=say))
+                    removed.update(
+                        provision.down(SiteReplica(replica.settings.settings_for_second_lab(side)), purge=purge)
+                    )
+        removed.update(provision.down(replica, purge=purge, progress=say))
     if not removed["containers"]:
         with convert_docker_errors():
-            require_lab_not_owned_elsewhere(lab.client, lab.settings)
+            require_lab_not_owned_elsewhere(replica.client, replica.settings)
     counts = COMMA.join(f"{count} " + translate_status_word(what) for what, count in removed.items())
     options.print_json_or_text(
-        {"lab": lab.settings.name, "removed": removed}, _("lab {}: removed {}").format(lab.settings.name, counts)
+        {"lab": replica.settings.name, "removed": removed},
+        _("lab {}: removed {}").format(replica.settings.name, counts),
     )

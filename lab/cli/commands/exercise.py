@@ -19,7 +19,7 @@ from lab.core.errors import BadInput
 from lab.core.installation import require_papers_extra
 from lab.core.settings import selected_site_folder
 from lab.core.text import Text, _, local
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.replica.site.sensitive import readable_sensitive_file_warnings
 from lab.replica.site.site import Site
@@ -132,10 +132,10 @@ def regenerate_exercise_documents(options: Options, folder: Path) -> None:
 @add_common_options("new", "lang", "json")
 def run_with_simulated_participants(options: Options, folder: Path) -> int:
     """Run an exercise with simulated participants."""
-    exercise, lab = ExerciseFolder.read(folder, _read_selected_site()), Lab(options.settings_for_new_lab())
+    exercise, replica = ExerciseFolder.read(folder, _read_selected_site()), SiteReplica(options.settings_for_new_lab())
     with progress(quiet=options.json) as say:
-        start_exercise_in_background(lab, exercise, say, trial=True)
-        run = wait_for_exercise_end(exercise_process_state(lab.settings), say)
+        start_exercise_in_background(replica, exercise, say, trial=True)
+        run = wait_for_exercise_end(exercise_process_state(replica.settings), say)
     return _show_exercise_result(options, run)
 
 
@@ -153,7 +153,7 @@ def start_exercise_and_print_url(options: Options, folder: Path) -> None:
     """Start an exercise in the background, and print its URL."""
     exercise = ExerciseFolder.read(folder, _read_selected_site())
     with convert_os_errors_to_bad_input(), progress(quiet=options.json) as say:
-        start_exercise_in_background(Lab(options.settings_for_new_lab()), exercise, say)
+        start_exercise_in_background(SiteReplica(options.settings_for_new_lab()), exercise, say)
     url, fingerprint = exercise.programme.url, exercise.certificate_fingerprint()
     lines = [
         _(

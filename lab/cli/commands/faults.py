@@ -17,7 +17,7 @@ from lab.core.topology import Topology, read_topology
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.registry import describe_detected_faults, get_fault_by_name
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.state import require_no_running_drill
 
 REPAIRER_LABELS = {
@@ -66,7 +66,9 @@ def list_faults_command(options: Options, names: tuple[str, ...], present: bool)
     if present:
         require_no_running_drill(settings)
         with progress(_("checking the servers"), quiet=options.json):
-            present_now = [entry for entry in describe_detected_faults(Lab(settings)) if entry.split()[0] in faults]
+            present_now = [
+                entry for entry in describe_detected_faults(SiteReplica(settings)) if entry.split()[0] in faults
+            ]
         options.print_json_or_text({"present": present_now}, NEWLINE.join(present_now) or NONE.in_(language))
         return
     topology = read_topology(settings)

@@ -15,7 +15,7 @@ from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.standby import complete_standby_setup
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 
 @click.command(
@@ -33,23 +33,23 @@ from lab.replica.provision import Lab
 @add_common_options("json")
 def command(options: Options, fault: str | None, host: str | None, everything: bool) -> None:
     """Heal one fault or all, and start the servers that are off."""
-    lab = Lab(options.load_saved_lab_settings())
+    replica = SiteReplica(options.load_saved_lab_settings())
     if everything == bool(fault) or bool(fault) != bool(host):
         raise BadInput(_("Say what to heal"), todo=_("Give FAULT and HOST, or --all"))
     standby_steps: list[str] = []
-    with lab_lock(lab.settings), progress(_("healing the replica"), quiet=options.json):
-        for proxy in list_lab_containers(lab.client, lab.settings, "proxy"):
+    with lab_lock(replica.settings), progress(_("healing the replica"), quiet=options.json):
+        for proxy in list_lab_containers(replica.client, replica.settings, "proxy"):
             proxy.start()  # it is off after `make start`, and no BMC works without it
-        healed = registry.heal_all(lab) if everything else _heal_fault(lab, str(fault), str(host))
-        started = registry.start_stopped_servers(lab)
-        if fault and host in started and registry.get_fault_by_name(fault, lab.settings.site).survives_reboot:
-            lab.wait_for_boot(str(host))  # which heals it
-        restored = restore_default_timing(lab) if everything else []
-        clear_cluster_failures(lab)
+        healed = registry.heal_all(replica) if everything else _heal_fault(replica, str(fault), str(host))
+        started = registry.start_stopped_servers(replica)
+        if fault and host in started and registry.get_fault_by_name(fault, replica.settings.site).survives_reboot:
+            registry.wait_for_boot(replica, str(host))  # which heals it
+        restored = restore_default_timing(replica) if everything else []
+        clear_cluster_failures(replica)
         if everything:
-            if lab.settings.standby:  # it does not reinstate, which would delete what only the old primary has
-                complete_standby_setup(lab.topology, standby_steps.append)
-            _wait_until_healthy_or_raise(lab, stable_for_s=SETTLING_SECONDS if healed or started else 0.0)
+            if replica.settings.standby:  # it does not reinstate, which would delete what only the old primary has
+                complete_standby_setup(replica.topology, standby_steps.append)
+            _wait_until_healthy_or_raise(replica, stable_for_s=SETTLING_SECONDS if healed or started else 0.0)
     lines = [_("healed {}").format(item) for item in healed] + [_("switched on {}").format(name) for name in started]
     options.print_json_or_text(
         {"healed": healed, "switched_on": started} | ({"standby": standby_steps} if standby_steps else {}),
@@ -57,8 +57,8 @@ def command(options: Options, fault: str | None, host: str | None, everything: b
     )
 
 
-def _wait_until_healthy_or_raise(lab: Lab, stable_for_s: float) -> None:
-    reasons = wait_for_steady_state(lab, stay_healthy_s=stable_for_s, power_on=True)
+def _wait_until_healthy_or_raise(replica: SiteReplica, stable_for_s: float) -> None:
+    reasons = wait_for_steady_state(replica, stay_healthy_s=stable_for_s, power_on=True)
     if reasons:
         raise StepFailed(
             _("Healed, but the replica is not steady"),
@@ -67,8 +67,8 @@ def _wait_until_healthy_or_raise(lab: Lab, stable_for_s: float) -> None:
         )
 
 
-def _heal_fault(lab: Lab, fault: str, host: str) -> list[str]:
-    registry.get_fault_by_name(fault, lab.settings.site)
-    lab.container(host)
-    registry.heal(lab, fault, host)
+def _heal_fault(replica: SiteReplica, fault: str, host: str) -> list[str]:
+    registry.get_fault_by_name(fault, replica.settings.site)
+    replica.container(host)
+    registry.heal(replica, fault, host)
     return [_("{} on {}").format(fault, host)]

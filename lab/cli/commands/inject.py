@@ -12,7 +12,7 @@ from lab.core.text import Text, _
 from lab.rehearsal.targets import Target, resolve_target_to_host_names
 from lab.replica.docker.lock import lab_lock
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 
 @click.command(
@@ -24,16 +24,16 @@ from lab.replica.provision import Lab
 @add_common_options("json")
 def command(options: Options, fault: str, host: str) -> None:
     """Inject a fault, and print the command that heals it."""
-    lab = Lab(options.load_saved_lab_settings())
-    if registry.get_fault_by_name(fault, lab.settings.site).needs_second_site:
-        lab.topology.require_second_site(fault)
-    with lab_lock(lab.settings), progress(_("injecting the fault"), quiet=options.json):
-        hosts = _resolve_fault_target_hosts(lab, Target(host)) if host in set(Target) else [host]
+    replica = SiteReplica(options.load_saved_lab_settings())
+    if registry.get_fault_by_name(fault, replica.settings.site).needs_second_site:
+        replica.topology.require_second_site(fault)
+    with lab_lock(replica.settings), progress(_("injecting the fault"), quiet=options.json):
+        hosts = _resolve_fault_target_hosts(replica, Target(host)) if host in set(Target) else [host]
         for name in hosts:
-            lab.container(name)
-        registry.prepare_fault_on_hosts(lab, fault, hosts)
-        proof = {name: registry.inject(lab, fault, name) for name in hosts}
-    lab_option = "" if lab.settings.name == DEFAULT_NAME else f" --lab {lab.settings.name}"
+            replica.container(name)
+        registry.prepare_fault_on_hosts(replica, fault, hosts)
+        proof = {name: registry.inject(replica, fault, name) for name in hosts}
+    lab_option = "" if replica.settings.name == DEFAULT_NAME else f" --lab {replica.settings.name}"
     heal_command = " && ".join(f"lab faults heal {fault} {name}{lab_option}" for name in hosts)
     if host == Target.MAIN_ROOM:
         heal_command = f"lab faults heal --all{lab_option}"
@@ -43,10 +43,10 @@ def command(options: Options, fault: str, host: str) -> None:
     )
 
 
-def _resolve_fault_target_hosts(lab: Lab, target: Target) -> list[str]:
-    active = lab.find_active_node() if target in (Target.ACTIVE, Target.PASSIVE) else ""
+def _resolve_fault_target_hosts(replica: SiteReplica, target: Target) -> list[str]:
+    active = replica.find_active_node() if target in (Target.ACTIVE, Target.PASSIVE) else ""
     if active is None:
         raise BadInput(
             _("No node is {}").format(target), where=_("neither has the service address"), todo=_("See `lab status`")
         )
-    return resolve_target_to_host_names(lab.topology, target, active)
+    return resolve_target_to_host_names(replica.topology, target, active)

@@ -21,7 +21,7 @@ from lab.replica.health.oracle_client import load_oracle_client
 from lab.replica.health.readiness import RecoveryReadinessReport
 from lab.replica.health.runner import run_checks
 from lab.replica.health.server import HealthCheckTarget
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 
 @click.command(
@@ -50,10 +50,10 @@ def command(options: Options, replica: bool, metrics: bool, oracle_client: bool)
         if replica or options.lab
         else targets.connect_production_servers(options.inventory) as servers,
     ):
-        if not servers[0].lab:
+        if not servers[0].replica:
             for sentence in list_notes_on_inventory(options.inventory or default_production_inventory()):
                 echo(sentence, err=True)
-        if any(server.described.ssh and not server.lab for server in servers):
+        if any(server.described.ssh and not server.replica for server in servers):
             programs.require_installed("ssh")
         rac = next(filter(None, map(read_rac_status, servers)), None)
         readiness = RecoveryReadinessReport(
@@ -80,7 +80,7 @@ def _list_replica_servers(options: Options) -> list[HealthCheckTarget]:
     programs.require_installed("docker")
     if options.inventory:
         raise BadInput(_("--inventory describes real servers"), todo=_("Leave out --replica and --lab"))
-    lab = Lab(options.load_saved_lab_settings())
-    if (status := lab.status()).is_switched_off:
-        raise LabNotRunning(_("Lab {!r} is not up").format(lab.settings.name), todo=_("Run `lab up`"))
-    return targets.make_replica_health_check_targets(lab, status, targets.find_last_passed_rehearsals())
+    replica = SiteReplica(options.load_saved_lab_settings())
+    if (status := replica.status()).is_switched_off:
+        raise LabNotRunning(_("Lab {!r} is not up").format(replica.settings.name), todo=_("Run `lab up`"))
+    return targets.make_replica_health_check_targets(replica, status, targets.find_last_passed_rehearsals())

@@ -34,7 +34,8 @@ from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs, switch_off_
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.faults.catalogue import fault_title
-from lab.replica.provision import Lab, convert_docker_errors
+from lab.replica.handle import convert_docker_errors
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import FULL_RATE, RateAndTimeouts
 from lab.results.store import ensure_private_runs_folder, write_suite_file
 from lab.results.verdict import EXIT_STATUS
@@ -126,7 +127,7 @@ def command(
 
     pytest_args = [f"--group={shard[0]}", f"--splits={shard[1]}", "--splitting-algorithm=least_duration"]
     pytest_args += ["-k", keywords or "", *["--lf"] * last_failed]
-    session = RehearsalSuitePlugin(Lab(options.settings_for_new_lab()), choose=choose)
+    session = RehearsalSuitePlugin(SiteReplica(options.settings_for_new_lab()), choose=choose)
     run_pytest(session, "--collect-only", *pytest_args)
     for name in sorted(set(procedures) - {rehearsal.procedure for rehearsal in session.rehearsals.values()}):
         read_emergency_plan().procedure(name)
@@ -143,26 +144,26 @@ def command(
         )
     if listing:
         return _print_rehearsal_list(session.planned, options.json)
-    suite = RehearsalSuitePlugin(session.lab, choose=choose)
-    with _switch_off_afterwards(suite.lab, options) if switch_off else nullcontext():
+    suite = RehearsalSuitePlugin(session.replica, choose=choose)
+    with _switch_off_afterwards(suite.replica, options) if switch_off else nullcontext():
         status = _run_rehearsals(suite, pytest_args, options.json)
     if suite.runs and not switch_off:
-        _print_how_to_switch_off(suite.lab, options)
+        _print_how_to_switch_off(suite.replica, options)
     return status
 
 
-def _print_how_to_switch_off(lab: Lab, options: Options) -> None:
-    message = _("The lab {} still runs. `lab stop` switches it off, and keeps its data.").format(lab.settings.name)
+def _print_how_to_switch_off(replica: SiteReplica, options: Options) -> None:
+    message = _("The lab {} still runs. `lab stop` switches it off, and keeps its data.").format(replica.settings.name)
     echo(options.add_options_to_command_hints(message), err=options.json)
     if not (IS_INSTALLED or shutil.which("lab")):  # as after `sudo make rehearse`
         echo(_("To get the `lab` command, run `sudo -s` and then `. .venv/bin/activate`."), err=options.json)
 
 
 @contextmanager
-def _switch_off_afterwards(lab: Lab, options: Options) -> Iterator[None]:
+def _switch_off_afterwards(replica: SiteReplica, options: Options) -> Iterator[None]:
     """Switch the replica off however the block ends, unless it was running before. Name those that keep running."""
-    name = lab.settings.name
-    with lab_lock(lab.settings), convert_docker_errors():
+    name = replica.settings.name
+    with lab_lock(replica.settings), convert_docker_errors():
         with progress(quiet=options.json) as say:
             running = list_running_labs(connect(say))
         for other in sorted(running - {name}):
@@ -171,8 +172,8 @@ def _switch_off_afterwards(lab: Lab, options: Options) -> Iterator[None]:
             yield
         finally:
             if name in running:
-                _print_how_to_switch_off(lab, options)
-            elif switch_off_servers(lab.client, lab.topology):
+                _print_how_to_switch_off(replica, options)
+            elif switch_off_servers(replica.client, replica.topology):
                 echo(options.add_options_to_command_hints(SWITCHED_OFF.format(name)), err=options.json)
 
 
@@ -182,7 +183,7 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
     A summary is printed at the end, even if the user interrupts the run.
     """
     ensure_private_runs_folder()  # fail before the replica is built
-    with lab_lock(suite.lab.settings), TemporaryDirectory() as private_folder, ExitStack() as progress_line:
+    with lab_lock(suite.replica.settings), TemporaryDirectory() as private_folder, ExitStack() as progress_line:
         suite.say = progress_line.enter_context(progress(quiet=as_json))
         reporter = ResultTableReporter(suite, quiet=as_json)
         junit = Path(private_folder, "junit.xml")

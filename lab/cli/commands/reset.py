@@ -7,7 +7,8 @@ import click
 from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.text import _
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 
 
 @click.command(
@@ -17,10 +18,10 @@ from lab.replica.provision import Lab
 @add_common_options("json")
 def command(options: Options) -> None:
     """Restore the replica's servers and initial data."""
-    lab = Lab(options.load_saved_lab_settings())
+    replica = SiteReplica(options.load_saved_lab_settings())
     with progress(quiet=options.json) as say:
-        report = lab.reset(say)
+        report = provision.reset(replica, say)
     options.print_json_or_text(
-        {"lab": lab.settings.name, "seconds": report.seconds},
-        _("lab {}: reset in {:.1f} s").format(lab.settings.name, sum(report.seconds.values())),
+        {"lab": replica.settings.name, "seconds": report.seconds},
+        _("lab {}: reset in {:.1f} s").format(replica.settings.name, sum(report.seconds.values())),
     )

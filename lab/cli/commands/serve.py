@@ -12,7 +12,7 @@ from lab.cli.options import Options, add_common_options
 from lab.core.errors import MachineNotReady
 from lab.core.settings import listen_address
 from lab.core.text import _
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.training.console.app import ConsoleAccessTokens, make_app
 from lab.training.console.view import CachedLabStatusView
 
@@ -30,7 +30,7 @@ from lab.training.console.view import CachedLabStatusView
 @add_common_options("lang", "json")
 def command(options: Options, port: int, host: str) -> None:
     """Serve the web console until interrupted."""
-    view, tokens = CachedLabStatusView(Lab(options.load_saved_lab_settings())), ConsoleAccessTokens()
+    view, tokens = CachedLabStatusView(SiteReplica(options.load_saved_lab_settings())), ConsoleAccessTokens()
     family = socket.AF_INET6 if ":" in listen_address(host) else socket.AF_INET
     with socket.socket(family) as listener:
         listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)

@@ -13,7 +13,7 @@ from lab.cli.options import Options, add_common_options
 from lab.core.errors import BadInput, LabNotRunning
 from lab.core.text import _
 from lab.rehearsal.targets import Target, resolve_target_to_host_names
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.shells import HISTORY
 from lab.training.drills.state import DrillState
 
@@ -47,10 +47,10 @@ def command(options: Options, host: str, words: tuple[str, ...]) -> int:
         input_options = []
         host = words[0]
         words = words[1:]
-    lab = Lab(options.load_saved_lab_settings())
+    replica = SiteReplica(options.load_saved_lab_settings())
     if host in (Target.ACTIVE, Target.PASSIVE):
-        (host,) = resolve_target_to_host_names(lab.topology, host, _require_active_node(lab))
-    container = lab.container(host)
+        (host,) = resolve_target_to_host_names(replica.topology, host, _require_active_node(replica))
+    container = replica.container(host)
     if container.status != "running":
         raise LabNotRunning(_("{} does not answer").format(host), todo=_("Check that it is switched on"))
     if (drill_state := DrillState.for_lab(options.load_saved_lab_settings())).is_process_active():
@@ -62,8 +62,8 @@ def command(options: Options, host: str, words: tuple[str, ...]) -> int:
     ).returncode
 
 
-def _require_active_node(lab: Lab) -> str:
-    if active := lab.find_active_node():
+def _require_active_node(replica: SiteReplica) -> str:
+    if active := replica.find_active_node():
         return active
     raise LabNotRunning(_("No database node is active"), todo=_("Name a server; `lab status` lists them"))
 

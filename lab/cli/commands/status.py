@@ -24,7 +24,7 @@ from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.standby import choose_site_to_serve_clients, format_role_and_lag
 from lab.replica.docker.status import EmergencyServerStatus, LabStatus, read_emergency_server_status
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.services.emergency.copies import STALE_MESSAGE
 from lab.services.standby.state import MAIN, Role
 from lab.training.drills.state import DrillState
@@ -41,18 +41,20 @@ from lab.training.drills.state import DrillState
 @add_common_options("lang", "json")
 def command(options: Options, metrics: bool) -> int:
     """Print the replica's status. Return 1 if it is unhealthy."""
-    lab = Lab(options.load_saved_lab_settings())
-    if DrillState.for_lab(lab.settings).is_attempt_in_progress() and not metrics:
+    replica = SiteReplica(options.load_saved_lab_settings())
+    if DrillState.for_lab(replica.settings).is_attempt_in_progress() and not metrics:
         from lab.cli.commands.drill.display import print_server_states_during_drill  # slow to import
 
         return print_server_states_during_drill(options)
     with progress(_("checking the servers"), quiet=options.json or metrics), ThreadPoolExecutor(1) as pool:
-        copy = pool.submit(read_emergency_server_status, lab.topology, verify=not metrics)  # too heavy for every scrape
-        status = run_replica_health_checks(lab)
+        copy = pool.submit(
+            read_emergency_server_status, replica.topology, verify=not metrics
+        )  # too heavy for every scrape
+        status = run_replica_health_checks(replica)
     if status.is_switched_off:
         raise LabNotRunning(_("Lab {!r} is not up").format(status.lab), todo=_("Run `lab up`"))
     emergency = copy.result()
-    status = replace(status, checked=(*status.checked, *_list_problems_of_copy(status, emergency, lab.topology)))
+    status = replace(status, checked=(*status.checked, *_list_problems_of_copy(status, emergency, replica.topology)))
     unchecked = [problem for problem in dict.fromkeys(status.checked) if problem.severity is Severity.NOT_CHECKED]
     if metrics:
         echo(format_prometheus_metrics(status, emergency))
@@ -62,13 +64,13 @@ def command(options: Options, metrics: bool) -> int:
             "healthy": not status.problems,
             "problems": [problem.as_dict() for problem in status.problems],
             "not_checked": [problem.as_dict() for problem in unchecked],
-            "addresses": {name: host.addresses for name, host in lab.topology.hosts.items()},
-            "pages": web_page_urls(lab.topology),
+            "addresses": {name: host.addresses for name, host in replica.topology.hosts.items()},
+            "pages": web_page_urls(replica.topology),
         }
         options.print_json_or_text(values, "")
     else:
-        Console(markup=False).print(_build_server_table(status, emergency, lab.topology))
-        lines = [labelled(*line) for line in _build_status_summary(status, emergency, lab.topology).items()]
+        Console(markup=False).print(_build_server_table(status, emergency, replica.topology))
+        lines = [labelled(*line) for line in _build_status_summary(status, emergency, replica.topology).items()]
         for label, problems in ((translate_status_word("not checked"), unchecked), (_("not healthy"), status.problems)):
             lines += [labelled(label, line) for line in format_problem_lines(problems)]
         echo(wrap_to_terminal(NEWLINE.join(lines)))

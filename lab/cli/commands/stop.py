@@ -10,7 +10,8 @@ from lab.core.errors import LabBusy
 from lab.core.text import _
 from lab.replica.docker.cleanup import switch_off_servers
 from lab.replica.docker.lock import lab_lock
-from lab.replica.provision import Lab, convert_docker_errors
+from lab.replica.handle import convert_docker_errors
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.state import DrillState
 
 SWITCHED_OFF = _("The lab {} is switched off, with its data. A rehearsal or `lab up` starts it again.")
@@ -23,11 +24,13 @@ SWITCHED_OFF = _("The lab {} is switched off, with its data. A rehearsal or `lab
 @add_common_options("json")
 def command(options: Options) -> None:
     """Switch off all of the lab's containers."""
-    lab = Lab(options.load_saved_lab_settings())
-    if DrillState.for_lab(lab.settings).is_process_active():
+    replica = SiteReplica(options.load_saved_lab_settings())
+    if DrillState.for_lab(replica.settings).is_process_active():
         todo = _("End it with `lab drill stop`, or an exercise with `lab exercise close`")
         raise LabBusy(_("A drill is under way"), todo=todo)
-    with lab_lock(lab.settings), convert_docker_errors(), progress(quiet=options.json):
-        count = switch_off_servers(lab.client, lab.topology)
+    with lab_lock(replica.settings), convert_docker_errors(), progress(quiet=options.json):
+        count = switch_off_servers(replica.client, replica.topology)
     message = SWITCHED_OFF if count else _("Nothing was switched off: the lab {} has no servers from this folder.")
-    options.print_json_or_text({"lab": lab.settings.name, "containers": count}, message.format(lab.settings.name))
+    options.print_json_or_text(
+        {"lab": replica.settings.name, "containers": count}, message.format(replica.settings.name)
+    )

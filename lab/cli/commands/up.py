@@ -12,7 +12,8 @@ from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.plan.production import default_production_inventory, describe_replica_shape
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 
 
@@ -27,18 +28,18 @@ def command(options: Options, standby: bool | None) -> None:
     settings = options.settings_for_new_lab()
     if standby is False and settings.site and read_site(settings.site).standby:  # the next command would add it again
         raise BadInput(_("Your site has a standby"), todo=_("Write `standby: false` in site.yml first"))
-    lab = Lab(replace(settings, standby=True, keep_standby=True) if standby else settings)
+    replica = SiteReplica(replace(settings, standby=True, keep_standby=True) if standby else settings)
     with progress(quiet=options.json) as say:
         if inventory := options.inventory or default_production_inventory():
             for sentence in describe_replica_shape(inventory):
                 say(sentence)
-        report = lab.up(say)
-        if standby is False and lab.settings.standby:
-            lab.remove_second_site(say)
-    warnings = lab.topology.warnings
+        report = provision.up(replica, say)
+        if standby is False and replica.settings.standby:
+            provision.remove_second_site(replica, say)
+    warnings = replica.topology.warnings
     options.print_json_or_text(
-        {"lab": lab.settings.name, "started": report.started, "seconds": report.seconds, "warnings": warnings},
+        {"lab": replica.settings.name, "started": report.started, "seconds": report.seconds, "warnings": warnings},
         _("lab {}: up, {} servers started in {:.1f} s").format(
-            lab.settings.name, len(report.started), sum(report.seconds.values())
+            replica.settings.name, len(report.started), sum(report.seconds.values())
         ),
     )

@@ -26,7 +26,7 @@ from lab.replica.comparison import (
     count_rows_damaged_by_merge,
     read_schema_contents,
 )
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.operation import LEDGER
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.details import ComparisonDetail, CopyDifference
@@ -52,13 +52,15 @@ class UnreadableDatabaseCopy(LabError):
         return cls(", ".join(dict.fromkeys(ERROR_CODE.findall(output))) or _("no error code"))
 
 
-def read_copied_schema(lab: Lab, connector: Callable[[], oracledb.Connection], keys_from: Contents) -> Contents:
+def read_copied_schema(
+    replica: SiteReplica, connector: Callable[[], oracledb.Connection], keys_from: Contents
+) -> Contents:
     """Read the tables of a copied database schema, for comparison with the source contents `keys_from`.
 
     `connector` must log on as the schema's owner. Raises UnreadableDatabaseCopy if reading keeps failing.
     """
     with _report_as_unreadable():
-        return _read_contents_with_retry(lab, connector, keys_from, TIMEOUT_S)
+        return _read_contents_with_retry(replica, connector, keys_from, TIMEOUT_S)
 
 
 @contextmanager
@@ -72,26 +74,26 @@ def _report_as_unreadable() -> Iterator[None]:
 
 
 def _read_contents_with_retry(
-    lab: Lab, connector: Callable[[], oracledb.Connection], keys_from: Contents | None, timeout: float
+    replica: SiteReplica, connector: Callable[[], oracledb.Connection], keys_from: Contents | None, timeout: float
 ) -> Contents:
     def read() -> Contents:
         with connector() as connection:
-            connection.call_timeout = _call_timeout_ms(lab)
-            summed = None if keys_from else lab.hospital.choose_summed_tables(connection)
+            connection.call_timeout = _call_timeout_ms(replica)
+            summed = None if keys_from else replica.database.choose_summed_tables(connection)
             return read_schema_contents(connection, keys_from, summed)
 
     return wait_until(read, timeout, _("the data to compare"), interval=1)
 
 
-def _call_timeout_ms(lab: Lab) -> int:
-    return int((TIMEOUT_S + lab.settings.data_allowance_s) * 1000)
+def _call_timeout_ms(replica: SiteReplica) -> int:
+    return int((TIMEOUT_S + replica.settings.data_allowance_s) * 1000)
 
 
 @dataclass
 class DatabaseCopyVerifier:
     """An audit that compares backups and other copies of the data with their source in one rehearsal."""
 
-    lab: Lab
+    replica: SiteReplica
     record: RunTimelineWriter
     _before_night: Contents = field(default_factory=dict)
     _copies: dict[str, Contents] = field(default_factory=dict)  # by schema, as they were after their nights
@@ -145,7 +147,9 @@ class DatabaseCopyVerifier:
         with self._measure_audit_time():
             try:
                 return (
-                    _read_contents_with_retry(self.lab, partial(connect_as_schema_owner, self.lab), keys_from, timeout)
+                    _read_contents_with_retry(
+                        self.replica, partial(connect_as_schema_owner, self.replica), keys_from, timeout
+                    )
                     if self.enabled
                     else {}
                 )
@@ -162,8 +166,8 @@ class DatabaseCopyVerifier:
 
         Raises oracledb.Error if the database cannot be queried.
         """
-        with connect_as_schema_owner(self.lab) as connection:
-            return self.lab.hospital.allowed_row_changes(connection)
+        with connect_as_schema_owner(self.replica) as connection:
+            return self.replica.database.allowed_row_changes(connection)
 
     @contextmanager
     def _measure_audit_time(self) -> Iterator[None]:
@@ -213,22 +217,22 @@ class DatabaseCopyVerifier:
         """
         if not (old := self._copies.pop(schema, {})):
             return lambda: None
-        connection = cleanups.enter_context(connect_to_emergency_schema(self.lab, schema))
-        connection.call_timeout = _call_timeout_ms(self.lab)
+        connection = cleanups.enter_context(connect_to_emergency_schema(self.replica, schema))
+        connection.call_timeout = _call_timeout_ms(self.replica)
         with _report_as_unreadable():
             finish_reading = begin_reading(connection, old)
 
         def compare() -> CopyVersusSourceResult:
             with _report_as_unreadable(), connection:
                 self._opened = finish_reading()
-                skip = self.lab.hospital.tables_changed_by_activation(connection)
+                skip = self.replica.database.tables_changed_by_activation(connection)
             return compare_schema_copy_with_source(old, self._opened, old, PossibleRowChanges(), skip)
 
         return partial(self.run_and_record_comparison, "opened", schema, compare, self.record.now())
 
     def snapshot_before_merge_script(self) -> None:
         """Save the main database's contents in memory, to see what a site's script does to its SQL operations' rows."""
-        if (site := self.lab.hospital.site).merge and site.sql_operations:
+        if (site := self.replica.site).merge and site.sql_operations:
             self._before_merge = self.read_main_database(self._opened, TIMEOUT_S)
             self._opened = self._opened if self._before_merge else {}  # the merge is then reported as not compared
 
@@ -237,8 +241,8 @@ class DatabaseCopyVerifier:
 
         def compare() -> CopyVersusSourceResult:
             copy = self._read_emergency_schema_copy(schema, self._opened)
-            with connect_as_schema_owner(self.lab) as connection:
-                columns = self.lab.hospital.columns_preserved_by_merge(connection, copy)
+            with connect_as_schema_owner(self.replica) as connection:
+                columns = self.replica.database.columns_preserved_by_merge(connection, copy)
             result = count_emergency_rows_not_merged(self._opened, copy, main, columns)
             if self._before_merge:
                 keys = {row["op_key"] for row in copy[LEDGER].rows_as_dicts()}
@@ -250,10 +254,10 @@ class DatabaseCopyVerifier:
             self.run_and_record_comparison("merge", schema, compare, self.record.folder.timeline[-1].time)
 
     def _read_emergency_schema_copy(self, schema: str, keys_from: Contents) -> Contents:
-        return read_copied_schema(self.lab, partial(connect_to_emergency_schema, self.lab, schema), keys_from)
+        return read_copied_schema(self.replica, partial(connect_to_emergency_schema, self.replica, schema), keys_from)
 
     def _list_tables_not_copied(self) -> list[str]:
-        if self.lab.topology.group("emergency")[0].vars.get("emergency_server_scope", "whole") == "whole":
+        if self.replica.topology.group("emergency")[0].vars.get("emergency_server_scope", "whole") == "whole":
             return []
-        with connect_as_schema_owner(self.lab) as connection:
+        with connect_as_schema_owner(self.replica) as connection:
             return [name.lower() for name in list_transaction_tables(connection)]

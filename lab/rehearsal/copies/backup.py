@@ -90,7 +90,7 @@ class BackupRestoreVerifier:
     @cached_property
     def _backup_ansible_variables(self) -> dict[str, Any]:
         """The variables of the Ansible role that takes the backup, without the name prefix `logical_backup_`."""
-        values = {**yaml.safe_load(DEFAULTS.read_text()), **self.audit.lab.topology.host(self._host).vars}
+        values = {**yaml.safe_load(DEFAULTS.read_text()), **self.audit.replica.topology.host(self._host).vars}
         return {name.removeprefix("logical_backup_"): value for name, value in {**values, **self.variables}.items()}
 
     def _compare_dump_checksums(self, second_host: str) -> CopyVersusSourceResult:
@@ -102,20 +102,20 @@ class BackupRestoreVerifier:
 
     def _read_dump_sha256(self, host: str, folder: str) -> str:
         command = ["sha256sum", f"{folder}/{self._dumpfile}"]
-        return self.audit.lab.exec(host, command, timeout=DUMP_TIMEOUT_S, check=False).stdout[:64]
+        return self.audit.replica.exec(host, command, timeout=DUMP_TIMEOUT_S, check=False).stdout[:64]
 
     def _restore_and_compare_rows(self, source_after: Contents) -> CopyVersusSourceResult:
-        lab = self.audit.lab
+        replica = self.audit.replica
         with self._copy_dump_to_active_node() as node, self._create_temporary_schema(SCHEMA) as password:
-            arguments = build_import_arguments(f"{SCRATCH}.dmp", lab.hospital.account[0], SCHEMA, PARFILE)
-            result = lab.exec(node, ["impdp", *arguments, "nologfile=y"], timeout=DUMP_TIMEOUT_S, check=False)
+            arguments = build_import_arguments(f"{SCRATCH}.dmp", replica.database.account[0], SCHEMA, PARFILE)
+            result = replica.exec(node, ["impdp", *arguments, "nologfile=y"], timeout=DUMP_TIMEOUT_S, check=False)
             output = result.stdout + result.stderr
             if result.status not in COMPLETED_STATUSES or find_data_errors(output):
                 raise UnreadableDatabaseCopy.from_program_output(output)
-            connector = partial(oracledb.connect, user=SCHEMA, password=password, dsn=lab.hospital.dsn)
+            connector = partial(oracledb.connect, user=SCHEMA, password=password, dsn=replica.database.dsn)
             comparison = compare_schema_copy_with_source(
                 self.before,
-                read_copied_schema(lab, connector, self.before),
+                read_copied_schema(replica, connector, self.before),
                 source_after,
                 self.audit.read_row_changes_app_can_make(),
             )
@@ -130,33 +130,33 @@ class BackupRestoreVerifier:
 
         The copied files are deleted when the `with` block ends.
         """
-        lab, folder, path = (
-            self.audit.lab,
+        replica, folder, path = (
+            self.audit.replica,
             f"{DATA_PUMP_DIR}/{SCRATCH}",
             f"{self._backup_ansible_variables['path']}/{self._dumpfile}",
         )
-        node = str(wait_until(lab.find_active_node, TIMEOUT_S, _("one node to have the database open")))
-        if lab.exec(self._host, ["test", "-f", path], check=False).status:
+        node = str(wait_until(replica.find_active_node, TIMEOUT_S, _("one node to have the database open")))
+        if replica.exec(self._host, ["test", "-f", path], check=False).status:
             raise UnreadableDatabaseCopy(_("the file is missing"))
-        encrypted = get_engine(lab.settings.engine).capabilities.encrypts_dumps
-        secret = f'encryption_password="{lab.secrets["dump_password"]}"\n' if encrypted else "# not encrypted\n"
-        install = ["install", "-m", "600", "-o", get_engine(lab.settings.engine).os_user]
+        encrypted = get_engine(replica.settings.engine).capabilities.encrypts_dumps
+        secret = f'encryption_password="{replica.secrets["dump_password"]}"\n' if encrypted else "# not encrypted\n"
+        install = ["install", "-m", "600", "-o", get_engine(replica.settings.engine).os_user]
         try:
-            lab.exec(node, [*install, "/dev/stdin", PARFILE], stdin=secret)
+            replica.exec(node, [*install, "/dev/stdin", PARFILE], stdin=secret)
             if node != self._host:
-                lab.exec(node, ["mkdir", "-p", "-m", "700", folder])
-                lab.container(node).put_archive(folder, lab.container(self._host).get_archive(path)[0])
+                replica.exec(node, ["mkdir", "-p", "-m", "700", folder])
+                replica.container(node).put_archive(folder, replica.container(self._host).get_archive(path)[0])
                 path = f"{folder}/{self._dumpfile}"
-            lab.exec(node, [*install, path, f"{folder}.dmp"], timeout=DUMP_TIMEOUT_S)
+            replica.exec(node, [*install, path, f"{folder}.dmp"], timeout=DUMP_TIMEOUT_S)
             yield node
         finally:
-            lab.exec(node, ["rm", "-rf", folder, f"{folder}.dmp", PARFILE], check=False)
+            replica.exec(node, ["rm", "-rf", folder, f"{folder}.dmp", PARFILE], check=False)
 
     @contextmanager
     def _create_temporary_schema(self, schema: str) -> Iterator[str]:
         """Create an empty schema, yield its password, and drop it."""
         password = f"P{secrets.token_hex(12)}"
-        with connect_as_system(self.audit.lab) as connection, connection.cursor() as cursor:
+        with connect_as_system(self.audit.replica) as connection, connection.cursor() as cursor:
             drop_account(schema, cursor.execute)
             try:
                 cursor.execute(f'CREATE USER {schema} IDENTIFIED BY "{password}"')

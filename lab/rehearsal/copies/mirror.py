@@ -15,7 +15,7 @@ from lab.rehearsal.copies.audit import UnreadableDatabaseCopy
 from lab.replica.comparison import CopyVersusSourceResult
 from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults.processes import PROC, get_container_init_pid
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.services.array.block_store import BLOCK
 from lab.services.array.metadata import DATA_OFFSET
 
@@ -23,15 +23,17 @@ CHUNK = 64 * BLOCK
 TIMEOUT_S = 15.0  # for a write to reach both disks
 
 
-def compare_disks(lab: Lab) -> CopyVersusSourceResult:
+def compare_disks(replica: SiteReplica) -> CopyVersusSourceResult:
     """Compare each mirrored disk of the disk array with the first disk, block by block.
 
     Raises UnreadableDatabaseCopy if a disk cannot be read.
     """
-    first, *others = names = [host.name for host in lab.topology.group("disks")]
+    first, *others = names = [host.name for host in replica.topology.group("disks")]
     result = CopyVersusSourceResult()
     try:
-        files = {name: PROC / f"{get_container_init_pid(lab, name)}/root{DISK_DIRECTORY}/platters" for name in names}
+        files = {
+            name: PROC / f"{get_container_init_pid(replica, name)}/root{DISK_DIRECTORY}/platters" for name in names
+        }
         for name in others:
             compared, different = count_compared_and_differing_blocks(files[first], files[name])
             result.add_difference(name, "blocks", different).compared += compared

@@ -23,8 +23,8 @@ from lab.rehearsal.emergency.server import EmergencyServer
 from lab.rehearsal.final_reads import Rows, connect_as_schema_owner
 from lab.rehearsal.people import NO_DEPARTMENTS
 from lab.rehearsal.steady_state import clear_cluster_failures
-from lab.replica.provision import Lab
 from lab.replica.site.database import read_keys_of_stored_requests
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.reach import inserts_into_compared_table
 from lab.replica.workload.config import WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
@@ -42,16 +42,16 @@ START_SECONDS = 120.0
 SYNC_TIMEOUT_S = 5  # seconds for a pair that has nothing to synchronise with
 
 
-def wait_for_database(lab: Lab) -> None:
+def wait_for_database(replica: SiteReplica) -> None:
     """Wait until the main database answers after its nodes were started. Raises TimedOut."""
 
     def answers() -> bool:
         try:
-            with connect_as_schema_owner(lab) as connection:
+            with connect_as_schema_owner(replica) as connection:
                 connection.ping()
             return True
         except oracledb.Error:
-            clear_cluster_failures(lab)  # a node that could not open the database tries again
+            clear_cluster_failures(replica)  # a node that could not open the database tries again
             return False
 
     wait_until(answers, START_SECONDS, _("the main database to answer"), interval=1)
@@ -158,7 +158,7 @@ class EmergencyServerPeriod:
 
     def _record_activation_decision(self) -> str:
         self._before_opening = read_copy_sequences_and_row_count(
-            self.context.lab, self.server.status()["current"]["schema"]
+            self.context.replica, self.server.status()["current"]["schema"]
         )
         record, status, silence = (
             self.context.record,
@@ -173,7 +173,7 @@ class EmergencyServerPeriod:
         """Record the state of the emergency server's database after activation, before clients use it."""
         assert self._before_opening is not None
         schema = self.server.status()["opening"]["schema"]
-        opened = read_copy_sequences_and_row_count(self.context.lab, schema)
+        opened = read_copy_sequences_and_row_count(self.context.replica, schema)
         self._compare_opened_copy = self.context.copy_audit.begin_check_of_activation(schema, self.context.cleanups)
         raised = opened.sequence_advances_since(self._before_opening)
         counts = {"business": opened.business, "sequences": len(self._before_opening.sequences)}
@@ -193,10 +193,10 @@ class EmergencyServerPeriod:
 
     def _start_clients(self) -> None:
         """Start simulated clients that use the emergency server, and wait until their operations succeed."""
-        scenario, record, lab = self.context.scenario, self.context.record, self.context.lab
+        scenario, record, replica = self.context.scenario, self.context.record, self.context.replica
         schema = str(self.server.status()["opening"]["schema"])
-        module, options = lab.hospital.emergency_workload_config(
-            self.server.name, emergency_connect_string(lab), schema, lab.secrets["copy_password"]
+        module, options = replica.database.emergency_workload_config(
+            self.server.name, emergency_connect_string(replica), schema, replica.secrets["copy_password"]
         )
         config = WorkloadConfig(
             epoch=record.epoch,
@@ -221,9 +221,9 @@ class EmergencyServerPeriod:
     def _repair_main_db_and_stop_clients(self) -> str:
         self.context.record.say(_("repairing the main system, and waiting for its database"))
         self.context.heal_faults()
-        for host in self.context.lab.topology.group("dbservers"):
-            self.context.lab.container(host.name).start()
-        wait_for_database(self.context.lab)
+        for host in self.context.replica.topology.group("dbservers"):
+            self.context.replica.container(host.name).start()
+        wait_for_database(self.context.replica)
         self.stop_clients()
         self.main_rows = list_rows_created_on_main_system(self.context.states.read_current_rows_for_checkers())
         self.context.copy_audit.snapshot_before_merge_script()
@@ -236,16 +236,16 @@ class EmergencyServerPeriod:
         """
         result = self.server.command("merge", "--batch", f"{BATCH}-again", allowed=(0, 1))
         opening = self.server.status()["opening"]
-        if (lab := self.context.lab).hospital.site.merge:
+        if (replica := self.context.replica).site.merge:
             result["not_compared"] = self._list_operations_without_compared_rows()
-        elif lab.settings.site:
-            with connect_to_emergency_schema(lab, opening["schema"]) as copy:
-                self.rows.append({"record": NOT_MERGED, "keys": read_keys_of_stored_requests(copy, lab.hospital.site)})
+        elif replica.settings.site:
+            with connect_to_emergency_schema(replica, opening["schema"]) as copy:
+                self.rows.append({"record": NOT_MERGED, "keys": read_keys_of_stored_requests(copy, replica.site)})
         self.rows += [{"record": "opening", **opening}, {"record": "merged again", **result}]
 
     def _list_operations_without_compared_rows(self) -> list[str]:
         """List the SQL operations for which the lab cannot see whether the site's script has merged them."""
-        hospital = self.context.lab.hospital
-        with connect_as_schema_owner(self.context.lab) as connection:
+        hospital = self.context.replica.database
+        with connect_as_schema_owner(self.context.replica) as connection:
             columns = hospital.columns_preserved_by_merge(connection, {})
         return [item.name for item in hospital.site.sql_operations if not inserts_into_compared_table(item, columns)]

@@ -9,7 +9,7 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.services.emergency.tables import list_transaction_tables
 
 SEQUENCES = """
@@ -37,33 +37,33 @@ class ActivatedCopySummary:
         }
 
 
-def read_copy_sequences_and_row_count(lab: Lab, schema: str) -> ActivatedCopySummary:
+def read_copy_sequences_and_row_count(replica: SiteReplica, schema: str) -> ActivatedCopySummary:
     """Read the sequence values and the total row count of a database copy on the emergency server.
 
     Only rows of the application's tables are counted. Raises StepFailed if the copy cannot be read.
     """
-    with connect_to_emergency_schema(lab, schema) as connection:
+    with connect_to_emergency_schema(replica, schema) as connection:
         try:
             return _read_sequences_and_rowcount(connection)
         except oracledb.Error as error:
             raise StepFailed(_("The emergency server's copy cannot be read"), where=str(error)) from None
 
 
-def emergency_connect_string(lab: Lab, network: str = "lan") -> str:
+def emergency_connect_string(replica: SiteReplica, network: str = "lan") -> str:
     """Return the Oracle connect string (`address:port/service`) of the emergency server's database.
 
     The LAN address accepts connections only while the emergency system is activated.
     """
-    address = lab.topology.group("emergency")[0].addresses[network]
-    return f"{address}:1521/{get_engine(lab.settings.engine).service}"
+    address = replica.topology.group("emergency")[0].addresses[network]
+    return f"{address}:1521/{get_engine(replica.settings.engine).service}"
 
 
-def connect_to_emergency_schema(lab: Lab, schema: str) -> oracledb.Connection:
+def connect_to_emergency_schema(replica: SiteReplica, schema: str) -> oracledb.Connection:
     """Connect to the emergency server's database as the user `schema`, who owns a nightly copy.
 
     Raises StepFailed if the connection fails.
     """
-    dsn, password = emergency_connect_string(lab, "management"), lab.secrets["copy_password"]
+    dsn, password = emergency_connect_string(replica, "management"), replica.secrets["copy_password"]
     try:
         return oracledb.connect(user=schema, password=password, dsn=dsn, tcp_connect_timeout=3)
     except oracledb.Error as error:

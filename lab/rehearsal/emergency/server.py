@@ -17,7 +17,7 @@ from lab.core.wait import wait_until
 from lab.rehearsal.copies.audit import DatabaseCopyVerifier
 from lab.replica.docker.servers import COPIES
 from lab.replica.docker.servers import EMERGENCY_SETTINGS as SETTINGS
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.details import AlarmDetail, CopyContentsDetail, NightDetail, NightlyCopy
 from lab.results.timeline import Detail, EntryKind, Kind
 
@@ -59,7 +59,7 @@ class EmergencyServer:
         allowance_s: How many seconds longer a slow engine may take for a copy's export and import.
     """
 
-    lab: Lab
+    replica: SiteReplica
     record: TimelineRecorder
     timeout: float = NIGHTLY_COPY_TIMEOUT_S
     audit: DatabaseCopyVerifier | None = None
@@ -68,25 +68,25 @@ class EmergencyServer:
     @property
     def name(self) -> str:
         """The server's host name."""
-        return self.lab.topology.group("emergency")[0].name
+        return self.replica.topology.group("emergency")[0].name
 
     @property
     def url(self) -> str:
         """The URL of the emergency application, once it is activated."""
-        return f"http://{self.lab.topology.host(self.name).addresses['lan']}"
+        return f"http://{self.replica.topology.host(self.name).addresses['lan']}"
 
     @property
     def _copy_timeout_s(self) -> float:
-        return self.timeout + self.allowance_s + self.lab.settings.data_allowance_s
+        return self.timeout + self.allowance_s + self.replica.settings.data_allowance_s
 
     @property
     def _copy_due_s(self) -> int:
-        return COPY_DUE_S + self.allowance_s + self.lab.settings.data_allowance_s
+        return COPY_DUE_S + self.allowance_s + self.replica.settings.data_allowance_s
 
     def command(self, *args: str, allowed: tuple[int, ...] = (0,), timeout: float = 120.0, stdin: str = "") -> Values:
         """Run `lab-emergency` and return its JSON output. Raises StepFailed if the exit status is not `allowed`."""
-        timeout += self.lab.settings.data_allowance_s
-        result = self.lab.exec(self.name, ["lab-emergency", *args], timeout=timeout, check=False, stdin=stdin)
+        timeout += self.replica.settings.data_allowance_s
+        result = self.replica.exec(self.name, ["lab-emergency", *args], timeout=timeout, check=False, stdin=stdin)
         if result.status not in allowed:
             message = (result.stderr.strip().splitlines() or [_("exit status {}").format(result.status)])[-1]
             raise StepFailed(_("lab-emergency {} failed").format(args[0]), where=message)
@@ -132,18 +132,18 @@ class EmergencyServer:
         """
         due_s = self._copy_due_s
         delays = (f"{TIMER}:{COPY_START_S}", f"{WATCH_TIMER}:{due_s}")
-        self.lab.exec(self.name, TIMERS_SCRIPT.argv("shorten", SETTINGS, f"{due_s / 3600:.6f}", *delays))
+        self.replica.exec(self.name, TIMERS_SCRIPT.argv("shorten", SETTINGS, f"{due_s / 3600:.6f}", *delays))
         try:
             yield
         finally:
-            self.lab.exec(self.name, TIMERS_SCRIPT.argv("restore", SETTINGS))
+            self.replica.exec(self.name, TIMERS_SCRIPT.argv("restore", SETTINGS))
 
     def start_systemd_timers(self, *, with_alarm_timer: bool) -> None:
         """Start all enabled systemd timers on the emergency server.
 
         If `with_alarm_timer` is true, also start the timer that raises an alarm when the nightly copy is missing.
         """
-        self.lab.exec(self.name, ["systemctl", "start", "timers.target", *[WATCH_TIMER] * with_alarm_timer])
+        self.replica.exec(self.name, ["systemctl", "start", "timers.target", *[WATCH_TIMER] * with_alarm_timer])
 
     def wait_for_copy_failure_alarm(self, stage: str) -> None:
         """Wait until the emergency server reports that the nightly database copy has failed.
@@ -182,15 +182,15 @@ class EmergencyServer:
         if opening is None or opening["merged"]:
             return False
         self.record.say(_("closing an emergency system that an interrupted rehearsal left open"))
-        self.lab.exec(self.name, ["systemctl", "stop", *PROGRAMS])
+        self.replica.exec(self.name, ["systemctl", "stop", *PROGRAMS])
         forgotten = ("copies.json", "opening.json", "application.env")  # the copy no longer matches its checksums
-        self.lab.exec(self.name, ["rm", "-f", *(f"{COPIES}/{name}" for name in forgotten)])
-        self.lab.exec(self.name, ["lab-emergency-firewall"])
+        self.replica.exec(self.name, ["rm", "-f", *(f"{COPIES}/{name}" for name in forgotten)])
+        self.replica.exec(self.name, ["lab-emergency-firewall"])
         return True
 
     def start_application(self) -> None:
         """Start the activated system's application and wait until it answers. Raises TimedOut."""
-        self.lab.exec(self.name, ["systemctl", "start", *PROGRAMS], timeout=60)
+        self.replica.exec(self.name, ["systemctl", "start", *PROGRAMS], timeout=60)
         wait_until(self.is_application_working, 60, _("the emergency system's application to answer"), interval=0.5)
 
     def is_application_working(self) -> bool:
@@ -201,21 +201,21 @@ class EmergencyServer:
 
     def stop_application(self) -> None:
         """Stop the application, so that no new operations arrive."""
-        self.lab.exec(self.name, ["systemctl", "stop", *PROGRAMS], timeout=60)
+        self.replica.exec(self.name, ["systemctl", "stop", *PROGRAMS], timeout=60)
 
     def reset_failed_units(self) -> None:
         """Run `systemctl reset-failed` for the services that make and monitor the nightly database copy.
 
         An interrupted rehearsal can leave these services in the failed state.
         """
-        self.lab.exec(self.name, ["systemctl", "reset-failed", *UNITS], check=False)
+        self.replica.exec(self.name, ["systemctl", "reset-failed", *UNITS], check=False)
 
     def pause_nightly_copies(self) -> None:
         """Stop the systemd timers of the nightly database copy, and wait until any running copy job has ended.
 
         This prevents a scheduled copy job from running while a test injects faults.
         """
-        self.lab.exec(self.name, ["systemctl", "stop", TIMER, WATCH_TIMER])
+        self.replica.exec(self.name, ["systemctl", "stop", TIMER, WATCH_TIMER])
         self._wait_for_nightly_copy_end()
 
     def resume_nightly_copies(self) -> None:
@@ -223,7 +223,7 @@ class EmergencyServer:
 
         If a copy was due while the timer was stopped, systemd starts that copy immediately.
         """
-        self.lab.exec(self.name, ["systemctl", "start", TIMER], check=False)
+        self.replica.exec(self.name, ["systemctl", "start", TIMER], check=False)
 
     def snapshot_before_nightly_copy(self) -> Values:
         """Take a snapshot of the main database, so that the next nightly copy can be compared with it.
@@ -242,7 +242,7 @@ class EmergencyServer:
         before, begin = self.snapshot_before_nightly_copy(), self.record.now()
         self.record.say(_("nightly copy: {}").format(timeline_name))
         # One blocking call: on a small machine, polling would slow the copy down.
-        self.lab.exec(self.name, ["systemctl", "start", UNIT], timeout=self._copy_timeout_s, check=False)
+        self.replica.exec(self.name, ["systemctl", "start", UNIT], timeout=self._copy_timeout_s, check=False)
         return self.wait_and_record_copy_result(timeline_name, before, begin)
 
     def run_copy_with_direct_export(self, timeline_name: str) -> Values:
@@ -252,7 +252,7 @@ class EmergencyServer:
         """
         before, begin = self.snapshot_before_nightly_copy(), self.record.now()
         self.record.say(_("nightly copy: {}").format(timeline_name))
-        self.lab.exec(
+        self.replica.exec(
             self.name, ["lab-emergency", "nightly", "--way", "straight"], timeout=self._copy_timeout_s, check=False
         )
         return self.wait_and_record_copy_result(timeline_name, before, begin)
@@ -266,7 +266,7 @@ class EmergencyServer:
         self._wait_for_nightly_copy_end()
         until, after = self.record.now(), self.status()
         progress: Values = json.loads(self._read_file_in_copies_folder("progress.json"))
-        self.lab.exec(self.name, ["systemctl", "reset-failed", UNIT], check=False)
+        self.replica.exec(self.name, ["systemctl", "reset-failed", UNIT], check=False)
         detail = replace(
             NightDetail.from_json(progress),
             alarm=after["alarm"],
@@ -283,13 +283,13 @@ class EmergencyServer:
 
     def _wait_for_nightly_copy_end(self) -> None:
         def inactive() -> bool:
-            result = self.lab.exec(self.name, ["systemctl", "is-active", UNIT], check=False)
+            result = self.replica.exec(self.name, ["systemctl", "is-active", UNIT], check=False)
             return result.stdout.strip() not in ("activating", "active", "deactivating")
 
         wait_until(inactive, self._copy_timeout_s, _("the nightly copy to finish"), interval=0.3)
 
     def _read_file_in_copies_folder(self, name: str) -> str:
-        return self.lab.exec(self.name, ["cat", f"{COPIES}/{name}"]).stdout
+        return self.replica.exec(self.name, ["cat", f"{COPIES}/{name}"]).stdout
 
 
 def _format_current_copy_schema_and_time(status: Values) -> str:

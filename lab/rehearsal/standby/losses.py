@@ -127,5 +127,5 @@ class FailoverDataLossRecorder:
         return keys
 
     def _database_of_site(self, site: str, appservers: dict[str, str] | None = None) -> HospitalDatabase:
-        lab = self.context.lab
-        return make_hospital_database(lab, find_dsn_of_site(lab, site), appservers)
+        replica = self.context.replica
+        return make_hospital_database(replica, find_dsn_of_site(replica, site), appservers)

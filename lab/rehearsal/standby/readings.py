@@ -85,10 +85,10 @@ class NewPrimaryReader:
     def _read_contents(self, site: str) -> Contents:
         if not self._at_start:
             return {}
-        lab = self.audit.lab
+        replica = self.audit.replica
         try:
             return read_copied_schema(
-                lab, lambda: connect_as_schema_owner(lab, find_dsn_of_site(lab, site)), self._at_start
+                replica, lambda: connect_as_schema_owner(replica, find_dsn_of_site(replica, site)), self._at_start
             )
         except UnreadableDatabaseCopy as error:
             unreadable = partial(CopyVersusSourceResult().add_difference, error.format_one_line(), "unreadable")
@@ -97,7 +97,7 @@ class NewPrimaryReader:
 
     def _read_sequence_positions(self, site: str) -> dict[str, int] | None:
         def read() -> list[dict[str, int]]:  # in a list, because no sequence is an answer too
-            with connect_as_system(self.audit.lab, find_dsn_of_site(self.audit.lab, site)) as connection:
+            with connect_as_system(self.audit.replica, find_dsn_of_site(self.audit.replica, site)) as connection:
                 connection.call_timeout = int(TIMEOUT_S * 1000)
                 rows = fetch_dictionary_rows(connection.cursor(), POSITIONS, fetch_decimals=True)
                 return [{name: int(position) for name, position in rows}]
@@ -113,16 +113,16 @@ class NewPrimaryReader:
 
     def _log_on_to_services(self, site: str) -> dict[str, str]:
         """Log on to each of the pair's services at the site's address for clients. Return name -> error codes or ""."""
-        lab, topology = self.audit.lab, self.audit.lab.topology
+        replica, topology = self.audit.replica, self.audit.replica.topology
         address = topology.group("standby")[0].addresses[LAN] if site == DR else topology.service_addresses["db_vip"]
-        port, default_service = lab.hospital.dsn.partition(":")[2].split("/")
+        port, default_service = replica.database.dsn.partition(":")[2].split("/")
         named = topology.group("dbservers")[0].vars.get(SERVICES, topology.raw["vars"].get(SERVICES, ()))
         errors = dict.fromkeys((default_service, *named), str(_("no error code")))
 
         def log_on() -> bool:
             for service in filter(errors.get, errors):
                 try:
-                    connect_as_schema_owner(lab, f"{address}:{port}/{service}").close()
+                    connect_as_schema_owner(replica, f"{address}:{port}/{service}").close()
                     errors[service] = ""
                 except (oracledb.Error, OSError) as error:
                     errors[service] = UnreadableDatabaseCopy.from_program_output(str(error)).format_one_line()

@@ -19,7 +19,7 @@ from lab.rehearsal.final_reads import Rows
 from lab.rehearsal.sampler import DatabaseProcessScanner, find_nodes_running_database
 from lab.replica.docker.standby import DATABASE_GROUPS, make_broker_client
 from lab.replica.faults.processes import is_running
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
 from lab.results.run_data import Row
 from lab.services.standby.state import DR, MAIN
@@ -30,28 +30,28 @@ OPEN_MODE = "SELECT open_mode FROM v$database"
 NOT_OPEN = re.compile(r"Connection refused|DPY-6001|ORA-(01033|01034|01089|01090|01109|12514|12528)")
 
 
-def dsn_on_management_network(lab: Lab, host: Host) -> str:
+def dsn_on_management_network(replica: SiteReplica, host: Host) -> str:
     """Return the connect string of a server's database on the management network.
 
     It also works while the database is in restricted mode, which keeps the clients out.
     """
-    return f"{host.addresses['management']}:{lab.hospital.dsn.partition(':')[2]}"
+    return f"{host.addresses['management']}:{replica.database.dsn.partition(':')[2]}"
 
 
-def find_dsn_of_site(lab: Lab, site: str) -> str:
+def find_dsn_of_site(replica: SiteReplica, site: str) -> str:
     """Return the connect string, on the management network, of the server that runs a site's database now."""
-    hosts = lab.topology.group(DATABASE_GROUPS[site])
-    running = find_nodes_running_database(lab) if site == MAIN else ()
-    return dsn_on_management_network(lab, next((host for host in hosts if host.name in running), hosts[0]))
+    hosts = replica.topology.group(DATABASE_GROUPS[site])
+    running = find_nodes_running_database(replica) if site == MAIN else ()
+    return dsn_on_management_network(replica, next((host for host in hosts if host.name in running), hosts[0]))
 
 
-def wait_until_standby_has_earlier_work(lab: Lab, now: Callable[[], float]) -> None:
+def wait_until_standby_has_earlier_work(replica: SiteReplica, now: Callable[[], float]) -> None:
     """Wait until the standby has applied all that was committed before this call. `now` is a clock in seconds.
 
     Otherwise a failover could lose work of the previous rehearsal, which this run's ledger does not have.
     A standby that does not catch up is left to the checkers.
     """
-    broker, begin = make_broker_client(lab.topology), now()
+    broker, begin = make_broker_client(replica.topology), now()
 
     def has_caught_up() -> bool:
         waited_s, lag_s = now() - begin, broker.read_site_status(DR, TIMEOUT_S).get("lag_s")
@@ -68,10 +68,10 @@ class OpenModeAndLagSampler:
     The open mode is read by SQL, so it does not depend on the broker. `now` returns the seconds since the run began.
     """
 
-    def __init__(self, lab: Lab, now: Callable[[], float]) -> None:
-        self._lab, self._now, self._stop = lab, now, threading.Event()
+    def __init__(self, replica: SiteReplica, now: Callable[[], float]) -> None:
+        self._replica, self._now, self._stop = replica, now, threading.Event()
         self._samples: dict[str, list[Row]] = {SITE_SAMPLES: [], LAG_SAMPLES: []}
-        self._standby_site, self._password = DR, lab.secrets["oracle_password"]
+        self._standby_site, self._password = DR, replica.secrets["oracle_password"]
         self._idle_sessions: dict[str, oracledb.Connection] = {}
         self._waiting_since: dict[str, float] = {}
         self._new_answers: dict[str, bool] = {}
@@ -92,13 +92,13 @@ class OpenModeAndLagSampler:
         return {name: list(samples) for name, samples in self._samples.items()}
 
     def _sample_standby_lag(self) -> None:
-        broker = make_broker_client(self._lab.topology)
+        broker = make_broker_client(self._replica.topology)
         while not self._stop.wait(LAG_PERIOD_S):
             if (lag_s := broker.read_site_status(self._standby_site, TIMEOUT_S).get("lag_s")) is not None:
                 self._samples[LAG_SAMPLES].append({"time": round(self._now(), 3), "lag_s": lag_s})
 
     def _sample_open_modes(self) -> None:
-        scanner = DatabaseProcessScanner(self._lab, DATABASE_GROUPS.values())
+        scanner = DatabaseProcessScanner(self._replica, DATABASE_GROUPS.values())
         while not self._stop.wait(PERIOD_S):
             with suppress(LabError, DockerException, OSError):  # no sample: the checker sees the gap
                 self._record_writable_sites(scanner.find_nodes_running_database())
@@ -110,7 +110,7 @@ class OpenModeAndLagSampler:
         answers = {
             site: [
                 self._poll_is_open_read_write(host)
-                for host in self._lab.topology.group(group)
+                for host in self._replica.topology.group(group)
                 if host.name in running_hosts
             ]
             for site, group in DATABASE_GROUPS.items()
@@ -132,14 +132,14 @@ class OpenModeAndLagSampler:
         if self._now() - self._waiting_since.get(host.name, -inf) > TIMEOUT_S:
             self._waiting_since[host.name] = self._now()
             threading.Thread(target=self._read_open_mode, args=(host,), daemon=True).start()  # a logon can hang
-        return False if answer is None and not is_running(self._lab, host.name) else answer
+        return False if answer is None and not is_running(self._replica, host.name) else answer
 
     def _read_open_mode(self, host: Host) -> None:
         try:
             session = self._idle_sessions.pop(host.name, None) or oracledb.connect(
                 user="system",
                 password=self._password,
-                dsn=dsn_on_management_network(self._lab, host),
+                dsn=dsn_on_management_network(self._replica, host),
                 tcp_connect_timeout=TIMEOUT_S,
             )
             session.call_timeout = int(TIMEOUT_S * 1000)

@@ -38,7 +38,7 @@ class StandbySite:
     @property
     def roles(self) -> dict[str, str]:
         """The current role of the sites `main` and `dr`, such as `primary`, `standby` or `unreachable`."""
-        sites = make_broker_client(self.context.lab.topology).read_both_sites()
+        sites = make_broker_client(self.context.replica.topology).read_both_sites()
         return {site: status["role"] for site, status in sites.items()}
 
     @property
@@ -49,7 +49,7 @@ class StandbySite:
     @property
     def can_find_losses(self) -> bool:
         """Whether lost operations are known. Those of a locustfile are not, unless site.yml has `workload.kept`."""
-        workload = self.context.lab.hospital.site.workload
+        workload = self.context.replica.site.workload
         return not workload or bool(workload.kept)
 
     def switch_over(self, to: str) -> None:
@@ -86,7 +86,7 @@ class StandbySite:
             self._run_playbook("dr-failover", {**staff, **(steps or {})}, **variables)
         except (LabError, AssertionError):
             with suppress(LabError):  # the playbook's error is the one to report
-                if find_primary_site(self.context.lab.topology) == DR:
+                if find_primary_site(self.context.replica.topology) == DR:
                     record_losses_once()
             raise
         self.context.new_primary.record_raised_sequences(self.context.asked.pop("dr-failover-D", ""))
@@ -126,7 +126,7 @@ class StandbySite:
 
     def _power_off_main_db_nodes(self) -> str:
         pair = self.context.resolve_target_hosts(Target.PAIR)
-        if powered := [name for name in pair if self.context.lab.container(name).status in ("running", "paused")]:
+        if powered := [name for name in pair if self.context.replica.container(name).status in ("running", "paused")]:
             self.context.inject("power-loss", Target.PAIR, powered, kind="loss")
         return _("both database servers are without power")
 
@@ -140,4 +140,4 @@ class StandbySite:
         return SEMICOLON.join(replies)
 
     def _first_host_name_in_group(self, group: str) -> str:
-        return self.context.lab.topology.group(group)[0].name
+        return self.context.replica.topology.group(group)[0].name

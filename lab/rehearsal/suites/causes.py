@@ -16,8 +16,8 @@ from lab.rehearsal.scenario import Scenario
 from lab.replica.images.engines.oracle import read_image_digest
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.trial import REPORT
-from lab.replica.provision import Lab
 from lab.replica.queries import REJECTED
+from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.checker import CheckerCategory
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category, list_failed_queries
 from lab.results.checkers.overload import OVERLOAD
@@ -38,11 +38,13 @@ class Cause(Enum):
     OTHER = _("Other causes")
 
 
-def read_steps_failed_in_doctor(lab: Lab) -> dict[str, str]:
+def read_steps_failed_in_doctor(replica: SiteReplica) -> dict[str, str]:
     """Return step -> message for the failures of this lab's last `lab doctor`, if it tried the present image."""
     with suppress(OSError, ValueError, LookupError, TypeError):  # without a report, everything is tried
-        report = json.loads((lab.settings.state / REPORT).read_text(encoding="utf-8"))
-        if report["failed"] and report["image"] == read_image_digest(get_engine(lab.settings.engine), lab.client):
+        report = json.loads((replica.settings.state / REPORT).read_text(encoding="utf-8"))
+        if report["failed"] and report["image"] == read_image_digest(
+            get_engine(replica.settings.engine), replica.client
+        ):
             return {step: labelled("lab doctor", message) for step, message in dict(report["failed"]).items()}
     return {}
 

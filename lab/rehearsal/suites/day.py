@@ -24,9 +24,10 @@ from lab.rehearsal.suites.causes import (
 )
 from lab.rehearsal.suites.marks import Rehearsal, build_rehearsal_from_test
 from lab.rehearsal.workload_session import SimulatedClientsManager
+from lab.replica import provision
 from lab.replica.docker.lock import lab_lock
-from lab.replica.provision import Lab
 from lab.replica.queries import REJECTED
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import list_failed_queries
 from lab.results.report.table import failure_reasons
@@ -48,7 +49,7 @@ class RehearsalSuitePlugin:
         discarded: The changed files and settings that resets have discarded, with a line for each server.
     """
 
-    lab: Lab
+    replica: SiteReplica
     say: Say = print
     choose: Callable[[Rehearsal], Rehearsal | None] = lambda rehearsal: rehearsal
     keep: bool = True
@@ -70,7 +71,7 @@ class RehearsalSuitePlugin:
 
         Raises BadInput with the name of the test if a test is declared wrongly.
         """
-        site, names = read_site(self.lab.settings.site), set[str]()
+        site, names = read_site(self.replica.settings.site), set[str]()
         plan = read_emergency_plan(site_plan=site.folder / "plan")
         for item in items:
             try:
@@ -115,7 +116,7 @@ class RehearsalSuitePlugin:
         """
         try:
             if self._workload is None:
-                self.failed_steps = read_steps_failed_in_doctor(self.lab)
+                self.failed_steps = read_steps_failed_in_doctor(self.replica)
             for step in self.failed_steps:
                 if depends_on_step(self.rehearsals[item], step):
                     self._end_as_not_tried(item, step)
@@ -130,31 +131,31 @@ class RehearsalSuitePlugin:
         self.say(
             _("rehearsal {} of {}: {}").format(self.planned.index(rehearsal) + 1, len(self.planned), rehearsal.name)
         )
-        return Hospital(self.lab)
+        return Hospital(self.replica)
 
     def _end_as_not_tried(self, item: pytest.Item, step: str) -> NoReturn:
         self.not_tried[item.nodeid] = step
         pytest.fail(f"not tried: {self.failed_steps[step]}", pytrace=False)  # pytest counts a skip as a success
 
     def _clean_up_after_last_rehearsal(self, workload: SimulatedClientsManager, upcoming: Rehearsal) -> None:
-        settings = self.lab.settings
+        settings = self.replica.settings
         if settings.standby and not (self._needs_reset or upcoming.standby or settings.keep_standby):
             workload.close()
             try:
-                self.lab.remove_second_site(self.say)
+                provision.remove_second_site(self.replica, self.say)
             except LabError as error:
                 self.failed_steps[STANDBY_REMOVE], self._needs_reset = error.format_one_line(), True
         if self._needs_reset:
             workload.close()
             self.say(_("the last rehearsal did not pass, so the replica is reset; any change made by hand is lost"))
-            self.discarded += self.lab.reset(self.say, after_failure=True).discarded
+            self.discarded += provision.reset(self.replica, self.say, after_failure=True).discarded
 
     def _lock_and_start_replica(self) -> None:
-        self._closing.enter_context(lab_lock(self.lab.settings))
+        self._closing.enter_context(lab_lock(self.replica.settings))
         if not self.keep:
-            self._closing.callback(self.lab.down)
+            self._closing.callback(provision.down, self.replica)
         begin = time.monotonic()
-        self.lab.up(self.say, new_data=True)
+        provision.up(self.replica, self.say, new_data=True)
         self._start_s = time.monotonic() - begin
         self._workload = self._closing.enter_context(
             closing(SimulatedClientsManager(reuse_clients=len(self.planned) > 1))
@@ -167,11 +168,11 @@ class RehearsalSuitePlugin:
         """
         __tracebackhide__ = True
         self._needs_reset, hospital = True, cast(Hospital, item.funcargs["hospital"])
-        had_standby = self.lab.settings.standby
+        had_standby = self.replica.settings.standby
         try:
             result = run_and_evaluate_rehearsal(hospital, self.rehearsals[item], test_body, self.say, self._workload)
         except LabError as error:
-            if had_standby or not self.lab.settings.standby:
+            if had_standby or not self.replica.settings.standby:
                 raise
             self.failed_steps[STANDBY_CREATE] = error.format_one_line()
             self._end_as_not_tried(item, STANDBY_CREATE)

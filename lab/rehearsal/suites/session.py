@@ -16,7 +16,7 @@ from lab.core.settings import IS_INSTALLED, RESOURCES, LabSettings, selected_sit
 from lab.core.text import _, local
 from lab.rehearsal.suites.day import RehearsalSuitePlugin
 from lab.rehearsal.suites.marks import SUITES, Rehearsal
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 PLUGINS = ("lab.rehearsal.pytest_plugin", "pytest_split.plugin")
 # of pytest's own, which reach into the whole process
@@ -57,7 +57,7 @@ def run_pytest(suite: RehearsalSuitePlugin, *options: str, plugins: Sequence[obj
         BadInput: A test file or a pytest option is invalid.
         LabError: The replica does not start.
     """
-    site_tests = Path(suite.lab.settings.site or os.devnull) / SITE_REHEARSALS
+    site_tests = Path(suite.replica.settings.site or os.devnull) / SITE_REHEARSALS
     arguments = [
         "-c",
         os.devnull,
@@ -96,7 +96,7 @@ def collect_rehearsals(site: Path | None = None) -> list[Rehearsal]:
 
     `site` is the hospital's folder. The default is the currently selected site. Raises BadInput.
     """
-    suite = RehearsalSuitePlugin(Lab(LabSettings(site=str(site or selected_site_folder() or ""))))
+    suite = RehearsalSuitePlugin(SiteReplica(LabSettings(site=str(site or selected_site_folder() or ""))))
     run_pytest(suite, "--collect-only", "-qq", "-pno:cacheprovider")
     return suite.planned
 

@@ -172,7 +172,7 @@ def complete_standby_setup(topology: Topology, say: Say) -> None:
             move_application(topology, to, "restart")
     elif {code for _site, code, _text in find_problems(sites)} & {"gap", "not-created"}:
         say(_("copying the database to the standby"))
-        run_playbook(topology, ANSIBLE / "standby.yml")
+        run_playbook(topology.settings, ANSIBLE / "standby.yml")
 
 
 def move_application(topology: Topology, primary_site: str, verb: str) -> None:

@@ -8,9 +8,10 @@ from dataclasses import dataclass
 
 from lab.core.text import _
 from lab.replica.faults import processes
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.processes import PROC, is_running, read_process_command_line
 from lab.replica.faults.shell import ShellFault
+from lab.replica.handle import Replica
 
 PROGRAMS = ("CE00", "CE01")
 HTTP_SERVER = "haproxy.service"
@@ -33,46 +34,50 @@ class ApplicationInstanceFault(Fault):
 class KillApplicationFault(ApplicationInstanceFault):
     """A fault that kills an application program with SIGKILL, after which systemd restarts the program."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Kill the program's processes."""
-        return processes.kill_processes_and_confirm(list_application_pids(lab, host, self.instance), self.instance)
+        return processes.kill_processes_and_confirm(list_application_pids(replica, host, self.instance), self.instance)
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Run `systemctl reset-failed` for the systemd service of the killed program."""
-        _reset_failed_unit(lab, host, self.unit)
+        _reset_failed_unit(replica, host, self.unit)
 
 
 class HangApplicationFault(ApplicationInstanceFault):
     """A fault that suspends an application program with SIGSTOP, so that clients connect but get no response."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Suspend the program's processes."""
-        return processes.suspend_processes_and_confirm(list_application_pids(lab, host, self.instance), self.instance)
+        return processes.suspend_processes_and_confirm(
+            list_application_pids(replica, host, self.instance), self.instance
+        )
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Resume the program's processes."""
-        processes.send_signal_to_processes(list_application_pids(lab, host, self.instance), signal.SIGCONT)
+        processes.send_signal_to_processes(list_application_pids(replica, host, self.instance), signal.SIGCONT)
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if the program's processes are suspended, or an empty string otherwise."""
-        return processes.describe_suspended_processes(list_application_pids(lab, host, self.instance), self.instance)
+        return processes.describe_suspended_processes(
+            list_application_pids(replica, host, self.instance), self.instance
+        )
 
 
 class KillHttpServer(Fault):
     """A fault that kills the HTTP server (HAProxy) with SIGKILL, after which systemd restarts it."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Kill HAProxy's processes."""
         pids = [
             pid
-            for pid in processes.list_server_pids(lab, host)
+            for pid in processes.list_server_pids(replica, host)
             if read_process_command_line(pid).startswith("/usr/sbin/haproxy ")
         ]
         return processes.kill_processes_and_confirm(pids, _("the HttpServer"))
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Run `systemctl reset-failed` for the HAProxy service."""
-        _reset_failed_unit(lab, host, HTTP_SERVER)
+        _reset_failed_unit(replica, host, HTTP_SERVER)
 
 
 def get_systemd_unit_name(program: str) -> str:
@@ -80,16 +85,16 @@ def get_systemd_unit_name(program: str) -> str:
     return f"ce@{program[2:]}.service"
 
 
-def _reset_failed_unit(lab: LabAccessForFaults, host: str, unit: str) -> None:
-    if is_running(lab, host):
-        lab.exec(host, ["systemctl", "reset-failed", unit], check=False)
+def _reset_failed_unit(replica: Replica, host: str, unit: str) -> None:
+    if is_running(replica, host):
+        replica.exec(host, ["systemctl", "reset-failed", unit], check=False)
 
 
-def list_application_pids(lab: LabAccessForFaults, host: str, instance: str) -> list[int]:
+def list_application_pids(replica: Replica, host: str, instance: str) -> list[int]:
     """List the host PIDs of an application instance, by HIS_INSTANCE in their environment or by their unit."""
     return [
         pid
-        for pid in processes.list_server_pids(lab, host)
+        for pid in processes.list_server_pids(replica, host)
         if f"HIS_INSTANCE={instance}" in read_process_environment(pid)
         or _is_in_unit(pid, get_systemd_unit_name(instance))
     ]

@@ -12,8 +12,8 @@ from typing import Any
 
 from lab.core.errors import MachineNotReady
 from lab.core.text import _
-from lab.replica.faults.fault import LabAccessForFaults
 from lab.replica.faults.processes import PROC, get_container_init_pid
+from lab.replica.handle import Replica
 
 DEVICES = Path("/sys/class/net")
 IFF_UP = 1  # netdevice(7)
@@ -33,16 +33,14 @@ class VirtualNetworkCable:
     plugged: bool
 
 
-def list_network_cables(
-    lab: LabAccessForFaults, host: str, networks: tuple[str, ...] = ()
-) -> list[VirtualNetworkCable]:
+def list_network_cables(replica: Replica, host: str, networks: tuple[str, ...] = ()) -> list[VirtualNetworkCable]:
     """List the simulated cables (veth pairs) that connect a server to the given networks.
 
     If `networks` is empty, list all of the server's cables. A server that is powered off has no cables.
     """
-    addresses = lab.topology.host(host).addresses
+    addresses = replica.topology.host(host).addresses
     wanted = {addresses[name] for name in (networks or tuple(addresses)) if name in addresses}
-    interfaces = _list_network_interfaces(lab, host)
+    interfaces = _list_network_interfaces(replica, host)
     ends = _read_veth_devices()
     matching = []
     for link in interfaces:
@@ -53,12 +51,12 @@ def list_network_cables(
     return matching
 
 
-def list_unplugged_networks(lab: LabAccessForFaults, host: str) -> list[str]:
+def list_unplugged_networks(replica: Replica, host: str) -> list[str]:
     """List the networks from which a running server is disconnected."""
-    if not get_container_init_pid(lab, host):
+    if not get_container_init_pid(replica, host):
         return []
-    plugged = {cable.address for cable in list_network_cables(lab, host) if cable.plugged}
-    return [name for name, address in lab.topology.host(host).addresses.items() if address not in plugged]
+    plugged = {cable.address for cable in list_network_cables(replica, host) if cable.plugged}
+    return [name for name, address in replica.topology.host(host).addresses.items() if address not in plugged]
 
 
 def is_any_cable_unplugged() -> bool:
@@ -89,9 +87,9 @@ def plug_in_cable(cable: VirtualNetworkCable) -> None:
     _set_link_state(cable, "up")
 
 
-def _list_network_interfaces(lab: LabAccessForFaults, host: str) -> list[dict[str, Any]]:
+def _list_network_interfaces(replica: Replica, host: str) -> list[dict[str, Any]]:
     """List a server's interfaces with ip(8); empty if it is off or being fenced."""
-    pid = get_container_init_pid(lab, host)
+    pid = get_container_init_pid(replica, host)
     try:
         return _run_ip_command("-j", "-4", "addr", "show", namespace_pid=pid) if pid else []
     except MachineNotReady:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from lab.core.text import _
 from lab.replica.docker.servers import DISK_DIRECTORY
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
+from lab.replica.handle import Replica
 from lab.services.array.block_store import BLOCK
 from lab.services.array.metadata import DATA_OFFSET
 
@@ -34,16 +35,16 @@ class CorruptDisk(Fault):
     The lab does not undo this fault, because the array repairs the blocks from the mirror disk.
     """
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Overwrite random blocks, and report how many changed."""
-        changed = lab.exec(host, ["python3", "-c", CORRUPT_SCRIPT], timeout=60).stdout.split()
+        changed = replica.exec(host, ["python3", "-c", CORRUPT_SCRIPT], timeout=60).stdout.split()
         return _("{} written blocks read back differently").format(len(changed)) if changed else ""
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Always report the fault as present: only reading the whole disk could show that it is gone."""
         return _("not known to be corrected")
 
-    def leftovers(self, lab: LabAccessForFaults) -> list[str]:
+    def leftovers(self, replica: Replica) -> list[str]:
         """Return an empty list, because remaining corruption can be found only by reading the whole disk."""
         return []
 

@@ -7,7 +7,8 @@ from dataclasses import dataclass
 from lab.core.text import _
 from lab.core.topology import Host
 from lab.replica.faults.cables import is_any_cable_unplugged, list_network_cables, plug_in_cable, unplug_cable
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
+from lab.replica.handle import Replica
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -21,36 +22,36 @@ class UnplugNetworkCablesFault(Fault):
         """Return whether the host has a suitable type and is on every network that this fault disconnects."""
         return super().applies_to(host) and set(self.networks) <= set(host.addresses)
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Unplug the cables."""
-        for cable in list_network_cables(lab, host, self.networks):
+        for cable in list_network_cables(replica, host, self.networks):
             unplug_cable(cable)
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Plug the cables in."""
-        for cable in list_network_cables(lab, host, self.networks):
+        for cable in list_network_cables(replica, host, self.networks):
             if not cable.plugged:
                 plug_in_cable(cable)
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if the server is disconnected from all of this fault's networks.
 
         Otherwise return an empty string.
         """
-        wanted = self.networks or tuple(lab.topology.host(host).addresses)
+        wanted = self.networks or tuple(replica.topology.host(host).addresses)
         return (
             _("cable out: {}").format(", ".join(wanted))
-            if set(wanted) <= set(_list_unplugged_networks(lab, host))
+            if set(wanted) <= set(_list_unplugged_networks(replica, host))
             else ""
         )
 
-    def leftovers(self, lab: LabAccessForFaults) -> list[str]:
+    def leftovers(self, replica: Replica) -> list[str]:
         """List the servers that are still disconnected from exactly this fault's networks.
 
         If a server's disconnected networks match no specific fault, `cut-all-networks` lists that server.
         """
         pulled = (
-            {host: _list_unplugged_networks(lab, host) for host in self.applicable_hosts(lab.topology)}
+            {host: _list_unplugged_networks(replica, host) for host in self.applicable_hosts(replica.topology)}
             if is_any_cable_unplugged()
             else {}
         )
@@ -58,9 +59,9 @@ class UnplugNetworkCablesFault(Fault):
         return [host for host, out in pulled.items() if out and self.networks == (out if out in named else ())]
 
 
-def _list_unplugged_networks(lab: LabAccessForFaults, host: str) -> tuple[str, ...]:
-    out = {cable.address for cable in list_network_cables(lab, host) if not cable.plugged}
-    return tuple(network for network, address in lab.topology.host(host).addresses.items() if address in out)
+def _list_unplugged_networks(replica: Replica, host: str) -> tuple[str, ...]:
+    out = {cable.address for cable in list_network_cables(replica, host) if not cable.plugged}
+    return tuple(network for network, address in replica.topology.host(host).addresses.items() if address in out)
 
 
 FAULTS = (

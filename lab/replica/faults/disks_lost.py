@@ -7,9 +7,10 @@ from lab.core.text import _
 from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.containers import RUNNING, find_container
 from lab.replica.docker.servers import CONTROLLER_STATE, DISK_DIRECTORY
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.power_loss import cut_power
 from lab.replica.faults.processes import file_exists_on_server, is_running
+from lab.replica.handle import Replica
 
 UNIT = "disk-array.service"
 LOST_DIRECTORY = f"{DISK_DIRECTORY}/lost"
@@ -23,73 +24,73 @@ class DiskDataLossFault(Fault):
     `delete_backups_of_wiped_disks` deletes that folder.
     """
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Simulate data loss: move the disk's data files to a backup folder, and restart the disk with no data."""
-        lab.exec(host, SCRIPT.argv("inject", DISK_DIRECTORY, UNIT), timeout=60)
+        replica.exec(host, SCRIPT.argv("inject", DISK_DIRECTORY, UNIT), timeout=60)
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Power on the disk array, and restore the data files that this fault moved to a backup folder.
 
         All disks are restored together, so that the mirror is consistent. The database servers are powered
         off before any files are restored.
         """
-        disks = [disk.name for disk in lab.topology.group("disks")]
-        controllers = [controller.name for controller in lab.topology.group("controllers")]
+        disks = [disk.name for disk in replica.topology.group("disks")]
+        controllers = [controller.name for controller in replica.topology.group("controllers")]
         for name in (*disks, *controllers):
-            container = find_container(lab.client, lab.topology.host(name).container)
+            container = find_container(replica.client, replica.topology.host(name).container)
             if container is not None and container.status != RUNNING:
                 container.start()
-                wait_booted(lab.topology.host(name).container)
-        if not self.leftovers(lab):
+                wait_booted(replica.topology.host(name).container)
+        if not self.leftovers(replica):
             return
-        for server in lab.topology.group("dbservers"):
-            cut_power(lab, server.name)
+        for server in replica.topology.group("dbservers"):
+            cut_power(replica, server.name)
         for name in (*controllers, *disks):
-            lab.exec(name, ["systemctl", "stop", UNIT], timeout=60)
+            replica.exec(name, ["systemctl", "stop", UNIT], timeout=60)
         for name in disks:
-            lab.exec(name, SCRIPT.argv("heal", DISK_DIRECTORY), timeout=60)
-        stop_controllers_and_erase_nvram(lab)
+            replica.exec(name, SCRIPT.argv("heal", DISK_DIRECTORY), timeout=60)
+        stop_controllers_and_erase_nvram(replica)
         for name in (*disks, *controllers):
-            lab.exec(name, ["systemctl", "start", UNIT], timeout=60)
+            replica.exec(name, ["systemctl", "start", UNIT], timeout=60)
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if this fault has moved the disk's data to a backup folder, or else an empty string."""
-        lost = is_running(lab, host) and file_exists_on_server(lab, host, f"{LOST_DIRECTORY}/platters")
+        lost = is_running(replica, host) and file_exists_on_server(replica, host, f"{LOST_DIRECTORY}/platters")
         return _("the disk's data have been moved out of its reach") if lost else ""
 
-    def leftovers(self, lab: LabAccessForFaults) -> list[str]:
+    def leftovers(self, replica: Replica) -> list[str]:
         """List the disks that still have the hidden folder into which this fault moves their data."""
         return [
             disk
-            for disk in self.applicable_hosts(lab.topology)
-            if is_running(lab, disk) and file_exists_on_server(lab, disk, LOST_DIRECTORY)
+            for disk in self.applicable_hosts(replica.topology)
+            if is_running(replica, disk) and file_exists_on_server(replica, disk, LOST_DIRECTORY)
         ]
 
 
-def stop_controllers_and_erase_nvram(lab: LabAccessForFaults) -> None:
+def stop_controllers_and_erase_nvram(replica: Replica) -> None:
     """Stop the disk array's controllers, and delete their saved configuration (NVRAM).
 
     At their next start, the controllers use the existing disks, or create a new array on empty disks.
     """
-    for controller in lab.topology.group("controllers"):
+    for controller in replica.topology.group("controllers"):
         script = f"systemctl stop {UNIT}; rm -f {CONTROLLER_STATE}/nvram.json"
-        lab.exec(controller.name, ["sh", "-ec", script], timeout=60)
+        replica.exec(controller.name, ["sh", "-ec", script], timeout=60)
 
 
-def initialise_array(lab: LabAccessForFaults) -> None:
+def initialise_array(replica: Replica) -> None:
     """Initialise a new array on blank disks, as the vendor would."""
-    stop_controllers_and_erase_nvram(lab)
-    for controller in lab.topology.group("controllers"):
-        lab.exec(controller.name, ["systemctl", "start", UNIT], timeout=60)
+    stop_controllers_and_erase_nvram(replica)
+    for controller in replica.topology.group("controllers"):
+        replica.exec(controller.name, ["systemctl", "start", UNIT], timeout=60)
 
 
-def delete_backups_of_wiped_disks(lab: LabAccessForFaults) -> None:
+def delete_backups_of_wiped_disks(replica: Replica) -> None:
     """Delete the backup folders in which the fault `disks-lost` saved the original data of each disk.
 
     The folders are no longer needed after the database has been restored onto a new array.
     """
-    for disk in lab.topology.group("disks"):
-        lab.exec(disk.name, ["rm", "-rf", LOST_DIRECTORY], timeout=60)
+    for disk in replica.topology.group("disks"):
+        replica.exec(disk.name, ["rm", "-rf", LOST_DIRECTORY], timeout=60)
 
 
 FAULT = DiskDataLossFault(

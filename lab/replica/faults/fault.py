@@ -3,45 +3,13 @@
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
-from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import ClassVar, Protocol
-
-import docker
-from docker.models.containers import Container
+from typing import ClassVar
 
 from lab.core.problems import parse_problem_pattern
-from lab.core.settings import LabSettings
 from lab.core.topology import Host, Topology
-from lab.replica.docker.execution import CompletedCommand
-
-
-class LabAccessForFaults(Protocol):
-    """The interface through which faults access the lab's servers.
-
-    The class `lab.replica.provision.Lab` implements this interface.
-    """
-
-    @property
-    def settings(self) -> LabSettings:
-        """The lab's settings."""
-
-    @property
-    def topology(self) -> Topology:
-        """The hosts, networks and addresses."""
-
-    @property
-    def client(self) -> docker.DockerClient:
-        """The Docker client."""
-
-    def container(self, host: str) -> Container:
-        """Return a host's container."""
-
-    def exec(
-        self, host: str, argv: Sequence[str], *, timeout: float = ..., check: bool = ..., stdin: str = ...
-    ) -> CompletedCommand:
-        """Run a command on a host."""
+from lab.replica.handle import Replica
 
 
 class RepairerRole(StrEnum):
@@ -88,14 +56,14 @@ class Fault(ABC):
     def __post_init__(self) -> None:
         parse_problem_pattern(self.symptom)
 
-    def prepare_injection(self, lab: LabAccessForFaults, host: str) -> None:  # noqa: B027 - most faults are injected quickly enough
+    def prepare_injection(self, replica: Replica, host: str) -> None:  # noqa: B027 - most faults are injected quickly enough
         """Do a quick first part of the fault, such as blocking packets, before the slower `inject` runs.
 
         In this way, several servers can fail at the same moment. The default does nothing.
         """
 
     @abstractmethod
-    def inject(self, lab: LabAccessForFaults, host: str) -> str | None:
+    def inject(self, replica: Replica, host: str) -> str | None:
         """Cause the fault on the server.
 
         Returns:
@@ -106,32 +74,32 @@ class Fault(ABC):
             BadInput: The fault does not apply to the server now. Nothing was changed.
         """
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:  # noqa: B027 - some faults leave nothing behind
+    def heal(self, replica: Replica, host: str) -> None:  # noqa: B027 - some faults leave nothing behind
         """Remove the cause of the fault from the server.
 
         It is safe to call this twice. The server is not powered on, because that is a step of the plan.
         """
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a one-line message if the server currently has this fault, or an empty string otherwise.
 
         An implementation must also work when the server is powered off or frozen.
         """
         return ""
 
-    def describe_effect(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_effect(self, replica: Replica, host: str) -> str:
         """Describe the effect of a fault that shows only while clients send requests.
 
         Return an empty string if the fault has had no effect since the clients started.
         """
-        return self.describe_if_present(lab, host)
+        return self.describe_if_present(replica, host)
 
-    def leftovers(self, lab: LabAccessForFaults) -> list[str]:
+    def leftovers(self, replica: Replica) -> list[str]:
         """List the servers that still have this fault, even if the lab has no record of injecting it.
 
         It is called twice in each rehearsal.
         """
-        return [host for host in self.applicable_hosts(lab.topology) if self.describe_if_present(lab, host)]
+        return [host for host in self.applicable_hosts(replica.topology) if self.describe_if_present(replica, host)]
 
     def applies_to(self, host: Host) -> bool:
         """Return whether the fault can be injected into this type of server, such as a database server."""

@@ -8,8 +8,9 @@ from docker.models.containers import Container
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.core.wait import wait_until
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.processes import get_container_status
+from lab.replica.handle import Replica
 
 FREEZE_SECONDS = 10.0
 
@@ -17,9 +18,9 @@ FREEZE_SECONDS = 10.0
 class Freeze(Fault):
     """A fault that simulates a hung operating system by pausing every process in the server's container."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Pause the server's container."""
-        container = lab.container(host)
+        container = replica.container(host)
         refused = wait_until(
             lambda: _try_pause_container(container), FREEZE_SECONDS, _("{} to freeze").format(host), interval=0.05
         )
@@ -28,9 +29,9 @@ class Freeze(Fault):
                 _("{} did not take effect on {}").format(self.name, host), where=str(refused.explanation or refused)
             )
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Unpause the server's container."""
-        container = lab.container(host)
+        container = replica.container(host)
         if container.status != "paused":
             return
         try:
@@ -39,9 +40,9 @@ class Freeze(Fault):
             if "not paused" not in str(error) and "not running" not in str(error):
                 raise
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if the server's container is paused, or an empty string otherwise."""
-        return _("power on, every process frozen") if get_container_status(lab, host) == "paused" else ""
+        return _("power on, every process frozen") if get_container_status(replica, host) == "paused" else ""
 
 
 def _try_pause_container(container: Container) -> bool | APIError:

@@ -16,9 +16,10 @@ from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.docker.execution import PATH
 from lab.replica.docker.servers import COPIES, EMERGENCY_SETTINGS
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.processes import PROC, get_container_init_pid
 from lab.replica.faults.shell import ShellFault
+from lab.replica.handle import Replica
 
 SCRIPT = ShellScript(__file__, "nightly_copy.sh")
 EXPORT, TRANSFER, IMPORT = ("3.2.1-A",), ("3.2.1-B",), ("3.2.1-C",)
@@ -49,33 +50,33 @@ TIMER, NIGHT = "emergency-nightly.timer", "emergency-nightly.service"
 class DumpDirectoryFull(Fault):
     """A fault that leaves no room for a dump, by mounting a 4 MiB file system over the dump directory."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Mount a small tmpfs over the dump directory."""
-        if not self.describe_if_present(lab, host):
+        if not self.describe_if_present(replica, host):
             self._run_in_server_mount_namespace(
-                lab, host, "mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", self._dump_directory(lab, host)
+                replica, host, "mount", "-t", "tmpfs", "-o", "size=4m", "tmpfs", self._dump_directory(replica, host)
             )
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Unmount the small file system (tmpfs) that this fault mounted over the dump directory."""
-        if self.describe_if_present(lab, host):
-            self._run_in_server_mount_namespace(lab, host, "umount", self._dump_directory(lab, host))
+        if self.describe_if_present(replica, host):
+            self._run_in_server_mount_namespace(replica, host, "umount", self._dump_directory(replica, host))
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if a file system is mounted over the dump directory, or an empty string otherwise."""
         with suppress(OSError):
-            place = self._dump_directory(lab, host)
-            for line in (PROC / str(get_container_init_pid(lab, host)) / "mounts").read_text().splitlines():
+            place = self._dump_directory(replica, host)
+            for line in (PROC / str(get_container_init_pid(replica, host)) / "mounts").read_text().splitlines():
                 if line.split()[1] == place:
                     return _("mounted: {}").format(line)
         return ""
 
-    def _dump_directory(self, lab: LabAccessForFaults, host: str) -> str:
-        settings = PROC / str(get_container_init_pid(lab, host)) / "root" / EMERGENCY_SETTINGS.lstrip("/")
+    def _dump_directory(self, replica: Replica, host: str) -> str:
+        settings = PROC / str(get_container_init_pid(replica, host)) / "root" / EMERGENCY_SETTINGS.lstrip("/")
         return str(json.loads(settings.read_text())["dumps"])
 
-    def _run_in_server_mount_namespace(self, lab: LabAccessForFaults, host: str, *arguments: str) -> None:
-        command = ["nsenter", "-t", str(get_container_init_pid(lab, host)), "-m", *arguments]
+    def _run_in_server_mount_namespace(self, replica: Replica, host: str, *arguments: str) -> None:
+        command = ["nsenter", "-t", str(get_container_init_pid(replica, host)), "-m", *arguments]
         result = subprocess.run(command, capture_output=True, text=True, timeout=10)
         if result.returncode:
             raise MachineNotReady(

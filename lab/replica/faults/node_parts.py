@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from lab.core.text import _
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.processes import (
     get_container_init_pid,
     get_pid_namespace,
@@ -14,6 +14,7 @@ from lab.replica.faults.processes import (
     read_process_command_line,
 )
 from lab.replica.faults.shell import ShellFault
+from lab.replica.handle import Replica
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -23,9 +24,9 @@ class KillMatchingProcesses(Fault):
     command: str
     fits: tuple[str, ...] = ("dbserver",)
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Kill the matching processes."""
-        pids = list_pids_in_namespace(get_pid_namespace(get_container_init_pid(lab, host)))
+        pids = list_pids_in_namespace(get_pid_namespace(get_container_init_pid(replica, host)))
         return kill_processes_and_confirm(
             [pid for pid in pids if self.command in read_process_command_line(pid)], self.command
         )

@@ -6,8 +6,9 @@ from docker.errors import APIError
 
 from lab.core.text import _
 from lab.replica.docker.containers import OFF
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.processes import get_container_init_pid, has_process_exited, wait_for_condition
+from lab.replica.handle import Replica
 from lab.services.bmc.firmware import is_rebooting
 from lab.services.bmc.silence import drop_all_packets, stop_dropping_packets
 
@@ -15,49 +16,49 @@ from lab.services.bmc.silence import drop_all_packets, stop_dropping_packets
 class PowerCutFaultBase(Fault):
     """The base class of faults that block a server's network packets and then cut its power."""
 
-    def prepare_injection(self, lab: LabAccessForFaults, host: str) -> None:
+    def prepare_injection(self, replica: Replica, host: str) -> None:
         """Block all the server's packets."""
-        drop_all_packets(get_container_init_pid(lab, host))
+        drop_all_packets(get_container_init_pid(replica, host))
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Stop blocking the server's network packets.
 
         They are still blocked if the lab was interrupted between blocking them and cutting the power.
         """
-        stop_dropping_packets(get_container_init_pid(lab, host))
+        stop_dropping_packets(get_container_init_pid(replica, host))
 
 
 class PowerLoss(PowerCutFaultBase):
     """A power cut. After healing, the server stays off until an operator switches it on."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Cut the server's power."""
-        return cut_power(lab, host)
+        return cut_power(replica, host)
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if the server is off, or an empty string otherwise."""
-        return "" if get_container_init_pid(lab, host) else _("power off")
+        return "" if get_container_init_pid(replica, host) else _("power off")
 
-    def leftovers(self, lab: LabAccessForFaults) -> list[str]:
+    def leftovers(self, replica: Replica) -> list[str]:
         """Return an empty list, because the health checks already report servers that are powered off."""
         return []
 
 
-def cut_power(lab: LabAccessForFaults, host: str) -> str:
+def cut_power(replica: Replica, host: str) -> str:
     """Simulate a power cut: block the server's network packets, then kill its container.
 
     Return a message that confirms the server is off, or an empty string if it is still running.
     """
-    confirmation = _silence_and_kill_container(lab, host)
-    state = lab.container(host).attrs["State"]
+    confirmation = _silence_and_kill_container(replica, host)
+    state = replica.container(host).attrs["State"]
     if confirmation and (is_rebooting(state) or state["Pid"]):  # the kill came in the middle of a reboot
-        wait_for_condition(lambda: not is_rebooting(lab.container(host).attrs["State"]))
-        _silence_and_kill_container(lab, host)
+        wait_for_condition(lambda: not is_rebooting(replica.container(host).attrs["State"]))
+        _silence_and_kill_container(replica, host)
     return confirmation
 
 
-def _silence_and_kill_container(lab: LabAccessForFaults, host: str) -> str:
-    container = lab.container(host)
+def _silence_and_kill_container(replica: Replica, host: str) -> str:
+    container = replica.container(host)
     init_pid = int(container.attrs["State"]["Pid"])
     drop_all_packets(init_pid)
     try:

@@ -7,9 +7,10 @@ from __future__ import annotations
 
 from lab.core.text import _
 from lab.core.topology import Host
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.power_loss import cut_power
 from lab.replica.faults.processes import get_container_init_pid, is_host_powered_off
+from lab.replica.handle import Replica
 from lab.services.bmc.silence import drop_all_packets, stop_dropping_packets
 
 
@@ -20,38 +21,38 @@ class BmcPowerLossFault(Fault):
         """Tell whether the host has a BMC."""
         return "bmc" in host.vars
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Power off the server's BMC. Return a confirmation message, or "" if that failed."""
-        off = cut_power(lab, _get_bmc_name(lab, host))
+        off = cut_power(replica, _get_bmc_name(replica, host))
         return off and f"BMC's {off}"
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Unblock the network traffic of the server and its BMC, and start the BMC's container."""
-        for name in (host, _get_bmc_name(lab, host)):
-            stop_dropping_packets(get_container_init_pid(lab, name))
-        lab.container(_get_bmc_name(lab, host)).start()
+        for name in (host, _get_bmc_name(replica, host)):
+            stop_dropping_packets(get_container_init_pid(replica, name))
+        replica.container(_get_bmc_name(replica, host)).start()
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if the server's BMC is off, or an empty string otherwise."""
-        return _("BMC's power off") if is_host_powered_off(lab, _get_bmc_name(lab, host)) else ""
+        return _("BMC's power off") if is_host_powered_off(replica, _get_bmc_name(replica, host)) else ""
 
 
 class PowerSupplyFailure(BmcPowerLossFault):
     """A failed power supply, which turns off both the server and its BMC."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Cut the power of the server and its BMC."""
-        drop_all_packets(get_container_init_pid(lab, host))
-        bmc, server = super().inject(lab, host), cut_power(lab, host)
+        drop_all_packets(get_container_init_pid(replica, host))
+        bmc, server = super().inject(replica, host), cut_power(replica, host)
         return f"{server}, {bmc}" if bmc and server else ""
 
-    def leftovers(self, lab: LabAccessForFaults) -> list[str]:
+    def leftovers(self, replica: Replica) -> list[str]:
         """Return an empty list, because the fault `bmc-dead` already reports the servers whose BMC is off."""
         return []
 
 
-def _get_bmc_name(lab: LabAccessForFaults, host: str) -> str:
-    return str(lab.topology.host(host).vars["bmc"])
+def _get_bmc_name(replica: Replica, host: str) -> str:
+    return str(replica.topology.host(host).vars["bmc"])
 
 
 FAULTS = (

@@ -19,7 +19,7 @@ from lab.core.settings import ANSIBLE
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.containers import RUNNING, SWITCHED_OFF, find_container
-from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.handle import Replica
 
 PROC = Path("/proc")
 CONFIRM_TIMEOUT_S = 20.0  # until an injected fault must show; it usually does at the first look
@@ -43,45 +43,45 @@ def cache_container_states() -> Iterator[None]:
         _container_cache.reset(token)
 
 
-def _get_cached_container(lab: LabAccessForFaults, host: str) -> Container | None:
-    containers, name = _container_cache.get({}), lab.topology.host(host).container
+def _get_cached_container(replica: Replica, host: str) -> Container | None:
+    containers, name = _container_cache.get({}), replica.topology.host(host).container
     if name not in containers:
-        containers[name] = find_container(lab.client, name)
+        containers[name] = find_container(replica.client, name)
     return containers[name]
 
 
-def get_container_init_pid(lab: LabAccessForFaults, host: str) -> int:
+def get_container_init_pid(replica: Replica, host: str) -> int:
     """Return the PID of a container's init process as seen from the Docker host, or 0 if it is off."""
-    container = _get_cached_container(lab, host)
+    container = _get_cached_container(replica, host)
     return int(container.attrs["State"]["Pid"]) if container is not None else 0
 
 
-def get_container_status(lab: LabAccessForFaults, host: str) -> str:
+def get_container_status(replica: Replica, host: str) -> str:
     """Return the Docker status of a host's container; empty if it does not exist."""
-    container = _get_cached_container(lab, host)
+    container = _get_cached_container(replica, host)
     return str(container.status) if container is not None else ""
 
 
-def is_host_powered_off(lab: LabAccessForFaults, host: str) -> bool:
+def is_host_powered_off(replica: Replica, host: str) -> bool:
     """Tell whether a host's container exists and is off."""
-    return get_container_status(lab, host) in SWITCHED_OFF
+    return get_container_status(replica, host) in SWITCHED_OFF
 
 
-def is_running(lab: LabAccessForFaults, host: str) -> bool:
+def is_running(replica: Replica, host: str) -> bool:
     """Tell whether a host is on and not frozen."""
-    return get_container_status(lab, host) == RUNNING
+    return get_container_status(replica, host) == RUNNING
 
 
-def list_server_pids(lab: LabAccessForFaults, host: str) -> list[int]:
+def list_server_pids(replica: Replica, host: str) -> list[int]:
     """List the PIDs of all processes in a server's container, as seen from the Docker host."""
-    namespace = get_pid_namespace(get_container_init_pid(lab, host))
+    namespace = get_pid_namespace(get_container_init_pid(replica, host))
     return list(list_pids_in_namespace(namespace)) if namespace else []
 
 
-def list_database_pids(lab: LabAccessForFaults, host: str) -> list[int]:
+def list_database_pids(replica: Replica, host: str) -> list[int]:
     """List the PIDs of the database processes in a server's container, as seen from the Docker host."""
-    namespace = get_pid_namespace(get_container_init_pid(lab, host))
-    pattern = database_process_pattern(lab.settings.engine)
+    namespace = get_pid_namespace(get_container_init_pid(replica, host))
+    pattern = database_process_pattern(replica.settings.engine)
     return (
         [pid for pid in list_pids_in_namespace(namespace) if pattern.search(read_process_command_line(pid))]
         if namespace
@@ -89,10 +89,10 @@ def list_database_pids(lab: LabAccessForFaults, host: str) -> list[int]:
     )
 
 
-def require_database_pids(lab: LabAccessForFaults, host: str) -> list[int]:
+def require_database_pids(replica: Replica, host: str) -> list[int]:
     """List the PIDs of the open database. Raises BadInput if it is not open on this host."""
-    if not (pids := list_database_pids(lab, host)):
-        others = [node.name for node in lab.topology.group("dbservers") if list_database_pids(lab, node.name)]
+    if not (pids := list_database_pids(replica, host)):
+        others = [node.name for node in replica.topology.group("dbservers") if list_database_pids(replica, node.name)]
         raise BadInput(
             _("The database is not open on {}").format(host),
             todo=_("Use {}", context="faults").format(others[0]) if others else _("See `lab status` for why"),
@@ -117,9 +117,9 @@ def list_pids_in_namespace(namespace: int) -> Iterator[int]:
             yield int(entry.name)
 
 
-def file_exists_on_server(lab: LabAccessForFaults, host: str, path: str) -> bool:
+def file_exists_on_server(replica: Replica, host: str, path: str) -> bool:
     """Tell whether a file exists on a running server."""
-    init_pid = get_container_init_pid(lab, host)
+    init_pid = get_container_init_pid(replica, host)
     return init_pid > 0 and (PROC / str(init_pid) / "root" / path.lstrip("/")).exists()
 
 

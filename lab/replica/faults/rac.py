@@ -9,9 +9,10 @@ from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.core.topology import SCAN_NAME
 from lab.replica.faults import processes
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.filters import INPUT, OUTPUT, make_packet_drop_fault
 from lab.replica.faults.shell import ShellFault
+from lab.replica.handle import Replica
 
 SCRIPT = ShellScript(__file__, "rac.sh")
 PRINT_CONNECT_STRINGS = SCRIPT.command("print_connect_strings")
@@ -37,30 +38,30 @@ def _make_connect_string_fault(sed_script: str, grep_arguments: str, **fields: A
 class KillScanListenerFault(Fault):
     """A fault that kills a node's SCAN listener with SIGKILL, after which Pacemaker restarts it."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Kill the SCAN listener's process."""
-        return processes.kill_processes_and_confirm(list_scan_listener_pids(lab, host), SCAN_LISTENER)
+        return processes.kill_processes_and_confirm(list_scan_listener_pids(replica, host), SCAN_LISTENER)
 
 
 class HangScanListenerFault(Fault):
     """A fault that suspends a node's SCAN listener with SIGSTOP, so that clients connect but get no answer."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Suspend the SCAN listener's process."""
-        return processes.suspend_processes_and_confirm(list_scan_listener_pids(lab, host), SCAN_LISTENER)
+        return processes.suspend_processes_and_confirm(list_scan_listener_pids(replica, host), SCAN_LISTENER)
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Resume the SCAN listener's process."""
-        processes.send_signal_to_processes(list_scan_listener_pids(lab, host), signal.SIGCONT)
+        processes.send_signal_to_processes(list_scan_listener_pids(replica, host), signal.SIGCONT)
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if the SCAN listener is suspended, or an empty string otherwise."""
-        return processes.describe_suspended_processes(list_scan_listener_pids(lab, host), SCAN_LISTENER)
+        return processes.describe_suspended_processes(list_scan_listener_pids(replica, host), SCAN_LISTENER)
 
 
-def list_scan_listener_pids(lab: LabAccessForFaults, host: str) -> list[int]:
+def list_scan_listener_pids(replica: Replica, host: str) -> list[int]:
     """List the PIDs of a node's SCAN listener, as seen from the Docker host."""
-    pids = processes.list_server_pids(lab, host)
+    pids = processes.list_server_pids(replica, host)
     return [pid for pid in pids if " -m lab.services.scan " in processes.read_process_command_line(pid)]
 
 

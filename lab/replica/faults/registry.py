@@ -13,9 +13,10 @@ from pathlib import Path
 from lab.core.errors import BadInput, LabError, StepFailed, TimedOut, format_valid_choices_hint, suggest_names
 from lab.core.text import _
 from lab.core.wait import wait_until
+from lab.replica.docker.boot import wait_for_boot_and_start_services
 from lab.replica.docker.containers import find_container
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.faults.fault import Fault, LabAccessForFaults
+from lab.replica.faults.fault import Fault
 from lab.replica.faults.processes import (
     CONFIRM_TIMEOUT_S,
     cache_container_states,
@@ -23,6 +24,8 @@ from lab.replica.faults.processes import (
     has_process_exited,
     is_host_powered_off,
 )
+from lab.replica.handle import Replica
+from lab.replica.images.engines.registry import get_engine
 from lab.results.store import write_atomically
 
 logger = logging.getLogger(__name__)
@@ -44,20 +47,20 @@ def get_fault_by_name(name: str, site: Path | str | None = None) -> Fault:
     return faults[name]
 
 
-def prepare_fault_on_hosts(lab: LabAccessForFaults, name: str, hosts: Sequence[str]) -> None:
+def prepare_fault_on_hosts(replica: Replica, name: str, hosts: Sequence[str]) -> None:
     """Prepare several servers in parallel for the injection of the same fault.
 
     The fault is first recorded in faults.json. The caller must then call `inject` for each server.
     Nothing is done if there is only one server, or if the fault does not apply to all the servers.
     """
-    fault = get_fault_by_name(name, lab.settings.site)
-    if len(hosts) > 1 and set(hosts) <= set(fault.applicable_hosts(lab.topology)):
-        _write_unhealed_faults_file(lab, {*read_unhealed_faults_file(lab), *((name, host) for host in hosts)})
+    fault = get_fault_by_name(name, replica.settings.site)
+    if len(hosts) > 1 and set(hosts) <= set(fault.applicable_hosts(replica.topology)):
+        _write_unhealed_faults_file(replica, {*read_unhealed_faults_file(replica), *((name, host) for host in hosts)})
         with ThreadPoolExecutor(len(hosts)) as pool:
-            list(pool.map(partial(fault.prepare_injection, lab), hosts))
+            list(pool.map(partial(fault.prepare_injection, replica), hosts))
 
 
-def inject(lab: LabAccessForFaults, name: str, host: str, *, send_work: Callable[[str], None] | None = None) -> str:
+def inject(replica: Replica, name: str, host: str, *, send_work: Callable[[str], None] | None = None) -> str:
     """Inject a fault into a server, and return one line that describes the observed effect.
 
     The fault is first recorded in a file, so that it can be healed even if this process dies.
@@ -69,42 +72,42 @@ def inject(lab: LabAccessForFaults, name: str, host: str, *, send_work: Callable
         StepFailed: The fault did not take effect.
     """
     logger.info("injecting %s on %s", name, host)
-    fault, before = get_fault_by_name(name, lab.settings.site), read_unhealed_faults_file(lab)
+    fault, before = get_fault_by_name(name, replica.settings.site), read_unhealed_faults_file(replica)
     if fault.needs_second_site:
-        lab.topology.require_second_site(name)
-    if not fault.applies_to(lab.topology.host(host)):
+        replica.topology.require_second_site(name)
+    if not fault.applies_to(replica.topology.host(host)):
         raise BadInput(
             _("{} cannot have {}").format(host, name),
-            todo=format_valid_choices_hint(fault.applicable_hosts(lab.topology)),
+            todo=format_valid_choices_hint(fault.applicable_hosts(replica.topology)),
         )
-    _write_unhealed_faults_file(lab, {*before, (name, host)})
+    _write_unhealed_faults_file(replica, {*before, (name, host)})
     try:
-        proof = _inject_fault_and_confirm_effect(lab, fault, host)
+        proof = _inject_fault_and_confirm_effect(replica, fault, host)
     except BadInput:
-        _write_unhealed_faults_file(lab, set(before))
+        _write_unhealed_faults_file(replica, set(before))
         raise
     if proof and send_work and fault.needs_work:
         send_work(host)
-        proof = _wait_until_fault_detected(lambda: fault.describe_effect(lab, host), EFFECT_TIMEOUT_S)
+        proof = _wait_until_fault_detected(lambda: fault.describe_effect(replica, host), EFFECT_TIMEOUT_S)
     if not proof:
         raise StepFailed(_("{} did not take effect on {}").format(name, host), todo=_("See `lab status`"))
     line = " ".join(proof.split())
     return proof if proof == line else line  # joining drops the translation
 
 
-def _inject_fault_and_confirm_effect(lab: LabAccessForFaults, fault: Fault, host: str) -> str:
+def _inject_fault_and_confirm_effect(replica: Replica, fault: Fault, host: str) -> str:
     """Inject a fault, wait for its effect, and return a description of the effect ("" if there is none).
 
     The cluster may fence the server before the effect can be observed. That also counts as success.
     """
-    init_pid = get_container_init_pid(lab, host)
-    proof = fault.inject(lab, host)
+    init_pid = get_container_init_pid(replica, host)
+    proof = fault.inject(replica, host)
     if proof is not None:
         return proof
     if not init_pid:
-        return fault.describe_if_present(lab, host)
+        return fault.describe_if_present(replica, host)
     return _wait_until_fault_detected(
-        lambda: FENCED if has_process_exited(init_pid) else fault.describe_if_present(lab, host), CONFIRM_TIMEOUT_S
+        lambda: FENCED if has_process_exited(init_pid) else fault.describe_if_present(replica, host), CONFIRM_TIMEOUT_S
     )
 
 
@@ -115,20 +118,20 @@ def _wait_until_fault_detected(check: Callable[[], str], timeout_s: float) -> st
         return check()  # an error from the check says more than the time-out
 
 
-def heal(lab: LabAccessForFaults, name: str, host: str) -> None:
+def heal(replica: Replica, name: str, host: str) -> None:
     """Heal one fault, and remove it from the file of injected faults.
 
     If the server's container no longer exists, only the file is updated.
     """
     logger.info("healing %s on %s", name, host)
-    fault = get_fault_by_name(name, lab.settings.site)
-    exists = find_container(lab.client, lab.topology.host(host).container) is not None
-    if exists and host in fault.applicable_hosts(lab.topology):
-        fault.heal(lab, host)
-    _write_unhealed_faults_file(lab, set(read_unhealed_faults_file(lab)) - {(name, host)})
+    fault = get_fault_by_name(name, replica.settings.site)
+    exists = find_container(replica.client, replica.topology.host(host).container) is not None
+    if exists and host in fault.applicable_hosts(replica.topology):
+        fault.heal(replica, host)
+    _write_unhealed_faults_file(replica, set(read_unhealed_faults_file(replica)) - {(name, host)})
 
 
-def heal_all(lab: LabAccessForFaults, *, find_unrecorded: bool = True) -> list[str]:
+def heal_all(replica: Replica, *, find_unrecorded: bool = True) -> list[str]:
     """Heal all faults that were recorded as injected, and return a line "FAULT on HOST" for each.
 
     If `find_unrecorded` is true, also search the servers for unrecorded faults and heal them.
@@ -136,10 +139,10 @@ def heal_all(lab: LabAccessForFaults, *, find_unrecorded: bool = True) -> list[s
     """
     healed, errors = list[str](), []
     for name, host in sorted(
-        {*read_unhealed_faults_file(lab), *(_detect_present_faults(lab) if find_unrecorded else ())}
+        {*read_unhealed_faults_file(replica), *(_detect_present_faults(replica) if find_unrecorded else ())}
     ):
         try:
-            heal(lab, name, host)
+            heal(replica, name, host)
             healed.append(_("{} on {}").format(name, host))
         except LabError as error:
             errors.append(error)
@@ -148,62 +151,69 @@ def heal_all(lab: LabAccessForFaults, *, find_unrecorded: bool = True) -> list[s
     return healed
 
 
-def finish_healing(lab: LabAccessForFaults) -> None:
+def finish_healing(replica: Replica) -> None:
     """Retry removing the faults that remained because a server was off or unreachable.
 
     Errors are ignored, because the servers may still be starting. Call it repeatedly.
     """
-    unhealed = read_unhealed_faults_file(lab)
+    unhealed = read_unhealed_faults_file(replica)
     with cache_container_states():
-        for name, fault in load_fault_definitions(lab.settings.site).items():
+        for name, fault in load_fault_definitions(replica.settings.site).items():
             with suppress(LabError):
-                for host in fault.leftovers(lab) if fault.needs_second_site or fault.survives_reboot else ():
+                for host in fault.leftovers(replica) if fault.needs_second_site or fault.survives_reboot else ():
                     if (name, host) not in unhealed:
-                        heal(lab, name, host)
+                        heal(replica, name, host)
 
 
-def describe_detected_faults(lab: LabAccessForFaults) -> list[str]:
+def describe_detected_faults(replica: Replica) -> list[str]:
     """Search the servers for active faults, and return the text "FAULT on HOST" for each one found."""
     faults = [
         (name, host)
-        for name, host in read_unhealed_faults_file(lab)
-        if get_fault_by_name(name, lab.settings.site).describe_if_present(lab, host)
+        for name, host in read_unhealed_faults_file(replica)
+        if get_fault_by_name(name, replica.settings.site).describe_if_present(replica, host)
     ]
-    return sorted({_("{} on {}").format(name, host) for name, host in {*faults, *_detect_present_faults(lab)}})
+    return sorted({_("{} on {}").format(name, host) for name, host in {*faults, *_detect_present_faults(replica)}})
 
 
-def start_stopped_servers(lab: LabAccessForFaults) -> list[str]:
+def start_stopped_servers(replica: Replica) -> list[str]:
     """Start every server that is off, except cold spares; returns their names."""
-    off = [host.name for host in lab.topology.hosts_without_cold_spares if is_host_powered_off(lab, host.name)]
+    off = [host.name for host in replica.topology.hosts_without_cold_spares if is_host_powered_off(replica, host.name)]
     for name in off:
-        lab.container(name).start()
+        replica.container(name).start()
     return off
 
 
-def read_unhealed_faults_file(lab: LabAccessForFaults) -> list[tuple[str, str]]:
+def wait_for_boot(replica: Replica, *hosts: str) -> None:
+    """Wait for the servers to boot, start their enabled services, and finish healing them. Raises TimedOut."""
+    containers = (replica.topology.host(host).container for host in hosts)
+    wait_for_boot_and_start_services(containers, get_engine(replica.settings.engine).default_timeouts["start"])
+    finish_healing(replica)
+
+
+def read_unhealed_faults_file(replica: Replica) -> list[tuple[str, str]]:
     """Read the faults that were injected and not yet healed from faults.json, as (fault, host) pairs."""
     try:
-        entries = json.loads(_unhealed_faults_file_path(lab).read_text(encoding="utf-8"))
+        entries = json.loads(_unhealed_faults_file_path(replica).read_text(encoding="utf-8"))
     except (FileNotFoundError, ValueError):
         return []
-    faults = load_fault_definitions(lab.settings.site)
-    return [(name, host) for name, host in entries if name in faults and host in lab.topology.hosts]
+    faults = load_fault_definitions(replica.settings.site)
+    return [(name, host) for name, host in entries if name in faults and host in replica.topology.hosts]
 
 
-def _detect_present_faults(lab: LabAccessForFaults) -> list[tuple[str, str]]:
+def _detect_present_faults(replica: Replica) -> list[tuple[str, str]]:
     with cache_container_states():
         return [
             (fault.name, host)
-            for fault in load_fault_definitions(lab.settings.site).values()
-            for host in fault.leftovers(lab)
+            for fault in load_fault_definitions(replica.settings.site).values()
+            for host in fault.leftovers(replica)
         ]
 
 
-def _write_unhealed_faults_file(lab: LabAccessForFaults, fault_host_pairs: set[tuple[str, str]]) -> None:
-    path = _unhealed_faults_file_path(lab)
+def _write_unhealed_faults_file(replica: Replica, fault_host_pairs: set[tuple[str, str]]) -> None:
+    path = _unhealed_faults_file_path(replica)
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
     write_atomically(path, json.dumps(sorted(fault_host_pairs)) + "\n")
 
 
-def _unhealed_faults_file_path(lab: LabAccessForFaults) -> Path:
-    return lab.settings.state / "faults.json"
+def _unhealed_faults_file_path(replica: Replica) -> Path:
+    return replica.settings.state / "faults.json"

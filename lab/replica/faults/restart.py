@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from lab.core.text import _
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.processes import get_container_init_pid, has_process_exited
+from lab.replica.handle import Replica
 
 STOP_SECONDS = 10
 
@@ -12,12 +13,12 @@ STOP_SECONDS = 10
 class RebootServerFault(Fault):
     """A clean shutdown followed by an immediate start."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Restart the server's container."""
-        first = get_container_init_pid(lab, host)
+        first = get_container_init_pid(replica, host)
         if not first:
             return ""
-        lab.container(host).restart(timeout=STOP_SECONDS)
+        replica.container(host).restart(timeout=STOP_SECONDS)
         return _("every process from before the restart is gone") if has_process_exited(first) else ""
 
 

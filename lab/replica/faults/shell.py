@@ -11,8 +11,9 @@ from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.core.topology import LAN
 from lab.replica.docker.execution import CompletedCommand
-from lab.replica.faults.fault import Fault, LabAccessForFaults
+from lab.replica.faults.fault import Fault
 from lab.replica.faults.processes import file_exists_on_server, is_running
+from lab.replica.handle import Replica
 
 MARKER_DIRECTORY = "/var/lib/misc"
 TIMEOUT_S = 60.0  # for one script
@@ -61,64 +62,64 @@ class ShellFault(Fault):
         self._inject, self._heal, self._shows, self._cluster = inject, heal, shows, cluster
         self._timeout_s = timeout_s
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Run the shell script that causes the fault, unless the fault has already been injected.
 
         First create a marker file on the server, so that the lab can find and heal the fault later.
         """
-        if self._is_marked_as_injected(lab, host) and self.describe_if_present(lab, host):
+        if self._is_marked_as_injected(replica, host) and self.describe_if_present(replica, host):
             return
-        for server in self._running_affected_servers(lab, host):
-            lab.exec(server, ["install", "-D", "/dev/null", self._marker_file_path(host)])
-        self._run_script(lab, host, host, self._inject, error_text=_("cannot be injected"))
+        for server in self._running_affected_servers(replica, host):
+            replica.exec(server, ["install", "-D", "/dev/null", self._marker_file_path(host)])
+        self._run_script(replica, host, host, self._inject, error_text=_("cannot be injected"))
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Run the shell script that removes the fault.
 
         If the fault is then gone, delete the file that marks it as injected. For a cluster-wide fault,
         the script runs on both database nodes, because their configurations may differ.
         """
-        if not self._is_marked_as_injected(lab, host) and not self.describe_if_present(lab, host):
+        if not self._is_marked_as_injected(replica, host) and not self.describe_if_present(replica, host):
             return
-        servers, errors = self._running_affected_servers(lab, host), []
+        servers, errors = self._running_affected_servers(replica, host), []
         for server in servers:
             try:
-                self._run_script(lab, server, host, self._heal, error_text=_("cannot be healed"))
+                self._run_script(replica, server, host, self._heal, error_text=_("cannot be healed"))
             except LabError as error:
                 errors.append(error)
         if errors and len(errors) == len(servers):
             raise errors[0]
-        if not self.describe_if_present(lab, host):
+        if not self.describe_if_present(replica, host):
             for server in servers:
                 # it may have been fenced since
-                lab.exec(server, ["rm", "-f", self._marker_file_path(host)], check=False)
+                replica.exec(server, ["rm", "-f", self._marker_file_path(host)], check=False)
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Run the script that detects the fault. Return its output, or "" if the fault is absent."""
-        for server in self._running_affected_servers(lab, host):
-            result = self._run_script(lab, server, host, self._shows)
+        for server in self._running_affected_servers(replica, host):
+            result = self._run_script(replica, server, host, self._shows)
             if not result.status:
                 return result.stdout.strip() or _("`{}` succeeds").format(self._shows)
         return ""
 
-    def leftovers(self, lab: LabAccessForFaults) -> list[str]:
+    def leftovers(self, replica: Replica) -> list[str]:
         """List the servers on which this fault was injected and is still present."""
         return [
             host
-            for host in self.applicable_hosts(lab.topology)
-            if self._is_marked_as_injected(lab, host) and self.describe_if_present(lab, host)
+            for host in self.applicable_hosts(replica.topology)
+            if self._is_marked_as_injected(replica, host) and self.describe_if_present(replica, host)
         ]
 
-    def _list_affected_servers(self, lab: LabAccessForFaults, host: str) -> list[str]:
-        return [node.name for node in lab.topology.group("dbservers")] if self._cluster else [host]
+    def _list_affected_servers(self, replica: Replica, host: str) -> list[str]:
+        return [node.name for node in replica.topology.group("dbservers")] if self._cluster else [host]
 
-    def _running_affected_servers(self, lab: LabAccessForFaults, host: str) -> list[str]:
-        return [server for server in self._list_affected_servers(lab, host) if is_running(lab, server)]
+    def _running_affected_servers(self, replica: Replica, host: str) -> list[str]:
+        return [server for server in self._list_affected_servers(replica, host) if is_running(replica, server)]
 
-    def _is_marked_as_injected(self, lab: LabAccessForFaults, host: str) -> bool:
+    def _is_marked_as_injected(self, replica: Replica, host: str) -> bool:
         return any(
-            file_exists_on_server(lab, server, self._marker_file_path(host))
-            for server in self._list_affected_servers(lab, host)
+            file_exists_on_server(replica, server, self._marker_file_path(host))
+            for server in self._list_affected_servers(replica, host)
         )
 
     def _marker_file_path(self, host: str) -> str:
@@ -129,7 +130,7 @@ class ShellFault(Fault):
         return f"{MARKER_DIRECTORY}/.{zlib.crc32(f'{self.name} {host}'.encode()):08x}"
 
     def _run_script(
-        self, lab: LabAccessForFaults, server: str, host: str, script: str, error_text: str = ""
+        self, replica: Replica, server: str, host: str, script: str, error_text: str = ""
     ) -> CompletedCommand:
         """Run one of the fault's shell scripts on `server`, and return its exit status and output.
 
@@ -139,12 +140,17 @@ class ShellFault(Fault):
         Raises:
             StepFailed: The script failed, and the caller gave an error text in `error_text`.
         """
-        address, service = lab.topology.host(host).addresses.get(LAN, ""), lab.topology.service_addresses["db_vip"]
-        pair = ",".join(node.addresses[LAN] for node in lab.topology.group("dbservers"))
-        vips, scan = " ".join(lab.topology.node_vips.values()), " ".join(lab.topology.scan_addresses)
+        address, service = (
+            replica.topology.host(host).addresses.get(LAN, ""),
+            replica.topology.service_addresses["db_vip"],
+        )
+        pair = ",".join(node.addresses[LAN] for node in replica.topology.group("dbservers"))
+        vips, scan = " ".join(replica.topology.node_vips.values()), " ".join(replica.topology.scan_addresses)
         variables = f"node={host} address={address} vips='{vips}' scan='{scan}' pair={pair} service_address={service}"
         text = f"export {variables}; {script}"
-        result = lab.exec(server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=self._timeout_s, check=False)
+        result = replica.exec(
+            server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=self._timeout_s, check=False
+        )
         if error_text and result.status:
             output = result.stderr.strip() or result.stdout.strip() or _("exit status {}").format(result.status)
             raise StepFailed(_("{} {} on {}").format(self.name, error_text, server), where=output.splitlines()[-1])

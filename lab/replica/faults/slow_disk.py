@@ -7,8 +7,9 @@ from contextlib import suppress
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.replica.docker.array import send_disk_request
-from lab.replica.faults.fault import Fault, LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.processes import get_container_init_pid
+from lab.replica.handle import Replica
 
 DELAY_S = 0.4
 
@@ -16,24 +17,24 @@ DELAY_S = 0.4
 class SlowDisk(Fault):
     """A disk that delays each read, write and flush."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Make the simulated disk delay every read, write and flush by DELAY_S seconds."""
-        send_disk_request(lab.topology, host, {"op": "delay", "seconds": DELAY_S})
+        send_disk_request(replica.topology, host, {"op": "delay", "seconds": DELAY_S})
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Set the simulated disk's I/O delay back to zero.
 
         A disk that is off or unreachable is skipped, because a restart also clears the delay.
         """
-        if get_container_init_pid(lab, host):
+        if get_container_init_pid(replica, host):
             with suppress(StepFailed):
-                send_disk_request(lab.topology, host, {"op": "delay", "seconds": 0})
+                send_disk_request(replica.topology, host, {"op": "delay", "seconds": 0})
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message with the disk's injected I/O delay, or "" if no delay is detected."""
         with suppress(StepFailed):
-            if get_container_init_pid(lab, host) and (
-                delay := send_disk_request(lab.topology, host, {"op": "status"})["delay"]
+            if get_container_init_pid(replica, host) and (
+                delay := send_disk_request(replica.topology, host, {"op": "status"})["delay"]
             ):
                 return _("the disk reports a delay of {} s").format(delay)
         return ""

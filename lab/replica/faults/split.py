@@ -7,8 +7,9 @@ from dataclasses import dataclass
 
 from lab.core.text import _
 from lab.core.topology import Topology
-from lab.replica.faults.fault import Fault, LabAccessForFaults
+from lab.replica.faults.fault import Fault
 from lab.replica.faults.processes import is_running
+from lab.replica.handle import Replica
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -21,26 +22,26 @@ class NetworkPartition(Fault):
 
     lost: Callable[[Topology, str], list[str]]
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Add blackhole routes on the server, so that it drops packets to the other side of the partition."""
-        for address in self.lost(lab.topology, host):
-            lab.exec(host, ["ip", "route", "replace", "blackhole", address])
+        for address in self.lost(replica.topology, host):
+            replica.exec(host, ["ip", "route", "replace", "blackhole", address])
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """End the network partition by deleting the blackhole routes that this fault added to the server."""
-        for address in self._list_blocked_addresses(lab, host):
-            lab.exec(host, ["ip", "route", "delete", "blackhole", address], check=False)  # it may be fenced now
+        for address in self._list_blocked_addresses(replica, host):
+            replica.exec(host, ["ip", "route", "delete", "blackhole", address], check=False)  # it may be fenced now
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message with the IP addresses that this fault blocks on the server, or "" if none."""
-        dropped = self._list_blocked_addresses(lab, host)
+        dropped = self._list_blocked_addresses(replica, host)
         return _("packets to {} are dropped").format(", ".join(dropped)) if dropped else ""
 
-    def _list_blocked_addresses(self, lab: LabAccessForFaults, host: str) -> list[str]:
-        if not is_running(lab, host):
+    def _list_blocked_addresses(self, replica: Replica, host: str) -> list[str]:
+        if not is_running(replica, host):
             return []
-        routes = lab.exec(host, ["ip", "route", "show", "type", "blackhole"], check=False).stdout.split()
-        return [address for address in self.lost(lab.topology, host) if address in routes]
+        routes = replica.exec(host, ["ip", "route", "show", "type", "blackhole"], check=False).stdout.split()
+        return [address for address in self.lost(replica.topology, host) if address in routes]
 
 
 def _list_peer_node_addresses(topology: Topology, host: str) -> list[str]:

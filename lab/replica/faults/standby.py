@@ -7,9 +7,10 @@ from lab.core.errors import BadInput
 from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.docker.standby import convert_broker_errors, make_broker_client
-from lab.replica.faults.fault import LabAccessForFaults, RepairerRole
+from lab.replica.faults.fault import RepairerRole
 from lab.replica.faults.processes import require_database_pids
 from lab.replica.faults.shell import ShellFault
+from lab.replica.handle import Replica
 from lab.services.standby.broker import UNREACHABLE
 from lab.services.standby.state import DR, MAIN, PORT, Role
 
@@ -29,24 +30,24 @@ class StandbyFault(ShellFault):
 
     needs_second_site = True
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Cause the fault, unless it is already present.
 
         Raises BadInput unless the main site is the primary and the disaster-recovery site is its standby.
         """
-        if host in self.leftovers(lab):
+        if host in self.leftovers(replica):
             return
-        sites = make_broker_client(lab.topology).read_both_sites()
+        sites = make_broker_client(replica.topology).read_both_sites()
         if (sites[MAIN]["role"], sites[DR]["role"]) != (Role.PRIMARY, Role.STANDBY):
             raise BadInput(
                 _("{} needs the pair as the primary, and a running standby").format(self.name),
                 where=", ".join(f"{site}: {status['role']}" for site, status in sites.items()),
                 todo=_("See `lab status`"),
             )
-        super().inject(lab, host)
-        self._inject_on_primary(lab, sites[MAIN]["host"])
+        super().inject(replica, host)
+        self._inject_on_primary(replica, sites[MAIN]["host"])
 
-    def _inject_on_primary(self, lab: LabAccessForFaults, active_node: str) -> None:
+    def _inject_on_primary(self, replica: Replica, active_node: str) -> None:
         """Do nothing; a subclass can override this to act on the primary database after the fault's script ran."""
 
 
@@ -56,47 +57,47 @@ class ArchiveLogGapFault(StandbyFault):
     The only repair is to create the standby again from the primary.
     """
 
-    def _inject_on_primary(self, lab: LabAccessForFaults, active_node: str) -> None:
+    def _inject_on_primary(self, replica: Replica, active_node: str) -> None:
         try:
             self._run_script(
-                lab, active_node, active_node, SCRIPT.command("engine", "delete-logs"), _("cannot be injected")
+                replica, active_node, active_node, SCRIPT.command("engine", "delete-logs"), _("cannot be injected")
             )
         finally:
             with convert_broker_errors():
-                make_broker_client(lab.topology).edit(transport=True)
+                make_broker_client(replica.topology).edit(transport=True)
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Recreate the standby from the primary if it lacks archived logs. Both sites must be reachable."""
-        broker = make_broker_client(lab.topology)
+        broker = make_broker_client(replica.topology)
         sites = broker.read_both_sites()
         if sites[MAIN].get("open") and sites[DR].get("gap"):
             with convert_broker_errors():
                 broker.create(replace=True)
         if sites[DR]["role"] != UNREACHABLE:
-            super().heal(lab, host)
+            super().heal(replica, host)
 
 
 class ArchiveLogSpaceFullFault(StandbyFault):
     """A fault that leaves the primary no space for more archived redo."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Limit the space for archived redo logs, so that the primary database cannot archive any more.
 
         Raises BadInput if the database is not open on this node, or does not support this fault.
         """
-        if not CAPABILITIES[lab.settings.engine].limits_archive:
-            raise BadInput(_("{} cannot have {}").format(lab.settings.engine, self.name))
-        require_database_pids(lab, host)
-        super().inject(lab, host)
+        if not CAPABILITIES[replica.settings.engine].limits_archive:
+            raise BadInput(_("{} cannot have {}").format(replica.settings.engine, self.name))
+        require_database_pids(replica, host)
+        super().inject(replica, host)
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Remove the limit on the space for archived redo logs.
 
         The limit is stored with the database, so it stays while no node has mounted the shared storage.
         """
-        nodes = self._running_affected_servers(lab, host)
-        if any(not lab.exec(node, ["lab-storage", "status"], check=False).status for node in nodes):
-            super().heal(lab, host)
+        nodes = self._running_affected_servers(replica, host)
+        if any(not replica.exec(node, ["lab-storage", "status"], check=False).status for node in nodes):
+            super().heal(replica, host)
 
 
 class InterSiteLinkCutFault(ShellFault):
@@ -107,10 +108,10 @@ class InterSiteLinkCutFault(ShellFault):
 
     needs_second_site = True
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Make the main database nodes and the disaster-recovery servers drop all packets from the other site."""
-        super().inject(lab, host)
-        topology = lab.topology
+        super().inject(replica, host)
+        topology = replica.topology
         main_room = [address for server in topology.main_room_hosts for address in server.addresses.values()]
         main_room += topology.service_addresses.values()
         second_site = [
@@ -119,13 +120,15 @@ class InterSiteLinkCutFault(ShellFault):
             if server.is_in_second_site
             for address in server.addresses.values()
         ]
-        for server in self._running_affected_servers(lab, host):
+        for server in self._running_affected_servers(replica, host):
             sources = ", ".join(main_room if topology.host(server).is_in_second_site else second_site)
-            lab.exec(server, ["nft", f"table inet wan {{ chain c0 {{ {INPUT} ip saddr {{ {sources} }} drop; }}; }}"])
+            replica.exec(
+                server, ["nft", f"table inet wan {{ chain c0 {{ {INPUT} ip saddr {{ {sources} }} drop; }}; }}"]
+            )
 
-    def _list_affected_servers(self, lab: LabAccessForFaults, host: str) -> list[str]:
+    def _list_affected_servers(self, replica: Replica, host: str) -> list[str]:
         groups = ("dbservers", "standby", "standby_appservers")
-        return [server.name for group in groups for server in lab.topology.group(group)]
+        return [server.name for group in groups for server in replica.topology.group(group)]
 
 
 FAULTS = (

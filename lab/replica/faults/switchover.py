@@ -6,7 +6,8 @@ import re
 
 from lab.core.errors import LabError
 from lab.core.text import _
-from lab.replica.faults.fault import Fault, LabAccessForFaults
+from lab.replica.faults.fault import Fault
+from lab.replica.handle import Replica
 
 GROUP = "g-db"
 BANNED = re.compile(r'id="cli-ban-g-db-on-([\w-]+)"')
@@ -18,35 +19,35 @@ class PlannedSwitchoverFault(Fault):
     Pacemaker bans the database's resource group from the node until the fault is healed.
     """
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Make Pacemaker move the database to the other node, by banning its resource group from `host`."""
-        lab.exec(host, ["crm_resource", "--ban", "-r", GROUP, "-N", host], timeout=20)
+        replica.exec(host, ["crm_resource", "--ban", "-r", GROUP, "-N", host], timeout=20)
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Remove the Pacemaker ban that keeps the database off `host`. Any running node can run the command."""
-        for node in lab.topology.group("dbservers"):
+        for node in replica.topology.group("dbservers"):
             if (
-                _command_output_or_none(lab, node.name, ["crm_resource", "--clear", "-r", GROUP, "-N", host])
+                _command_output_or_none(replica, node.name, ["crm_resource", "--clear", "-r", GROUP, "-N", host])
                 is not None
             ):
                 return
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if Pacemaker bans the database from `host`, or "" if it does not."""
-        return _("the cluster bans {} from {}").format(GROUP, host) if host in self.leftovers(lab) else ""
+        return _("the cluster bans {} from {}").format(GROUP, host) if host in self.leftovers(replica) else ""
 
-    def leftovers(self, lab: LabAccessForFaults) -> list[str]:
+    def leftovers(self, replica: Replica) -> list[str]:
         """List the nodes from which Pacemaker still bans the database's resource group."""
-        for node in lab.topology.group("dbservers"):
-            text = _command_output_or_none(lab, node.name, ["cibadmin", "--query", "--scope", "constraints"])
+        for node in replica.topology.group("dbservers"):
+            text = _command_output_or_none(replica, node.name, ["cibadmin", "--query", "--scope", "constraints"])
             if text is not None:
                 return sorted(set(BANNED.findall(text)))
         return []
 
 
-def _command_output_or_none(lab: LabAccessForFaults, host: str, argv: list[str]) -> str | None:
+def _command_output_or_none(replica: Replica, host: str, argv: list[str]) -> str | None:
     try:
-        return lab.exec(host, argv, timeout=10).stdout if lab.container(host).status == "running" else None
+        return replica.exec(host, argv, timeout=10).stdout if replica.container(host).status == "running" else None
     except LabError:
         return None
 

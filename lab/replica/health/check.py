@@ -33,7 +33,7 @@ class Check:
     """A decorator that registers a function as a health check.
 
     The function must have a parameter `server`. If it has a parameter `procedure`, it is called once for
-    each recovery procedure. If it has a parameter `lab`, it runs only on a replica, never in production.
+    each recovery procedure. If it has a parameter `replica`, it runs only on a replica, never in production.
 
     Attributes:
         on: The inventory groups whose servers are checked.

@@ -22,7 +22,7 @@ SERVICE_CHECK = "service-check"  # without it, a replica's database would stay o
 
 def list_service_resources(server: HealthCheckTarget) -> list[str]:
     """List the cluster's resources that clients use: the described ones, and a replica's services and addresses."""
-    patterns = (*server.described.cluster_resources, *(REPLICA_RESOURCES if server.lab else ()))
+    patterns = (*server.described.cluster_resources, *(REPLICA_RESOURCES if server.replica else ()))
     names = dict.fromkeys(resource.attrib["id"] for resource in server.cluster_status_xml.iter("resource"))
     return [name for name in names if any(fnmatchcase(name, pattern) for pattern in patterns)]
 
@@ -55,7 +55,11 @@ def _find_needed(server: HealthCheckTarget) -> set[str]:
     """Return the service's resources and the fence devices, with all that these depend on."""
     cluster = server.cluster_status_xml
     depends_on = _map_dependencies(cluster, server.ask_for_xml(READ_RULES))
-    waiting = [*list_service_resources(server), *list_fence_devices(cluster), *([SERVICE_CHECK] if server.lab else [])]
+    waiting = [
+        *list_service_resources(server),
+        *list_fence_devices(cluster),
+        *([SERVICE_CHECK] if server.replica else []),
+    ]
     needed = set()
     while waiting:
         name = waiting.pop()

@@ -20,7 +20,7 @@ from lab.replica.health import checks
 from lab.replica.health.check import CHECKS, STANDBY, Check, CheckFunction, HealthCheckAborted
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 PARALLEL_SERVERS = 6
 
@@ -73,7 +73,11 @@ class RunnableHealthCheck:
         return CheckResult(self.check_name, name, dependants, tuple(dict.fromkeys(problems)))
 
     def _collect_problems(self) -> Iterator[Problem]:
-        arguments = {"server": self.server, "lab": self.server.lab, "procedure": next(iter(self.procedures), None)}
+        arguments = {
+            "server": self.server,
+            "replica": self.server.replica,
+            "procedure": next(iter(self.procedures), None),
+        }
         try:
             yield from self.function(*(arguments[name] for name in _list_parameters(self.function)))
         except HealthCheckAborted as stopped:
@@ -105,11 +109,11 @@ def list_checks_for_server(server: HealthCheckTarget) -> Iterator[RunnableHealth
     for function, check in CHECKS.items():
         parameters = _list_parameters(function)
         dependants = tuple(procedure for procedure in plan if procedure.id in (check.needed_by or performed_here))
-        if server.described.group not in check.on or ("lab" in parameters and not server.lab):
+        if server.described.group not in check.on or ("replica" in parameters and not server.replica):
             continue
         if "procedure" in parameters:
             yield from (RunnableHealthCheck(function, server, (procedure,)) for procedure in dependants)
-        elif dependants or server.lab:
+        elif dependants or server.replica:
             yield RunnableHealthCheck(function, server, dependants)
 
 
@@ -128,22 +132,24 @@ def run_checks(
         return [result for results in pool.map(run_on, servers) for result in results]
 
 
-def run_replica_health_checks(lab: Lab, *, measure: bool = True, parallel: int = PARALLEL_SERVERS) -> LabStatus:
+def run_replica_health_checks(
+    replica: SiteReplica, *, measure: bool = True, parallel: int = PARALLEL_SERVERS
+) -> LabStatus:
     """Run the health checks on the replica, and return its status with the problems found.
 
     Args:
-        lab: The replica.
+        replica: The replica.
         measure: If true, also run the checks that put load on the servers.
         parallel: How many servers are checked at a time.
 
     Raises:
         LabError: The replica's status cannot be read.
     """
-    status = lab.status(ask_servers=True)
+    status = replica.status(ask_servers=True)
     if not status.has_containers:
         return status
     results = run_checks(
-        make_replica_health_check_targets(lab, status),
+        make_replica_health_check_targets(replica, status),
         lambda check: not check.history and (measure or not check.measures),
         parallel,
     )

@@ -20,7 +20,7 @@ from lab.plan.procedure import Procedure
 from lab.plan.production import ProductionServerSettings
 from lab.plan.servers import select_servers
 from lab.replica.health.check import STANDBY, HealthCheckAborted, T, require_inventory_value
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.metadata import RunMetadata
 
 
@@ -33,7 +33,7 @@ class HealthCheckTarget:
         host: The testinfra connection to the server.
         site: All servers that are checked in this run.
         rehearsed: For each procedure id, the `run.json` data of its last passed rehearsal.
-        lab: The replica that the server belongs to, or None for a production server.
+        replica: The replica that the server belongs to, or None for a production server.
         external: Problems of a replica's server that were found without logging on to it. They concern
             its power, the disk array, the standby or the test transaction.
         in_primary_site: False for a replica's server whose site should not serve clients now.
@@ -43,7 +43,7 @@ class HealthCheckTarget:
     host: Host
     site: list[HealthCheckTarget]
     rehearsed: Mapping[str, RunMetadata] = field(default_factory=dict)
-    lab: Lab | None = None
+    replica: SiteReplica | None = None
     external: tuple[Problem, ...] = ()
     in_primary_site: bool = True
     _lock: threading.RLock = field(default_factory=threading.RLock)  # a node's checks also query its partner
@@ -57,7 +57,7 @@ class HealthCheckTarget:
     @property
     def timeout_s(self) -> int:
         """The time-out in seconds for requests to the server's BMC or database."""
-        return 5 if self.lab else 10
+        return 5 if self.replica else 10
 
     def compute_once(self, key: object, compute: Callable[[], T]) -> T:
         """Return the value cached under `key`. On first use, call `compute` and cache its result."""
@@ -126,7 +126,7 @@ class HealthCheckTarget:
         commands = []
         for clause in procedure.clauses:
             if not clause.struck:
-                commands += clause.list_commands("replica" if self.lab else "servers")
+                commands += clause.list_commands("replica" if self.replica else "servers")
 
         def is_for_this_group(pattern: str) -> bool:
             return any(server.group == self.described.group for server in select_servers(pattern, site))
@@ -194,7 +194,7 @@ class HealthCheckTarget:
     @property
     def runs_primary_database(self) -> bool:
         """Whether the primary database runs on this server: the active node, or a replica's activated standby."""
-        if self.lab and self.described.group in STANDBY:
+        if self.replica and self.described.group in STANDBY:
             return self.in_primary_site
         return self.in_primary_site and any(self.name in node.active_database_nodes for node in self.site)
 

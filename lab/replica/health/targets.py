@@ -26,7 +26,7 @@ from lab.replica.docker.status import LabStatus
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.health.ssh import connect_over_ssh
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.metadata import RunMetadata
 from lab.results.store import stored_runs
 from lab.results.verdict import Outcome
@@ -69,7 +69,7 @@ def connect_production_servers(inventory: Path | None) -> Iterator[list[HealthCh
 
 
 def make_replica_health_check_targets(
-    lab: Lab, status: LabStatus, last_passed_runs: Runs | None = None
+    replica: SiteReplica, status: LabStatus, last_passed_runs: Runs | None = None
 ) -> list[HealthCheckTarget]:
     """Create a `HealthCheckTarget` for each server of the replica, so that health checks can run on it.
 
@@ -77,35 +77,35 @@ def make_replica_health_check_targets(
     """
     servers: list[HealthCheckTarget] = []
     dr_is_primary = choose_site_to_serve_clients(status.sites) == DR
-    for values in _replica_inventory_entries(lab, dr_is_primary):
+    for values in _replica_inventory_entries(replica, dr_is_primary):
         external = tuple(problem for problem in status.problems if problem.host == values["name"])
         host = Host(LabBackend(values["ansible_host"]))
         described = ProductionServerSettings(**values)
-        in_primary_site = lab.topology.host(described.name).is_in_second_site == dr_is_primary
+        in_primary_site = replica.topology.host(described.name).is_in_second_site == dr_is_primary
         servers.append(
-            HealthCheckTarget(described, host, servers, last_passed_runs or {}, lab, external, in_primary_site)
+            HealthCheckTarget(described, host, servers, last_passed_runs or {}, replica, external, in_primary_site)
         )
     return servers
 
 
-def _replica_inventory_entries(lab: Lab, dr_is_primary: bool) -> Iterator[dict[str, Any]]:
-    secrets, containers = lab.secrets, commands.replica_command_formatters(lab.settings)
-    address = lab.topology.service_addresses["db_vip"]
+def _replica_inventory_entries(replica: SiteReplica, dr_is_primary: bool) -> Iterator[dict[str, Any]]:
+    secrets, containers = replica.secrets, commands.replica_command_formatters(replica.settings)
+    address = replica.topology.service_addresses["db_vip"]
     if dr_is_primary:  # over this network, it also answers while it is restricted
-        address = lab.topology.group("standby")[0].addresses["management"]
-    dsn = f"{address}/{get_engine(lab.settings.engine).service}"
-    for host in lab.topology.hosts.values():
+        address = replica.topology.group("standby")[0].addresses["management"]
+    dsn = f"{address}/{get_engine(replica.settings.engine).service}"
+    for host in replica.topology.hosts.values():
         values = {"name": host.name, "group": host.groups[0], "ansible_host": host.container, "units": ["*"]}
         if "bmc" not in host.vars:
             yield values
             continue
-        database = {"dsn": dsn, "user": "system", "accounts": [lab.hospital.account[0]]}
-        partner = next(node.name for node in lab.topology.group("dbservers") if node is not host)
+        database = {"dsn": dsn, "user": "system", "accounts": [replica.database.account[0]]}
+        partner = next(node.name for node in replica.topology.group("dbservers") if node is not host)
         yield values | {
             "timeouts": {name: value for name, value in host.vars.items() if name.endswith(TIMEOUT_SUFFIXES)},
             "passwords": {"bmc": secrets["bmc_passwords"][host.name], "database": secrets["oracle_password"]},
             "bmc": containers[host.name].bmc,
-            "bmc_authority": lab.settings.bmc_ca_file,
+            "bmc_authority": replica.settings.bmc_ca_file,
             "fence_test": FENCE_TEST.command(partner),
             "same_files": SAME_FILES.split(),
             "database": database if "dbservers" in host.groups else None,

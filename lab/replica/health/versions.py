@@ -10,7 +10,7 @@ from lab.replica.health.check import RUNNING, HealthCheckAborted
 from lab.replica.health.checks.database import read_db_version_and_problems
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 TOTEM = "corosync-cmapctl runtime.config.totem"
 VERSION = "dpkg-query -W -f '${Version}' %s 2>/dev/null || rpm -q --qf '%%{VERSION}' %s"
@@ -43,13 +43,13 @@ def read_server_versions_and_timeouts(server: HealthCheckTarget) -> dict[str, st
     return values | (_read_cluster_timeouts(server) if clustered else {})
 
 
-def read_versions_and_timeouts_by_group(lab: Lab) -> dict[str, dict[str, str]]:
+def read_versions_and_timeouts_by_group(replica: SiteReplica) -> dict[str, dict[str, str]]:
     """Return the software versions and time-outs of each server group in the replica.
 
     A rehearsal stores these values, so that `lab ready` can later report servers that differ from them.
     """
     groups: dict[str, dict[str, str]] = {}
-    for server in make_replica_health_check_targets(lab, lab.status(ask_servers=False)):
+    for server in make_replica_health_check_targets(replica, replica.status(ask_servers=False)):
         if server.described.group in RUNNING:
             with suppress(HealthCheckAborted):  # the health checks report it
                 groups.setdefault(server.described.group, {}).update(read_server_versions_and_timeouts(server))

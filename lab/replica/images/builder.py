@@ -14,12 +14,13 @@ import docker
 import yaml
 from docker.models.containers import Container
 
+from lab.core.settings import LabSettings
 from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.containers import ContainerSpec, create_container, find_container, remove_containers
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.labels import docker_labels_for_lab_object
 from lab.replica.images.apt import FORGET_CONFIG, AptConfig
-from lab.replica.playbook import HasLabSettings, run_playbook
+from lab.replica.playbook import run_playbook
 
 # Part of every image's hash: increase it when the build procedure changes.
 BUILDING_VERSION = 4
@@ -54,14 +55,14 @@ class DockerImageBuildSpec:
     group: str
 
 
-def build_container_name(lab: HasLabSettings, host: str) -> str:
+def build_container_name(settings: LabSettings, host: str) -> str:
     """Return the name of the temporary container in which the Docker image for `host` is built."""
-    return f"{lab.settings.name}-build-{host}"
+    return f"{settings.name}-build-{host}"
 
 
 def build_images(
     client: docker.DockerClient,
-    lab: HasLabSettings,
+    settings: LabSettings,
     playbook: Path,
     build_specs: Sequence[DockerImageBuildSpec],
     *,
@@ -82,16 +83,16 @@ def build_images(
     access: dict[str, Any] = {"networks": (("host" if apt else "none", ""),), "binds": apt.bind_mounts if apt else ()}
     access["environment"] = {OFFLINE: "1", **(apt.environment if apt else {})}
     specs = {
-        plan.host: _make_container_spec(lab, plan.host, plan.source, IDLE, capabilities=(), **access)
+        plan.host: _make_container_spec(settings, plan.host, plan.source, IDLE, capabilities=(), **access)
         for plan in build_specs
     }
     name = f"{tag}-{build_specs[0].host}"
     with _temporary_containers(client, specs) as containers:
         run_playbook(
-            lab,
+            settings,
             playbook,
             extra_vars,
-            inventory=_write_image_build_inventory(lab, build_specs, inventory, name),
+            inventory=_write_image_build_inventory(settings, build_specs, inventory, name),
             limit=",".join(plan.host for plan in build_specs),
             tags=[tag],
             log_name=name,
@@ -107,23 +108,23 @@ def build_images(
 
 @contextmanager
 def temporary_booted_container(
-    client: docker.DockerClient, lab: HasLabSettings, host: str, image: str, **options: Any
+    client: docker.DockerClient, settings: LabSettings, host: str, image: str, **options: Any
 ) -> Iterator[Container]:
     """Start a temporary container, wait for systemd to boot, yield the container, and then remove it.
 
     systemd boots only to basic.target, so application services do not start. `options` are passed
     to `ContainerSpec`.
     """
-    spec = _make_container_spec(lab, host, image, QUIET_INIT, **options)
+    spec = _make_container_spec(settings, host, image, QUIET_INIT, **options)
     with _temporary_containers(client, {host: spec}) as containers:
         wait_booted(spec.name)
         yield containers[host]
 
 
 def _make_container_spec(
-    lab: HasLabSettings, host: str, image: str, command: tuple[str, ...], **options: Any
+    settings: LabSettings, host: str, image: str, command: tuple[str, ...], **options: Any
 ) -> ContainerSpec:
-    name, labels = build_container_name(lab, host), docker_labels_for_lab_object(lab.settings, "build")
+    name, labels = build_container_name(settings, host), docker_labels_for_lab_object(settings, "build")
     return ContainerSpec(
         name, image, labels, host, **{"capabilities": BUILD_CAPABILITIES, "command": command, **options}
     )
@@ -165,7 +166,7 @@ def _clean_and_save_container_as_image(container: Container, tag: str, labels: M
 
 
 def _write_image_build_inventory(
-    lab: HasLabSettings, build_specs: Sequence[DockerImageBuildSpec], inventory: Mapping[str, Any], name: str
+    settings: LabSettings, build_specs: Sequence[DockerImageBuildSpec], inventory: Mapping[str, Any], name: str
 ) -> Path:
     """Write a copy of the Ansible inventory for an image build, and return the file's path.
 
@@ -174,8 +175,8 @@ def _write_image_build_inventory(
     changed = copy.deepcopy(dict(inventory))
     for plan in build_specs:
         changed["all"]["children"][plan.group]["hosts"][plan.host]["ansible_host"] = build_container_name(
-            lab, plan.host
+            settings, plan.host
         )
-    path = lab.settings.state / f"{name}-inventory.yml"
+    path = settings.state / f"{name}-inventory.yml"
     path.write_text(yaml.safe_dump(changed, sort_keys=False, allow_unicode=True))
     return path

@@ -20,7 +20,7 @@ from lab.replica.docker.volume import save_initial_database_as_image
 from lab.replica.images.builder import build_container_name, temporary_booted_container
 from lab.replica.images.content import hash_ansible_roles_and_playbook, hash_values, list_ansible_roles_for_group
 from lab.replica.images.payload import hash_code_installed_by_ansible_role, pack_code_and_get_ansible_variables
-from lab.replica.playbook import HasLabSettings, run_playbook
+from lab.replica.playbook import run_playbook
 
 PLAYBOOK, GROUP, HOST = ANSIBLE / "golden.yml", "dbservers", "golden"
 ON_A_VOLUME = ("env", "LAB_STORAGE_KIND=volume")  # there is no array yet whose LUN could be used
@@ -34,7 +34,6 @@ class GoldenImageBuilder:
     """
 
     client: docker.DockerClient
-    lab: HasLabSettings
     topology: Topology
     image: str
     secrets: dict[str, Any]
@@ -102,8 +101,10 @@ class GoldenImageBuilder:
         """Boot a temporary standalone database server on the volume, and yield its container name."""
         needs = SERVER_REQUIREMENTS["dbserver"]
         rights = {"capabilities": needs.capabilities, "mounts": needs.mounts, "binds": (f"{volume}:{ORADATA}:rw",)}
-        with temporary_booted_container(self.client, self.lab, host, self.image, networks=networks, **rights):
-            yield build_container_name(self.lab, host)
+        with temporary_booted_container(
+            self.client, self.topology.settings, host, self.image, networks=networks, **rights
+        ):
+            yield build_container_name(self.topology.settings, host)
 
     def create_database(self, container: str) -> None:
         """Create and open a new database in the container. Raises StepFailed."""
@@ -113,12 +114,20 @@ class GoldenImageBuilder:
 
     def load_schema_and_data(self, container: str) -> None:
         """Load the hospital's schema and data into the container's database. Raises StepFailed."""
-        inventory = self.lab.settings.state / "golden-inventory.yml"
+        inventory = self.topology.settings.state / "golden-inventory.yml"
         shared = self.topology.inventory["all"]["vars"]
         hosts = {HOST: {"ansible_host": container}}
         inventory.write_text(yaml.safe_dump({"all": {"vars": shared, "children": {GROUP: {"hosts": hosts}}}}))
         variables = pack_code_and_get_ansible_variables(list_ansible_roles_for_group(PLAYBOOK, GROUP))
-        run_playbook(self.lab, PLAYBOOK, variables, inventory=inventory, log_name="golden", tags=["run"], timeout=900)
+        run_playbook(
+            self.topology.settings,
+            PLAYBOOK,
+            variables,
+            inventory=inventory,
+            log_name="golden",
+            tags=["run"],
+            timeout=900,
+        )
 
     def _remove_volume(self, volume: str) -> None:
         for leftover in self.client.volumes.list(filters={"name": volume}):

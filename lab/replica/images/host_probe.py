@@ -14,6 +14,7 @@ from docker.errors import DockerException
 from docker.models.containers import Container
 
 from lab.core.errors import LabError, MachineNotReady
+from lab.core.settings import LabSettings
 from lab.core.text import Say, _
 from lab.replica.docker.engine import find_local_docker_socket_path
 from lab.replica.docker.execution import run_in_container
@@ -23,7 +24,6 @@ from lab.replica.docker.servers import SERVER_REQUIREMENTS
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.builder import temporary_booted_container
 from lab.replica.images.payload import pack_code_for_ansible_role
-from lab.replica.playbook import HasLabSettings
 from lab.services.bmc.engine import DockerEngine, DockerEngineError, negotiate_api_prefix
 from lab.services.bmc.power import PowerActionRefused, ResetType, ServerPowerControl
 from lab.services.bmc.proxy import SOCKET, PowerOnlyDockerProxy
@@ -34,7 +34,7 @@ BOOT = _("boot a server")
 TODO = _("Correct that, or use the virtual machine: `vagrant up`")
 
 
-def find_machine_problems(client: docker.DockerClient, lab: HasLabSettings, say: Say) -> Iterator[LabError]:
+def find_machine_problems(client: docker.DockerClient, settings: LabSettings, say: Say) -> Iterator[LabError]:
     """Test this machine with a temporary container, and yield an error for each unmet requirement of the lab.
 
     Raises:
@@ -45,7 +45,7 @@ def find_machine_problems(client: docker.DockerClient, lab: HasLabSettings, say:
     with ExitStack() as stack:
         try:
             with _announce_test_and_convert_errors(BOOT, say):
-                server = stack.enter_context(_boot_test_server(client, lab, image))
+                server = stack.enter_context(_boot_test_server(client, settings, image))
         except MachineNotReady as error:
             yield error
             return
@@ -68,18 +68,18 @@ def _announce_test_and_convert_errors(tested_feature: str, say: Say) -> Iterator
 
 
 @contextmanager
-def _boot_test_server(client: docker.DockerClient, lab: HasLabSettings, image: str) -> Iterator[Container]:
+def _boot_test_server(client: docker.DockerClient, settings: LabSettings, image: str) -> Iterator[Container]:
     """Yield a temporary container with a database server's Linux capabilities, on an internal Docker network."""
-    name = f"{lab.settings.name}-doctor"
+    name = f"{settings.name}-doctor"
     leftovers = [network for network in client.networks.list() if network.name == name]
     network = (
         leftovers[0]
         if leftovers
-        else client.networks.create(name, internal=True, labels=docker_labels_for_lab_object(lab.settings, "build"))
+        else client.networks.create(name, internal=True, labels=docker_labels_for_lab_object(settings, "build"))
     )
     rights = {"capabilities": SERVER_REQUIREMENTS["dbserver"].capabilities, "mounts": True, "networks": ((name, ""),)}
     try:
-        with temporary_booted_container(client, lab, "doctor", image, **rights) as server:
+        with temporary_booted_container(client, settings, "doctor", image, **rights) as server:
             server.reload()
             yield server
     finally:

@@ -10,7 +10,7 @@ from typing import Any
 import docker
 
 from lab.core.interruption import env_entry_marking_lab_processes, kill_processes_with_env
-from lab.core.settings import ANSIBLE
+from lab.core.settings import ANSIBLE, LabSettings
 from lab.core.text import Say, _
 from lab.core.topology import Host, Topology
 from lab.replica.docker.labels import docker_labels_for_lab_object, shared_image_labels
@@ -23,7 +23,6 @@ from lab.replica.images.content import hash_ansible_roles_and_playbook, hash_val
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.golden import GoldenImageBuilder
 from lab.replica.images.payload import hash_code_installed_by_ansible_role, pack_code_and_get_ansible_variables
-from lab.replica.playbook import HasLabSettings
 
 BAKE, SITE = ANSIBLE / "bake.yml", ANSIBLE / "site.yml"
 # The shared parent images: one with a database engine, one without.
@@ -55,7 +54,6 @@ class ImageStore:
     """A builder and cache of the Docker images that one lab needs."""
 
     client: docker.DockerClient
-    lab: HasLabSettings
     topology: Topology
     secrets: dict[str, Any]
     say: Say
@@ -73,7 +71,7 @@ class ImageStore:
                 return LabDockerImageTags(pair.result() | hosts, golden, (data.image, plain))
             except BaseException:
                 # the others are not waited for
-                kill_processes_with_env(env_entry_marking_lab_processes(self.lab.settings.state))
+                kill_processes_with_env(env_entry_marking_lab_processes(self.topology.settings.state))
                 raise
 
     def build_shared_images(self) -> list[str]:
@@ -93,7 +91,7 @@ class ImageStore:
         """
         source = get_engine(self.topology.settings.engine).ensure_image(self.client, base_image, self.say)
         return GoldenImageBuilder(
-            self.client, self.lab, self.topology, self._ensure_parent_image(DATABASE, source), self.secrets, self.say
+            self.client, self.topology, self._ensure_parent_image(DATABASE, source), self.secrets, self.say
         )
 
     def make_db_builder_from_host_image(self, group: str) -> GoldenImageBuilder:
@@ -136,11 +134,17 @@ class ImageStore:
             self.say(_("configuring the servers {}").format(KIND_TITLES[kind]))
             plans = [
                 DockerImageBuildSpec(
-                    host.name, parent_image, tag, _make_image_labels(self.lab, "host", tag), host.groups[0]
+                    host.name,
+                    parent_image,
+                    tag,
+                    _make_image_labels(self.topology.settings, "host", tag),
+                    host.groups[0],
                 )
                 for tag, host in missing.items()
             ]
-            build_images(self.client, self.lab, SITE, plans, inventory=self.topology.inventory, tag="configure")
+            build_images(
+                self.client, self.topology.settings, SITE, plans, inventory=self.topology.inventory, tag="configure"
+            )
         return tags
 
     def _compute_parent_image_tag(self, kind: str, source_image: str) -> str:
@@ -165,7 +169,7 @@ class ImageStore:
 
     def _build_parent_image(self, kind: str, source_image: str, tag: str) -> None:
         plan = DockerImageBuildSpec(
-            f"{kind}-servers", source_image, tag, _make_image_labels(self.lab, "shared", tag), kind
+            f"{kind}-servers", source_image, tag, _make_image_labels(self.topology.settings, "shared", tag), kind
         )
         children: dict[str, Any] = {kind: {"hosts": {plan.host: {}}}}
         inventory = {"all": {"vars": self.topology.inventory["all"]["vars"], "children": children}}
@@ -175,7 +179,14 @@ class ImageStore:
         }
         with temporary_apt_config() if self._list_application_debian_packages() else nullcontext() as apt:
             build_images(
-                self.client, self.lab, BAKE, [plan], inventory=inventory, tag="bake", extra_vars=variables, apt=apt
+                self.client,
+                self.topology.settings,
+                BAKE,
+                [plan],
+                inventory=inventory,
+                tag="bake",
+                extra_vars=variables,
+                apt=apt,
             )
 
     def _compute_host_image_tags(self, hosts: list[Host], parent_image: str) -> dict[str, str]:
@@ -211,10 +222,10 @@ def parent_image_kind(host: Host) -> str:
     return DATABASE if needs and needs.engine else PLAIN
 
 
-def _make_image_labels(lab: HasLabSettings, kind: str, tag: str) -> dict[str, str]:
+def _make_image_labels(settings: LabSettings, kind: str, tag: str) -> dict[str, str]:
     """Return the Docker labels for a new image.
 
     Unless `kind` is "shared", the image contains one lab's passwords, so the labels name that lab.
     """
     cached = shared_image_labels(kind, tag.rsplit(":", 1)[1])
-    return cached if kind == "shared" else {**cached, **docker_labels_for_lab_object(lab.settings, kind)}
+    return cached if kind == "shared" else {**cached, **docker_labels_for_lab_object(settings, kind)}

@@ -18,7 +18,7 @@ from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.docker.status import can_appserver_commit_transaction, http_get
-from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.handle import Replica
 from lab.replica.site.application import SERVER_CLASSES, SiteApplicationSettings
 
 PROGRAMS = ("ce@00", "ce@01")  # the application's, on each of its servers
@@ -29,28 +29,28 @@ NOT_SHOWN = re.compile(r"\s*(at \S+\(.*|\.\.\. \d+ .*|\S+ systemd\[1\]: (?!.*(ex
 
 
 @contextmanager
-def temporarily_stop_application(lab: LabAccessForFaults, servers: Sequence[str]) -> Iterator[None]:
+def temporarily_stop_application(replica: Replica, servers: Sequence[str]) -> Iterator[None]:
     """Stop the hospital application on these servers, and start it when the `with` block ends."""
     for server in servers:
-        lab.exec(server, ["systemctl", "stop", *PROGRAMS])
+        replica.exec(server, ["systemctl", "stop", *PROGRAMS])
     try:
         yield
     finally:
         for server in servers:
-            lab.exec(server, ["systemctl", "start", "--no-block", *PROGRAMS])
+            replica.exec(server, ["systemctl", "start", "--no-block", *PROGRAMS])
 
 
 def let_application_create_schema(
-    lab: LabAccessForFaults, server: str, application: SiteApplicationSettings, *, stop_afterwards: bool
+    replica: Replica, server: str, application: SiteApplicationSettings, *, stop_afterwards: bool
 ) -> None:
     """Start a single program and wait for it, so that no two create the same tables. Raises LabError."""
-    lab.exec(server, ["systemctl", "start", "--no-block", PROGRAMS[0]])
-    wait_for_application(lab, server, application)
+    replica.exec(server, ["systemctl", "start", "--no-block", PROGRAMS[0]])
+    wait_for_application(replica, server, application)
     if stop_afterwards:
-        lab.exec(server, ["systemctl", "stop", PROGRAMS[0]])
+        replica.exec(server, ["systemctl", "stop", PROGRAMS[0]])
 
 
-def wait_for_application(lab: LabAccessForFaults, server: str, application: SiteApplicationSettings) -> None:
+def wait_for_application(replica: Replica, server: str, application: SiteApplicationSettings) -> None:
     """Wait until the application answers on this server. The database must be running.
 
     Raises:
@@ -58,12 +58,12 @@ def wait_for_application(lab: LabAccessForFaults, server: str, application: Site
     """
 
     def count_exits() -> int:
-        return int(lab.exec(server, ["systemctl", "show", "--value", "-p", "NRestarts", PROGRAMS[0]]).stdout)
+        return int(replica.exec(server, ["systemctl", "show", "--value", "-p", "NRestarts", PROGRAMS[0]]).stdout)
 
     def answers() -> bool:
         if count_exits() >= earlier_exits + MAX_EXITS:
             raise ServiceFailedPermanently(_("it exited {} times").format(MAX_EXITS))
-        return can_appserver_commit_transaction(lab.topology, server)
+        return can_appserver_commit_transaction(replica.topology, server)
 
     earlier_exits = count_exits()
     try:
@@ -72,18 +72,18 @@ def wait_for_application(lab: LabAccessForFaults, server: str, application: Site
     except ServiceFailedPermanently as error:
         reason, todo = error.what, _("Its last lines are above. Correct `application` in site.yml, or its files")
     except TimedOut:
-        reason = _("after {} s, {}").format(application.start_timeout_s, _describe_answer(lab, server, application))
+        reason = _("after {} s, {}").format(application.start_timeout_s, _describe_answer(replica, server, application))
         todo = _("Its last lines are above. Check `port`, `health` and `start_timeout_s` in site.yml")
-    lines = select_last_lines(_decode_and_mask(lab, _read_log(lab, server)))
+    lines = select_last_lines(_decode_and_mask(replica, _read_log(replica, server)))
     raise TimedOut(_("Your application does not start on {}").format(server), where=reason, todo=todo, log=lines)
 
 
-def _describe_answer(lab: LabAccessForFaults, server: str, application: SiteApplicationSettings) -> str:
-    sockets = lab.exec(server, ["ss", "-Hltn"]).stdout
+def _describe_answer(replica: Replica, server: str, application: SiteApplicationSettings) -> str:
+    sockets = replica.exec(server, ["ss", "-Hltn"]).stdout
     ports, wanted = re.findall(r"(?<!127\.0\.0\.11):(\d+) ", sockets), str(application.find_port() or 8000)
     if wanted not in ports:
         return _("port {} is closed; the server's open ports are {}").format(wanted, ", ".join(sorted(set(ports))))
-    status = http_get(lab.topology, server, "/health")[0]
+    status = http_get(replica.topology, server, "/health")[0]
     return _("the result of GET {} is: {}").format(application.health or "/", status or _("no answer"))
 
 
@@ -95,29 +95,29 @@ def select_last_lines(log: str) -> str:
 
 
 @contextmanager
-def keep_application_logs(lab: LabAccessForFaults, folder: Path) -> Iterator[None]:
+def keep_application_logs(replica: Replica, folder: Path) -> Iterator[None]:
     """Write what the application logs during the `with` block into `folder`, as HOST.log for each server."""
-    servers = [host.name for host in lab.topology.hosts.values() if host.server_class in SERVER_CLASSES]
-    earlier = {server: _read_log(lab, server) for server in servers}
+    servers = [host.name for host in replica.topology.hosts.values() if host.server_class in SERVER_CLASSES]
+    earlier = {server: _read_log(replica, server) for server in servers}
     try:
         yield
     finally:
         make_folder(folder)
         for server in servers:
-            if log := _read_log(lab, server):
-                text = _decode_and_mask(lab, log.removeprefix(earlier[server]))
+            if log := _read_log(replica, server):
+                text = _decode_and_mask(replica, log.removeprefix(earlier[server]))
                 replace_file(folder / f"{server}.log", text.encode())
 
 
-def _read_log(lab: LabAccessForFaults, server: str) -> bytes:
+def _read_log(replica: Replica, server: str) -> bytes:
     """Read the application's log, even if the server is off. It is empty if the application has never run there."""
     with suppress(LabError, DockerException, KeyError):
-        chunks = lab.container(server).get_archive(LOG_FILE)[0]
+        chunks = replica.container(server).get_archive(LOG_FILE)[0]
         with tarfile.open(fileobj=io.BytesIO(b"".join(chunks))) as archive:
             return file.read() if (file := archive.extractfile(Path(LOG_FILE).name)) else b""
     return b""
 
 
-def _decode_and_mask(lab: LabAccessForFaults, log: bytes) -> str:
-    passwords = [read_secrets(lab.settings.secrets)[name] for name in ("his_password", "copy_password")]
+def _decode_and_mask(replica: Replica, log: bytes) -> str:
+    passwords = [read_secrets(replica.settings.secrets)[name] for name in ("his_password", "copy_password")]
     return mask_id_numbers_phones_emails(mask_secrets(log.decode(errors="replace"), passwords))

@@ -12,7 +12,7 @@ from lab.core.connect_review import ADDRESS_WEAKNESSES, NODES, SERVICE_ADDRESS, 
 from lab.core.connect_string import DEFAULT_PORT
 from lab.core.errors import TimedOut
 from lab.core.text import SEMICOLON, _, labelled
-from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.handle import Replica
 from lab.replica.site.connection import SiteConnection
 from lab.replica.site.loader import read_site
 
@@ -22,13 +22,13 @@ REFUSED, SILENT = _("connection refused"), _("no answer")
 
 
 @contextmanager
-def explain_timeout_with_connect_string(lab: LabAccessForFaults) -> Iterator[None]:
+def explain_timeout_with_connect_string(replica: Replica) -> Iterator[None]:
     """If the block raises TimedOut and the site's connect string is the cause, put that cause into the error."""
     try:
         yield
     except TimedOut as error:
-        connection = read_site(lab.settings.site).connection
-        if connection and (reason := diagnose_connect_string(connection, lab.topology.addresses_by_name)):
+        connection = read_site(replica.settings.site).connection
+        if connection and (reason := diagnose_connect_string(connection, replica.topology.addresses_by_name)):
             raise TimedOut(reason, where=error.what, todo=_("Run `lab site check`")) from None
         raise
 

@@ -26,7 +26,7 @@ from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.status import active_node
-from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.handle import Replica
 from lab.replica.images.engines.registry import get_engine as engine_named
 from lab.replica.site.export_reader import ExportedStatement
 from lab.replica.site.left_out import ANY_TABLE, LeftOut, list_left_out
@@ -96,10 +96,10 @@ def require_safe_importable_dump(dump: Path, engine: str) -> None:
         )
 
 
-def find_active_container(lab: LabAccessForFaults) -> Container:
+def find_active_container(replica: Replica) -> Container:
     """Wait for a node to have the database, and return its container. Raises TimedOut."""
-    host = wait_until(lambda: active_node(lab.client, lab.topology), 30, _("one server to have the database"))
-    return lab.container(str(host))
+    host = wait_until(lambda: active_node(replica.client, replica.topology), 30, _("one server to have the database"))
+    return replica.container(str(host))
 
 
 def import_dump(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import partial
+from functools import cached_property, partial
 from typing import Any, Protocol
 
 import httpx
@@ -14,7 +14,7 @@ from lab.core.plugins import Plugin
 from lab.core.text import Say
 from lab.replica.comparison import Contents, PossibleRowChanges
 from lab.replica.docker.secrets import read_secrets
-from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.handle import Replica
 from lab.replica.site.application_servers import let_application_create_schema, temporarily_stop_application
 from lab.replica.site.database import SiteDatabase
 from lab.replica.site.dump import find_active_container, import_dump
@@ -134,11 +134,25 @@ class DatabasePlugin(Plugin):
     """
 
     module = "database"
-    database: Callable[[LabAccessForFaults, Site, str, Mapping[str, str]], HospitalDatabase]
+    database: Callable[[Replica, Site, str, Mapping[str, str]], HospitalDatabase]
+
+
+class SiteReplica(Replica):
+    """A replica with the site that it is built for. Both properties raise BadInput if the site is invalid."""
+
+    @cached_property
+    def database(self) -> HospitalDatabase:
+        """The object that installs the hospital's schema, checks its data and configures simulated clients."""
+        return make_hospital_database(self)
+
+    @property
+    def site(self) -> Site:
+        """The hospital's configuration."""
+        return self.database.site
 
 
 def make_hospital_database(
-    lab: LabAccessForFaults, dsn: str = "", addresses: Mapping[str, str] | None = None
+    replica: Replica, dsn: str = "", addresses: Mapping[str, str] | None = None
 ) -> HospitalDatabase:
     """Create the object that installs the hospital's schema, checks its data and configures its clients.
 
@@ -147,35 +161,37 @@ def make_hospital_database(
     Raises:
         BadInput: The hospital's configuration folder is invalid.
     """
-    site, dsn = read_site(lab.settings.site), dsn or f"{lab.topology.service_addresses['db_vip']}:1521/XEPDB1"
-    addresses = addresses or {host.name: f"http://{host.addresses['lan']}" for host in lab.topology.group("appservers")}
-    return site.load_site_plugin(DatabasePlugin(make_default_hospital_database)).database(lab, site, dsn, addresses)
+    site, dsn = read_site(replica.settings.site), dsn or f"{replica.topology.service_addresses['db_vip']}:1521/XEPDB1"
+    addresses = addresses or {
+        host.name: f"http://{host.addresses['lan']}" for host in replica.topology.group("appservers")
+    }
+    return site.load_site_plugin(DatabasePlugin(make_default_hospital_database)).database(replica, site, dsn, addresses)
 
 
 def make_default_hospital_database(
-    lab: LabAccessForFaults, site: Site, dsn: str, addresses: Mapping[str, str]
+    replica: Replica, site: Site, dsn: str, addresses: Mapping[str, str]
 ) -> HospitalDatabase:
     """Create the default object that installs and checks the schema from a hospital's configuration.
 
     `addresses` maps each application server's name to its base URL.
     """
     password, administrator = (
-        str(read_secrets(lab.settings.secrets)[name]) for name in ("his_password", "oracle_password")
+        str(read_secrets(replica.settings.secrets)[name]) for name in ("his_password", "oracle_password")
     )
     load = partial(
         import_dump,
-        partial(find_active_container, lab),
-        engine=lab.settings.engine,
+        partial(find_active_container, replica),
+        engine=replica.settings.engine,
         source_schema=site.exported or site.owner,
         owner=site.owner,
     )
-    stop = partial(temporarily_stop_application, lab, [*addresses])
-    logon = build_logon_config(site.connection, lab.topology.addresses_by_name) if site.connection else {}
-    locust = partial(build_locust_config, lab, site.folder, site.workload, addresses) if site.workload else None
+    stop = partial(temporarily_stop_application, replica, [*addresses])
+    logon = build_logon_config(site.connection, replica.topology.addresses_by_name) if site.connection else {}
+    locust = partial(build_locust_config, replica, site.folder, site.workload, addresses) if site.workload else None
     create = None
     if (own := site.application_settings) and own.creates_schema:
         adds_data = bool(site.schema or site.rows)
-        create = partial(let_application_create_schema, lab, next(iter(addresses)), own, stop_afterwards=adds_data)
+        create = partial(let_application_create_schema, replica, next(iter(addresses)), own, stop_afterwards=adds_data)
     return SiteDatabase(
         site,
         dsn,

@@ -15,7 +15,7 @@ from lab.core.errors import BadInput, TimedOut
 from lab.core.text import COMMA, _
 from lab.core.wait import wait_until_async
 from lab.replica.docker.labels import docker_labels_for_lab_object
-from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.handle import Replica
 from lab.replica.images.payload import ensure_python_libraries_folder
 from lab.replica.site.values import SiteWorkloadSettings
 from lab.replica.workload.ledger import ClientRequestLogWriter
@@ -27,14 +27,14 @@ TRIAL_TIMEOUT_S = 90.0
 
 
 def build_locust_config(
-    lab: LabAccessForFaults, folder: Path, settings: SiteWorkloadSettings, servers: Mapping[str, str]
+    replica: Replica, folder: Path, settings: SiteWorkloadSettings, servers: Mapping[str, str]
 ) -> LocustConfig:
     """Return the settings for running the locustfile in `folder`. Raises StepFailed if Locust cannot be fetched."""
     return LocustConfig(
         folder=str(folder),
-        image=lab.container(next(iter(servers))).attrs["Image"],
+        image=replica.container(next(iter(servers))).attrs["Image"],
         libraries=str(ensure_python_libraries_folder(RUNNER / "requirements.lock")),
-        labels=docker_labels_for_lab_object(lab.settings, "workload"),
+        labels=docker_labels_for_lab_object(replica.settings, "workload"),
         servers=servers,
         users=settings.users,
         hosts=settings.hosts,

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from lab.core.shell import ShellScript
 from lab.core.text import _
-from lab.replica.faults.fault import Fault, LabAccessForFaults
+from lab.replica.faults.fault import Fault
 from lab.replica.faults.processes import file_exists_on_server
+from lab.replica.handle import Replica
 
 RELEASES = "/opt/his/releases"
 BROKEN = f"{RELEASES}/broken-on-purpose"
@@ -15,20 +16,20 @@ SCRIPT = ShellScript(__file__, "bad_release.sh")
 class BrokenReleaseFault(Fault):
     """A fault that deploys a deliberately broken version of the application, which cannot start."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> str:
+    def inject(self, replica: Replica, host: str) -> str:
         """Deploy the broken release and report the server's response."""
-        result = lab.exec(host, SCRIPT.argv("inject", BROKEN), timeout=180)
+        result = replica.exec(host, SCRIPT.argv("inject", BROKEN), timeout=180)
         answer = (result.stdout + result.stderr).strip().rpartition("\n")[2]
-        return self.describe_if_present(lab, host) and _("deployed, and the server answered: {}").format(answer)
+        return self.describe_if_present(replica, host) and _("deployed, and the server answered: {}").format(answer)
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Restore the previous release and delete the broken one."""
-        if file_exists_on_server(lab, host, f"{BROKEN}/.before"):
-            lab.exec(host, SCRIPT.argv("heal", BROKEN), timeout=180)
+        if file_exists_on_server(replica, host, f"{BROKEN}/.before"):
+            replica.exec(host, SCRIPT.argv("heal", BROKEN), timeout=180)
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if the broken application release exists on the host. Otherwise return ""."""
-        return _("{} exists").format(BROKEN) if file_exists_on_server(lab, host, BROKEN) else ""
+        return _("{} exists").format(BROKEN) if file_exists_on_server(replica, host, BROKEN) else ""
 
 
 FAULT = BrokenReleaseFault(

@@ -8,9 +8,10 @@ from typing import Any
 from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.docker.secrets import read_secrets
-from lab.replica.faults.fault import Fault, LabAccessForFaults
+from lab.replica.faults.fault import Fault
 from lab.replica.faults.processes import list_database_pids, require_database_pids
 from lab.replica.faults.shell import ShellFault
+from lab.replica.handle import Replica
 
 CHANGE = """ALTER TABLE HIS.DRUGS ADD (changed_yesterday VARCHAR2(20));
 CREATE TABLE HIS.CHANGED_YESTERDAY (id NUMBER(9) PRIMARY KEY, note VARCHAR2(40));"""
@@ -60,32 +61,34 @@ def _build_fault_from_sql(*, inject_sql: str, heal_sql: str, detection_query: st
 class PasswordExpired(Fault):
     """A fault that expires the password of the application's database account, HIS."""
 
-    def inject(self, lab: LabAccessForFaults, host: str) -> None:
+    def inject(self, replica: Replica, host: str) -> None:
         """Expire the password of HIS."""
-        require_database_pids(lab, host)
-        self._run_as_sysdba(lab, "ALTER USER his PASSWORD EXPIRE;")
+        require_database_pids(replica, host)
+        self._run_as_sysdba(replica, "ALTER USER his PASSWORD EXPIRE;")
 
-    def heal(self, lab: LabAccessForFaults, host: str) -> None:
+    def heal(self, replica: Replica, host: str) -> None:
         """Reset the password of the database account HIS to its usual value, so that it is no longer expired."""
         self._run_as_sysdba(
-            lab, f'ALTER USER his IDENTIFIED BY "{read_secrets(lab.settings.secrets)["his_password"]}";'
+            replica, f'ALTER USER his IDENTIFIED BY "{read_secrets(replica.settings.secrets)["his_password"]}";'
         )
 
-    def describe_if_present(self, lab: LabAccessForFaults, host: str) -> str:
+    def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return evidence that the password has expired, or ""."""
-        expired = "EXPIRED" in self._run_as_sysdba(lab, "SELECT account_status FROM dba_users WHERE username = 'HIS';")
+        expired = "EXPIRED" in self._run_as_sysdba(
+            replica, "SELECT account_status FROM dba_users WHERE username = 'HIS';"
+        )
         return "HIS: EXPIRED" if expired else ""
 
-    def leftovers(self, lab: LabAccessForFaults) -> list[str]:
+    def leftovers(self, replica: Replica) -> list[str]:
         """Return an empty list instead of searching for hosts that still have this fault.
 
         The lab's general health check already detects an expired password, and needs no SYSDBA logon.
         """
         return []
 
-    def _run_as_sysdba(self, lab: LabAccessForFaults, statement: str) -> str:
-        holders = (host for host in self.applicable_hosts(lab.topology) if list_database_pids(lab, host))
-        return "".join(lab.exec(host, SYSDBA.argv(), stdin=statement).stdout for host in holders)
+    def _run_as_sysdba(self, replica: Replica, statement: str) -> str:
+        holders = (host for host in self.applicable_hosts(replica.topology) if list_database_pids(replica, host))
+        return "".join(replica.exec(host, SYSDBA.argv(), stdin=statement).stdout for host in holders)
 
 
 FAULTS = (

@@ -14,7 +14,8 @@ from lab.core.errors import BadInput, LabBusy
 from lab.core.settings import selected_site_folder, state_root_folder
 from lab.core.text import Language, Text, _
 from lab.replica.faults.catalogue import fault_title, load_fault_definitions
-from lab.replica.provision import IMAGE_TAGS_FILE, Lab
+from lab.replica.provision import IMAGE_TAGS_FILE
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import load_saved_lab_settings, read_site
 from lab.training.console.view import CachedLabStatusView
 from lab.training.console.words import WORDS
@@ -63,8 +64,8 @@ class TraineeLabController:
         `drills` and `hosts` map each name to its label. `faults` maps each name to its label and the hosts
         on which the fault can be injected.
         """
-        self.view.lab.reload_second_site_setting()
-        topology, site = self.view.lab.topology, read_site(selected_site_folder())
+        self.view.replica.reload_standby_setting()
+        topology, site = self.view.replica.topology, read_site(selected_site_folder())
         faults = [
             fault
             for fault in load_fault_definitions().values()
@@ -166,7 +167,7 @@ class TraineeLabController:
         """
         if not self._busy.acquire(blocking=False):
             raise LabBusy(WORDS["busy"])
-        options = ["--lab", self.view.lab.settings.name, "--lang", language, "--", *filter(None, arguments)]
+        options = ["--lab", self.view.replica.settings.name, "--lang", language, "--", *filter(None, arguments)]
 
         def run() -> None:
             try:
@@ -195,7 +196,7 @@ class TraineeLabCollection:
     """
 
     def __init__(self, view: CachedLabStatusView) -> None:
-        self.own = view.lab.settings
+        self.own = view.replica.settings
         self._seats = {self.own.name: TraineeLabController(view)}
         self._added = {self.own.name}
 
@@ -206,7 +207,7 @@ class TraineeLabCollection:
         for name in sorted(wanted - self._seats.keys()):
             settings = load_saved_lab_settings(name)
             if name in self._added or settings.site == self.own.site:
-                self._seats.setdefault(name, TraineeLabController(CachedLabStatusView(Lab(settings))))
+                self._seats.setdefault(name, TraineeLabController(CachedLabStatusView(SiteReplica(settings))))
         return {name: seat for name, seat in self._seats.copy().items() if name in wanted}
 
     def add_trainee_lab(self, name: str) -> None:

@@ -17,7 +17,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.sampler import find_nodes_running_database
 from lab.replica.docker.status import LabStatus
 from lab.replica.faults.catalogue import fault_title
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.details import FaultDetail, StepDetail
 from lab.results.metadata import RunMetadata
 from lab.results.records import require
@@ -58,18 +58,18 @@ class CachedLabStatusView:
     `look()` returns the states of the servers and departments. The result is cached for one second.
     """
 
-    def __init__(self, lab: Lab) -> None:
-        self.lab, self.drill_state = lab, DrillState.for_lab(lab.settings)
+    def __init__(self, replica: SiteReplica) -> None:
+        self.replica, self.drill_state = replica, DrillState.for_lab(replica.settings)
         self.look, self._emergency = (
             TimedCache(self._build_status_screen_content, 1),
-            TimedCache(lab.emergency_status, 30),
+            TimedCache(replica.emergency_status, 30),
         )
         self._status = TimedCache(self._read_lab_status, 2)
         self._follower: LiveClientRequestStats | None = None
 
     def _read_lab_status(self) -> LabStatus:
-        self.lab.reload_second_site_setting()
-        return self.lab.status(ask_servers=False)
+        self.replica.reload_standby_setting()
+        return self.replica.status(ask_servers=False)
 
     def _build_status_screen_content(self) -> StatusScreenContent:
         content = self._build_content_with_servers()
@@ -80,9 +80,9 @@ class CachedLabStatusView:
             status = self._status()
             if not status.has_containers:
                 return StatusScreenContent(problem=WORDS["down"])
-            run = find_folder_of_run_in_progress(self.lab.settings.name)
+            run = find_folder_of_run_in_progress(self.replica.settings.name)
             path = group_server_states_by_tier(
-                self.lab.topology, status, find_nodes_running_database(self.lab), self._emergency()
+                self.replica.topology, status, find_nodes_running_database(self.replica), self._emergency()
             )
             return StatusScreenContent(
                 path=path,
@@ -114,9 +114,9 @@ class CachedLabStatusView:
         if self._follower is None or self._follower.run != run_folder:
             self._follower = LiveClientRequestStats(run_folder)
         groups = self._follower.refresh_from_ledger()
-        if self.lab.settings.site:
+        if self.replica.settings.site:
             site_groups = {
-                name: group for name, group in groups.items() if name in ("database", *self.lab.topology.hosts)
+                name: group for name, group in groups.items() if name in ("database", *self.replica.topology.hosts)
             }
             return [
                 _build_department_status(words.AREAS["own"] + f" ({name})", group, 0)
@@ -138,7 +138,7 @@ class CachedLabStatusView:
         Clients are grouped by the server that they use. A department (`area`) has two groups if it also uses
         the emergency server. Return None if the department has no clients.
         """
-        hosts = [host.name for host in self.lab.topology.hosts.values() if host.vars.get("serves") == area]
+        hosts = [host.name for host in self.replica.topology.hosts.values() if host.vars.get("serves") == area]
         return max(
             (groups[name] for name in hosts if name in groups),
             key=lambda candidate: candidate.answers_per_second[::-1],

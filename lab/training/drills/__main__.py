@@ -7,7 +7,7 @@ import sys
 
 from lab.core.errors import LabError
 from lab.core.settings import load_lab_settings
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.store import ensure_private_runs_folder
 from lab.training.drills import register
 from lab.training.drills.drill import get_drill_by_name
@@ -24,7 +24,9 @@ def main() -> int:
     # apart from rehearsals, whose times are compared
     os.environ["LAB_RUNS"] = str(ensure_private_runs_folder() / "drills")
     try:
-        session = DrillSession(Lab(settings), get_drill_by_name(drill_state.read_drill_json()["drill"]), drill_state)
+        session = DrillSession(
+            SiteReplica(settings), get_drill_by_name(drill_state.read_drill_json()["drill"]), drill_state
+        )
         result = session.run(lambda text: print(text, flush=True))
     except LabError as error:
         drill_state.update_drill_json(problem=error.format_one_line())

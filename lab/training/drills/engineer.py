@@ -45,16 +45,18 @@ class SimulatedEngineer:
 
     def parts_needed_by_fault(self, host: str) -> dict[str, str]:
         """Return a map from each unrepaired hardware fault on `host` to the spare part that repairs it."""
-        lab = self.context.lab
+        replica = self.context.replica
         faults = [
             fault
             for fault, at in self.context.active_faults
             if at == host and (fault, at) not in self.faults_without_damage
         ]
         hardware = [
-            fault for fault in faults if get_fault_by_name(fault, lab.settings.site).mended_by == RepairerRole.ENGINEER
+            fault
+            for fault in faults
+            if get_fault_by_name(fault, replica.settings.site).mended_by == RepairerRole.ENGINEER
         ]
-        return {fault: spare_part_for_fault(fault, lab.topology.host(host).server_class) for fault in hardware}
+        return {fault: spare_part_for_fault(fault, replica.topology.host(host).server_class) for fault in hardware}
 
     def schedule_repair_visit(self, host: str, part: str) -> float:
         """Ask the engineer to replace a part of a server, unless the same request is still pending.
@@ -84,8 +86,8 @@ class SimulatedEngineer:
                 self.visits.remove((host, part))
 
     def _replace_part(self, host: str, part: str) -> None:
-        if self.context.lab.container(host).status == "paused":
-            cut_power(self.context.lab, host)
+        if self.context.replica.container(host).status == "paused":
+            cut_power(self.context.replica, host)
         for fault in [fault for fault, needed in self.parts_needed_by_fault(host).items() if needed == part]:
             self.context.heal_faults(fault, host=host)
         self.drill_state.log_event("repaired", host, part)
@@ -97,17 +99,17 @@ class SimulatedEngineer:
 
         If `host` is "array", switch all disks and controllers of the storage array.
         """
-        lab = self.context.lab
-        array = [member.name for group in ("disks", "controllers") for member in lab.topology.group(group)]
+        replica = self.context.replica
+        array = [member.name for group in ("disks", "controllers") for member in replica.topology.group(group)]
         self.drill_state.log_event("power-on" if on else "power-off", host)
         if on:
             return Text("\n", "\n").join(map(self.switch_on, array if host == ARRAY else [host]))
-        array_power.shut_down_array(lab) if host == ARRAY else cut_power(lab, host)
+        array_power.shut_down_array(replica) if host == ARRAY else cut_power(replica, host)
         return _("{} is off.").format(host)
 
     def switch_on(self, host: str) -> Text:
         """Start a server unless it is broken, and return a message for the trainee."""
-        container = self.context.lab.container(host)
+        container = self.context.replica.container(host)
         if container.status not in SWITCHED_OFF:
             return _("{} is on already.").format(host)
         if parts := sorted(set(self.parts_needed_by_fault(host).values()) - {"cable"}):
@@ -117,18 +119,18 @@ class SimulatedEngineer:
 
     def keep_broken_cables_unplugged(self) -> None:
         """Pull a broken cable again after its server's reboot, which gives a container new cables."""
-        lab = self.context.lab
+        replica = self.context.replica
         for fault, host in list(self.context.active_faults):
             if self.parts_needed_by_fault(host).get(fault) == "cable":
-                pid = get_container_init_pid(lab, host)
+                pid = get_container_init_pid(replica, host)
                 with suppress(LabError):  # it is starting or stopping; the next call tries again
                     if pid != self._init_pids.get((fault, host)):
-                        get_fault_by_name(fault, lab.settings.site).inject(lab, host)
+                        get_fault_by_name(fault, replica.settings.site).inject(replica, host)
                         self._init_pids[fault, host] = pid
 
     def rebuild_mirror_if_disks_repaired(self) -> None:
         """Start rebuilding the storage array's disk mirror, unless a disk still needs to be replaced."""
-        topology = self.context.lab.topology
+        topology = self.context.replica.topology
         if not any(self.parts_needed_by_fault(disk.name) for disk in topology.group("disks")):
             with suppress(StepFailed):  # the disk is off, or still starting
                 rebuild_failed_disks(topology)

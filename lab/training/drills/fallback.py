@@ -65,4 +65,4 @@ def prepare_fallback_system(procedure: str, context: RunContext) -> AbstractCont
     """
     if procedure not in FALLBACK_PROCEDURES:
         return nullcontext()
-    return load_plugin(DrillFallbackSystemsPlugin, context.lab.hospital.site.package).departments(procedure, context)
+    return load_plugin(DrillFallbackSystemsPlugin, context.replica.site.package).departments(procedure, context)

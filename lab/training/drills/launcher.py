@@ -12,7 +12,8 @@ from lab.core.errors import LabBusy
 from lab.core.settings import PROJECT
 from lab.core.text import Language, Say, _
 from lab.core.wait import wait_until
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.drill import Drill
 from lab.training.drills.state import MODULE, REPLY, DrillState
 
@@ -21,35 +22,41 @@ START_TIMEOUT_S = FINISH_TIMEOUT_S = 1800.0
 
 
 def start_drill_in_background(
-    lab: Lab, drill: Drill, trainee: Mapping[str, str], language: Language, say: Say, *, announced: bool = True
+    replica: SiteReplica,
+    drill: Drill,
+    trainee: Mapping[str, str],
+    language: Language,
+    say: Say,
+    *,
+    announced: bool = True,
 ) -> float:
     """Start a drill in a background process, and return the Unix time at which the fault was injected.
 
     The lab is started first if it is down. `trainee` holds the trainee's name and personal details.
     If `announced` is false, the trainee gets no incident report. Raise LabBusy if a drill is running.
     """
-    drill_state = DrillState.for_lab(lab.settings)
+    drill_state = DrillState.for_lab(replica.settings)
     if drill_state.is_process_active():
         todo = _("`lab drill` shows it, and `lab drill stop` ends it")
         raise LabBusy(_("A drill is under way"), where=drill_state.read_drill_json()["who"], todo=todo)
-    lab.reload_second_site_setting()
-    lab.up(say)
-    if drill.needs_second_site and not lab.settings.standby:
-        lab.add_second_site(say)  # here, so that the trainee sees the progress
+    replica.reload_standby_setting()
+    provision.up(replica, say)
+    if drill.needs_second_site and not replica.settings.standby:
+        provision.add_second_site(replica, say)  # here, so that the trainee sees the progress
     shutil.rmtree(drill_state.folder, ignore_errors=True)
     drill_state.update_drill_json(
-        drill=drill.id, lang=language, zone=server_utc_offset(lab), announced=announced, **trainee
+        drill=drill.id, lang=language, zone=server_utc_offset(replica), announced=announced, **trainee
     )
     say(_("the patients are coming in; the drill begins in a moment"))
-    start_detached_process(drill_state, MODULE, lab.settings.name)
+    start_detached_process(drill_state, MODULE, replica.settings.name)
     began = float(drill_state.wait_for_drill_json_key("began", START_TIMEOUT_S))
-    lab.reload_second_site_setting()  # a drill that does not need that site removes it
+    replica.reload_standby_setting()  # a drill that does not need that site removes it
     return began
 
 
-def server_utc_offset(lab: Lab) -> str:
+def server_utc_offset(replica: SiteReplica) -> str:
     """Return the servers' UTC offset, such as `+0800`."""
-    return lab.exec(lab.topology.group("dbservers")[0].name, ["date", "+%z"]).stdout.strip()
+    return replica.exec(replica.topology.group("dbservers")[0].name, ["date", "+%z"]).stdout.strip()
 
 
 def start_detached_process(drill_state: DrillState, module: str, lab_name: str) -> None:

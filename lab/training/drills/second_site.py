@@ -10,6 +10,7 @@ from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.rehearsal.context import RunContext
 from lab.rehearsal.standby.site import StandbySite
+from lab.replica import provision
 from lab.replica.docker.standby import APPSERVER_GROUPS, read_status_of_both_sites
 from lab.services.standby.state import DR, MAIN
 
@@ -28,7 +29,7 @@ class SecondSiteFallbackSystem:
 
     @property
     def _second_site_appserver(self) -> str:
-        return self.site.context.lab.topology.group(APPSERVER_GROUPS[DR])[0].name
+        return self.site.context.replica.topology.group(APPSERVER_GROUPS[DR])[0].name
 
     def find_unmet_requirements(self) -> dict[str, Any]:
         """Return the hospital areas that the second site does not serve yet, under the key `desks`."""
@@ -49,7 +50,7 @@ class SecondSiteFallbackSystem:
         context = self.site.context
         if instruction != self._second_site_appserver or self._are_invoice_numbers_set:
             return
-        if not (status := read_status_of_both_sites(context.lab.topology)[DR]).get("open") or status["restricted"]:
+        if not (status := read_status_of_both_sites(context.replica.topology)[DR]).get("open") or status["restricted"]:
             raise BadInput(
                 _("The clients of {} have tried {}: its database is not open for them").format(recipient, instruction)
             )
@@ -68,8 +69,8 @@ def return_database_and_clients_to_main_site(context: RunContext) -> None:
 
     Raises LabError if a step fails.
     """
-    context.lab.restore_site_roles(context.record.say)
-    second_site = {host.name for host in context.lab.topology.group(APPSERVER_GROUPS[DR])}
+    provision.restore_site_roles(context.replica, context.record.say)
+    second_site = {host.name for host in context.replica.topology.group(APPSERVER_GROUPS[DR])}
     if redirected := [home for home, used in context.clients.used.items() if used in second_site]:
         for home in redirected:
             context.redirect_clients(home, home)

@@ -29,7 +29,7 @@ from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.faults import registry
 from lab.replica.health.check import FAILOVER, REINSTATE
 from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.site import Site
 from lab.results.checkers.checker import DRILL
 from lab.results.checkers.overload import OVERLOAD_CPU_PRESSURE
@@ -84,7 +84,7 @@ class DrillSession:
         handed_over_s: The second of the run at which the trainee got the ticket. Earlier outages are the fault's.
     """
 
-    lab: Lab
+    replica: SiteReplica
     drill: Drill
     drill_state: DrillState
     work: DrillScoreInputs = field(default_factory=DrillScoreInputs)
@@ -100,7 +100,7 @@ class DrillSession:
     def run(self, say: Say) -> dict[str, Any]:
         """Run the drill and return its scored result. Raise LabError if the faults could not be injected."""
         rehearsed = run_and_store_rehearsal(
-            self.lab, build_drill_scenario(self.drill, self.lab.hospital.site), self._run_session, say
+            self.replica, build_drill_scenario(self.drill, self.replica.site), self._run_session, say
         )
         if rehearsed.error and not self.work.began:
             raise rehearsed.error
@@ -123,14 +123,14 @@ class DrillSession:
             self._wait_until_clients_meet_fault()
             with ManualStepResponder(self.drill_state.requests_folder, self.handle_request):
                 self.drill_state.update_drill_json(
-                    began=self.work.began, names=steps.build_host_aliases(self.trouble, self.lab)
+                    began=self.work.began, names=steps.build_host_aliases(self.trouble, self.replica)
                 )
                 self._monitor_until_drill_ends(active)
             if self.fallback and self.work.solved:
                 self.fallback.restore_main_system()
         if not self.work.solved:
             self._remove_faults_and_start_servers()
-        if self.lab.settings.standby:
+        if self.replica.settings.standby:
             return_database_and_clients_to_main_site(self.context)
         self.context.disturbed = False  # the trainee has seen the desks served, or has given up
 
@@ -175,7 +175,7 @@ class DrillSession:
             self.track_client_outages(ledger)
             if self.areas_without_service - idle and self._is_cpu_overload_suspected(pressure):
                 self.drill_state.log_event("busy")
-            log_shell_history(self.lab, self.drill_state, self.work.began)
+            log_shell_history(self.replica, self.drill_state, self.work.began)
             self.engineer.keep_broken_cables_unplugged()
             self.engineer.rebuild_mirror_if_disks_repaired()
         self.over.set()
@@ -211,7 +211,7 @@ class DrillSession:
             self.drill_state.log_event("idle" if area in idle else "served", area)
         self.areas_without_service = idle
         for home, group in client_stats.refresh_from_ledger().items():
-            if home in self.lab.topology.hosts:  # also the emergency server, once its desks have opened
+            if home in self.replica.topology.hosts:  # also the emergency server, once its desks have opened
                 self._track_stops(home, group)
         self.work.standstill = max((group.total_outage_s for group in groups.values()), default=0.0)
         self.work.waited_s = sum(group.waited_s for group in groups.values())
@@ -227,14 +227,16 @@ class DrillSession:
                 )
                 stop.end = end
                 if start == group.unanswered_since and home in clients.used:
-                    observe_application(self.lab, stop, clients.used[home], list(clients.used.values()))
+                    observe_application(self.replica, stop, clients.used[home], list(clients.used.values()))
 
     def _remove_faults_and_start_servers(self) -> None:
         """Heal all faults and start all servers after an unsolved drill."""
         with suppress(LabError):  # the steady state says what is left
             self.context.heal_faults_and_power_on()
-            self.lab.wait_for_boot(*(host.name for host in self.lab.topology.hosts_without_cold_spares))
-            registry.heal_all(self.lab)
+            registry.wait_for_boot(
+                self.replica, *(host.name for host in self.replica.topology.hosts_without_cold_spares)
+            )
+            registry.heal_all(self.replica)
 
     def handle_request(self, request: Mapping[str, Any]) -> str:
         """Carry out a request from a `lab drill` command, such as a request for a hint.
@@ -267,7 +269,7 @@ class DrillSession:
         `solved` says whether the drill is solved. `desks` lists the hospital areas without service. `lamps`
         lists the servers' status lights. `missing` lists the unmet requirements of the fallback system.
         """
-        status, hosts = run_replica_health_checks(self.lab, measure=False), self.lab.topology.hosts.values()
+        status, hosts = run_replica_health_checks(self.replica, measure=False), self.replica.topology.hosts.values()
         stale = self.drill.procedure == "3.2.1-nightly-copy" and self._has_unrepaired_fault()
         lights = [
             status_light_of(
@@ -286,9 +288,9 @@ class DrillSession:
         return {**state, "visits": list(self.engineer.visits), "solved": healthy and not self._has_unrepaired_fault()}
 
     def _has_unrepaired_fault(self) -> bool:
-        site = self.lab.settings.site
+        site = self.replica.settings.site
         return any(
-            registry.get_fault_by_name(fault, site).describe_if_present(self.lab, host)
+            registry.get_fault_by_name(fault, site).describe_if_present(self.replica, host)
             for fault, host in self.context.active_faults
         )
 
@@ -304,9 +306,9 @@ class DrillSession:
         return hint
 
     def _call_engineer(self, host: str, part: str) -> Text:
-        require_known_name(host, list(self.lab.topology.hosts), _("server"))
+        require_known_name(host, list(self.replica.topology.hosts), _("server"))
         require_known_name(part, list(PARTS), _("part"))
-        if self.fallback and self.lab.topology.host(host).server_class != "emergency":
+        if self.fallback and self.replica.topology.host(host).server_class != "emergency":
             return words.NO_SPARE_PART.format(host=host)
         return words.ENGINEER_COMING.format(
             host=host, part=PARTS[part].name, seconds=self.engineer.schedule_repair_visit(host, part)
@@ -314,7 +316,7 @@ class DrillSession:
 
     def _switch_power(self, hosts: list[str], on: bool) -> Text:
         for host in hosts:
-            require_known_name(host, [*self.lab.topology.hosts, ARRAY], _("server"))
+            require_known_name(host, [*self.replica.topology.hosts, ARRAY], _("server"))
         return words.LINES.join(self.engineer.switch_power(host, on=on) for host in hosts)
 
     def _handle_tell_command(self, whom: str, message: str) -> Text:
@@ -322,7 +324,9 @@ class DrillSession:
         if isinstance(reply, dict):
             return (words.APPROVED if reply["approved"] else words.SCREEN).format(**reply)
         if not reply:
-            appservers = [host.name for host in self.lab.topology.hosts.values() if host.server_class == "appserver"]
+            appservers = [
+                host.name for host in self.replica.topology.hosts.values() if host.server_class == "appserver"
+            ]
             if not (homes := [name for name in appservers if name in self.context.clients.used]):
                 raise BadInput(_("No call is needed: your clients use the service address"))
             require_known_name(whom, homes, _("application server"))
@@ -338,13 +342,13 @@ class DrillSession:
         """
         state, names, events = (
             self._collect_recovery_status(),
-            steps.build_host_aliases(self.trouble, self.lab),
+            steps.build_host_aliases(self.trouble, self.replica),
             self.drill_state.events(),
         )
         if state["solved"]:
             step_times = {
                 step.clause: steps.find_times_step_was_performed(
-                    self.lab, step, steps.resolve_host_names(step.at, names, self.lab), events, self.work.began
+                    self.replica, step, steps.resolve_host_names(step.at, names, self.replica), events, self.work.began
                 )
                 for step in self.drill.required_steps
             }
@@ -360,11 +364,11 @@ class DrillSession:
 
     def _inject_fault(self, fault: str, target: str, event_kind: str = "fault") -> list[tuple[str, str]]:
         definition, hosts = (
-            registry.get_fault_by_name(fault, self.lab.settings.site),
+            registry.get_fault_by_name(fault, self.replica.settings.site),
             self.context.resolve_target_hosts(target),
         )
         for host in hosts:
-            require_known_name(host, definition.applicable_hosts(self.lab.topology), _("target"), where=fault)
+            require_known_name(host, definition.applicable_hosts(self.replica.topology), _("target"), where=fault)
         before = len(self.context.active_faults)
         began = time.time()
         try:
@@ -372,7 +376,7 @@ class DrillSession:
         except LabError:  # undo a failed injection, so that the trainee need not repair it
             del self.context.active_faults[before:]
             for host in hosts:
-                registry.heal(self.lab, fault, host)
+                registry.heal(self.replica, fault, host)
             raise
         for host in hosts:
             self.drill_state.log_event(event_kind, host, fault, began)
@@ -390,9 +394,9 @@ class DrillSession:
         for name, at in chosen:
             self.context.heal_faults(name, host=at)
             self.engineer.switch_on(at)
-            if registry.get_fault_by_name(name, self.lab.settings.site).survives_reboot:
-                self.lab.wait_for_boot(at)  # which heals it, if the server was off
+            if registry.get_fault_by_name(name, self.replica.settings.site).survives_reboot:
+                registry.wait_for_boot(self.replica, at)  # which heals it, if the server was off
             self.drill_state.log_event("rescued" if (name, at) in self.trouble else "healed", at, name)
         if chosen:
-            clear_cluster_failures(self.lab)
+            clear_cluster_failures(self.replica)
         return chosen

@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from lab.core.errors import LabError
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.state import DrillState, DrillTimelineEvent
 
 HISTORY = "/root/.lab-shell"  # where `lab shell` has bash keep what is typed, each command after a line `#<Unix time>`
 
 
-def log_shell_history(lab: Lab, drill_state: DrillState, start_time: float) -> None:
+def log_shell_history(replica: SiteReplica, drill_state: DrillState, start_time: float) -> None:
     """Copy the commands that the trainee typed on the servers into the drill's event log.
 
     Skip commands that are already logged, or that were typed before the Unix time `start_time`.
@@ -20,7 +20,7 @@ def log_shell_history(lab: Lab, drill_state: DrillState, start_time: float) -> N
     logged = set(drill_state.events())
     for host in (path.name for path in drill_state.shell_host_markers_folder.glob("*")):
         with suppress(LabError):  # it is off or frozen
-            for event in _parse_shell_history(host, lab.exec(host, ["cat", HISTORY], timeout=5).stdout):
+            for event in _parse_shell_history(host, replica.exec(host, ["cat", HISTORY], timeout=5).stdout):
                 if event.at >= start_time - 1 and event not in logged:
                     drill_state.log_event(event.kind, host, event.what, event.at)
 

@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 
 from lab.core.text import _
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.drill import GradedRunbookStep, require_known_name
 from lab.training.drills.state import DrillTimelineEvent
 
@@ -24,14 +24,14 @@ POWER = {"switched-on": "StartedAt", "switched-off": "FinishedAt"}
 InjectedFaults = Sequence[Sequence[str]]  # (fault, host)
 
 
-def build_host_aliases(injected_faults: InjectedFaults, lab: Lab) -> dict[str, str]:
+def build_host_aliases(injected_faults: InjectedFaults, replica: SiteReplica) -> dict[str, str]:
     """Map the server aliases used in drill files to host names, given the injected (fault, host) pairs.
 
     The alias `injected_faults` is the server with the first fault, and `struck2` is the server with the last
     fault. The alias `other` is a database server that is not `struck2`.
     """
     first, last = injected_faults[0][1], injected_faults[-1][1]
-    other = next(host.name for host in lab.topology.group("dbservers") if host.name != last)
+    other = next(host.name for host in replica.topology.group("dbservers") if host.name != last)
     return {"struck": first, "struck2": last, "other": other}
 
 
@@ -45,23 +45,27 @@ def replace_host_aliases(command: str, host_by_alias: Mapping[str, str]) -> str:
     return re.sub(r"\{(\w+)\}", lambda match: host_by_alias.get(match[1], match[0]), command)
 
 
-def resolve_host_names(text: str, host_by_alias: Mapping[str, str], lab: Lab) -> list[str]:
+def resolve_host_names(text: str, host_by_alias: Mapping[str, str], replica: SiteReplica) -> list[str]:
     """Convert space-separated server names and aliases to a list of host names.
 
     `host_by_alias` maps aliases to host names. The word `active` means the active database node. Raise BadInput
     for an unknown host.
     """
     hosts = [
-        (lab.find_active_node() or "") if word == "active" else word
+        (replica.find_active_node() or "") if word == "active" else word
         for word in split_and_resolve_aliases(text, host_by_alias)
     ]
     for host in hosts:
-        require_known_name(host, list(lab.topology.hosts), _("server"))
+        require_known_name(host, list(replica.topology.hosts), _("server"))
     return hosts
 
 
 def find_times_step_was_performed(
-    lab: Lab, step: GradedRunbookStep, hosts: Sequence[str], events: Sequence[DrillTimelineEvent], start_time: float
+    replica: SiteReplica,
+    step: GradedRunbookStep,
+    hosts: Sequence[str],
+    events: Sequence[DrillTimelineEvent],
+    start_time: float,
 ) -> list[float] | None:
     """Return the Unix times at which the trainee performed a runbook step on the given hosts.
 
@@ -69,7 +73,7 @@ def find_times_step_was_performed(
     """
     if step.there:
         results = [
-            lab.exec(host, ["bash", "-c", f"SINCE={int(start_time)}; {step.there}"], check=False) for host in hosts
+            replica.exec(host, ["bash", "-c", f"SINCE={int(start_time)}; {step.there}"], check=False) for host in hosts
         ]
         return (
             None
@@ -77,18 +81,20 @@ def find_times_step_was_performed(
             else [at for result in results for at in _extract_unix_times(result.stdout)]
         )
     times_by_host = [
-        [at for at in _find_step_times_on_host(lab, str(step.done), host, events) if at >= int(start_time)]
+        [at for at in _find_step_times_on_host(replica, str(step.done), host, events) if at >= int(start_time)]
         for host in hosts
     ]
     enough = any if step.done == "backed-up" else all  # one backup does for the pair
     return sorted(at for times in times_by_host for at in times) if enough(times_by_host) else None
 
 
-def _find_step_times_on_host(lab: Lab, event_kind: str, host: str, events: Sequence[DrillTimelineEvent]) -> list[float]:
+def _find_step_times_on_host(
+    replica: SiteReplica, event_kind: str, host: str, events: Sequence[DrillTimelineEvent]
+) -> list[float]:
     if event_kind in POWER:
-        return [datetime.fromisoformat(lab.container(host).attrs["State"][POWER[event_kind]]).timestamp()]
+        return [datetime.fromisoformat(replica.container(host).attrs["State"][POWER[event_kind]]).timestamp()]
     if event_kind in TRACES:
-        return _extract_unix_times(lab.exec(host, ["bash", "-c", TRACES[event_kind]], check=False).stdout)
+        return _extract_unix_times(replica.exec(host, ["bash", "-c", TRACES[event_kind]], check=False).stdout)
     return [
         event.at
         for event in events

@@ -16,7 +16,7 @@ from itertools import pairwise
 from lab.core.errors import LabError
 from lab.plan.traits import AllowedStop
 from lab.replica.faults.leftovers import PROGRAMS
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.overload import explain_miss
 from lab.results.run_data import RunData
 from lab.results.verdict import Miss
@@ -71,13 +71,13 @@ class Stop:
         return self.cause == StopCause.TRAINEE and self.seconds > MAX_STOP_S
 
 
-def observe_application(lab: Lab, stop: Stop, server: str, all_servers: Collection[str]) -> None:
+def observe_application(replica: SiteReplica, stop: Stop, server: str, all_servers: Collection[str]) -> None:
     """Note in a stop that still lasts whether the application was stopped or restarted as the runbooks do it.
 
     `server` is the application server of the stopped clients. Its journal would not survive a reboot.
     """
     with suppress(LabError):  # a server that is off or frozen was not stopped in order
-        programs = _read_programs(lab, server)
+        programs = _read_programs(replica, server)
         exits = [float(program["ActiveExitTimestamp"].lstrip("@") or 0) for program in programs]
         is_recent = [abs(moment - stop.at) <= REACTION_S for moment in exits]
         is_left_stopped = any(program["ActiveState"] in ("inactive", "failed") for program in programs)
@@ -87,14 +87,14 @@ def observe_application(lab: Lab, stop: Stop, server: str, all_servers: Collecti
             stop.is_application_restarted = bool(programs) and all(is_recent) and not is_left_stopped
         if any(is_recent) and not stop.is_application_stopped:
             for other in set(all_servers) - {server}:
-                programs += _read_programs(lab, other)
+                programs += _read_programs(replica, other)
             stop.is_application_stopped = all(program["ActiveState"] != "active" for program in programs)
 
 
-def _read_programs(lab: Lab, server: str) -> list[dict[str, str]]:
+def _read_programs(replica: SiteReplica, server: str) -> list[dict[str, str]]:
     """Return systemd's properties of each program that has run on an application server. A site may have only one."""
     programs = []
-    for block in lab.exec(server, SHOW_PROGRAMS.split(), timeout=5).stdout.strip().split("\n\n"):
+    for block in replica.exec(server, SHOW_PROGRAMS.split(), timeout=5).stdout.strip().split("\n\n"):
         program = dict(re.findall(r"(\w+)=(.*)", block))
         if program["ActiveState"] != "inactive" or program["ActiveExitTimestamp"]:
             programs.append(program)

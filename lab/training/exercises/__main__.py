@@ -10,7 +10,7 @@ from pathlib import Path
 from lab.core.errors import LabError
 from lab.core.settings import load_lab_settings
 from lab.core.text import VARIABLE
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.state import DrillState
 from lab.training.exercises.folder import ExerciseFolder
 from lab.training.exercises.launcher import exercise_process_state
@@ -19,8 +19,8 @@ from lab.training.exercises.session import ExerciseSession
 
 def main() -> int:
     """Run the exercise. Return the exit status: 0 if its run was stored, else 2."""
-    lab = Lab(load_lab_settings(sys.argv[1]))
-    state = exercise_process_state(lab.settings)
+    replica = SiteReplica(load_lab_settings(sys.argv[1]))
+    state = exercise_process_state(replica.settings)
     facts = state.read_drill_json()
     os.environ[VARIABLE] = facts["lang"]
 
@@ -29,9 +29,9 @@ def main() -> int:
         state.update_drill_json(doing=text)
 
     try:
-        folder = ExerciseFolder.read(Path(facts["folder"]), lab.hospital.site)
-        drill, drill_state = folder.programme.drill_to_solve, DrillState.for_lab(lab.settings)
-        session = ExerciseSession(lab, drill, drill_state, folder=folder, own=state, trial=facts["trial"])
+        folder = ExerciseFolder.read(Path(facts["folder"]), replica.site)
+        drill, drill_state = folder.programme.drill_to_solve, DrillState.for_lab(replica.settings)
+        session = ExerciseSession(replica, drill, drill_state, folder=folder, own=state, trial=facts["trial"])
         signal.signal(signal.SIGTERM, lambda *_: session.over.set())
         rehearsed = session.run_exercise_and_sign_records(say)
     except LabError as error:

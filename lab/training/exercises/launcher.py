@@ -12,7 +12,8 @@ from lab.core.errors import LabBusy, LabNotRunning, StepFailed
 from lab.core.settings import LabSettings
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.launcher import FINISH_TIMEOUT_S, START_TIMEOUT_S, start_detached_process
 from lab.training.drills.state import EXERCISE_MODULE, REPLY, DrillState
 from lab.training.exercises.folder import ExerciseFolder
@@ -27,23 +28,25 @@ def exercise_process_state(settings: LabSettings) -> DrillState:
     return DrillState(settings.state / "exercise")
 
 
-def start_exercise_in_background(lab: Lab, folder: ExerciseFolder, say: Say, *, trial: bool = False) -> None:
+def start_exercise_in_background(
+    replica: SiteReplica, folder: ExerciseFolder, say: Say, *, trial: bool = False
+) -> None:
     """Start an exercise in a background process, and wait until it is ready for the participants.
 
     The lab is started first if it is down. Ctrl-C during the wait stops the exercise. With `trial`, the
     participants are simulated. Raise LabError on failure.
     """
-    drill_state = exercise_process_state(lab.settings)
-    if drill_state.is_process_active() or DrillState.for_lab(lab.settings).is_process_active():
+    drill_state = exercise_process_state(replica.settings)
+    if drill_state.is_process_active() or DrillState.for_lab(replica.settings).is_process_active():
         todo = _("`lab exercise close` or `lab drill stop` ends it")
         raise LabBusy(_("An exercise or a drill is under way"), todo=todo)
     if not trial:
         bind_web_server_socket(folder).close()
         folder.certificate()
-    lab.up(say)
+    provision.up(replica, say)
     shutil.rmtree(drill_state.folder, ignore_errors=True)
     drill_state.update_drill_json(folder=str(folder.path), lang=folder.programme.language, trial=trial)
-    start_detached_process(drill_state, EXERCISE_MODULE, lab.settings.name)
+    start_detached_process(drill_state, EXERCISE_MODULE, replica.settings.name)
     _wait_and_show_progress(drill_state, "began", START_TIMEOUT_S, say)
 
 

@@ -71,22 +71,20 @@ class ExerciseSession(DrillSession):
     def run_exercise_and_sign_records(self, say: Say) -> RunResult:
         """Run the whole exercise, store and digitally sign its records, and return the result."""
         programme = self.folder.programme
-        scenario = replace(
-            programme.build_scenario(self.lab.hospital.site), runs=ensure_private_runs_folder() / "drills"
-        )
+        scenario = replace(programme.build_scenario(self.replica.site), runs=ensure_private_runs_folder() / "drills")
         shutil.rmtree(self.drill_state.folder, ignore_errors=True)
         self.drill_state.update_drill_json(
             drill=self.drill.id, who=programme.centre, lang=programme.language, announced=False
         )
-        self.drill_state.update_drill_json(zone=server_utc_offset(self.lab), names={}, pid=os.getpid())
+        self.drill_state.update_drill_json(zone=server_utc_offset(self.replica), names={}, pid=os.getpid())
         try:
-            return run_and_store_rehearsal(self.lab, scenario, self._run_session, say)
+            return run_and_store_rehearsal(self.replica, scenario, self._run_session, say)
         finally:
             shutil.rmtree(self.drill_state.folder, ignore_errors=True)
 
     def _run_session(self, hospital: Hospital) -> None:
         self.context = context = hospital.context
-        setting = self.folder.programme.build_run_json_entry(self.lab.hospital.site, trial=self.trial)
+        setting = self.folder.programme.build_run_json_entry(self.replica.site, trial=self.trial)
         context.record.folder.update_run_json(lambda run: replace(run, exercise=setting))
         self.exercise = ExerciseState(self.folder.programme, setting, context.record.now)
         self.engineer = SimulatedEngineer(context, self.drill, self.drill_state, self.over)
@@ -109,7 +107,7 @@ class ExerciseSession(DrillSession):
         context.disturbed = False
 
     def _create_coordinator(self) -> ExerciseCoordinator:
-        context, site, name = self.context, self.lab.hospital.site, self.lab.settings.name
+        context, site, name = self.context, self.replica.site, self.replica.settings.name
         places, run = load_department_app_interfaces(site), context.record.folder.run
         first, url = next(iter(places.values())), context.app_server_url(Target.OUTPATIENT)
         lists = wait_until(lambda: first.fetch_reference_data(url), 60, _("the desks' lists"), interval=1)
@@ -171,13 +169,13 @@ class ExerciseSession(DrillSession):
         if exercise.change == TO_PAPER:
             reached = [
                 host.name
-                for host in self.lab.topology.hosts_without_cold_spares
+                for host in self.replica.topology.hosts_without_cold_spares
                 if host.server_class in ("appserver", "emergency")
             ]
             context.inject(*BACKBONE_FAULT, reached, kind="loss")
         else:
             self.inject_initial_faults(context)
-            self.drill_state.update_drill_json(names=steps.build_host_aliases(self.trouble, self.lab))
+            self.drill_state.update_drill_json(names=steps.build_host_aliases(self.trouble, self.replica))
         exercise.start_watching_for_recovery()
 
     def _restore_main_system(self) -> None:
@@ -250,4 +248,4 @@ class ExerciseSession(DrillSession):
             lambda: self.drill_state.read_drill_json()["names"], 120, _("the fault to show", context="exercises")
         )
         for act in self.drill.solution:
-            perform_trainee_action(self.lab, self.drill_state, act, names)
+            perform_trainee_action(self.replica, self.drill_state, act, names)

@@ -22,7 +22,8 @@ from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.rehearsal.workload_session import SimulatedClientsManager
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.verify.measurement import WITHOUT_FAULT
 from lab.verify.replica import (
     make_scenario_without_fault,
@@ -46,10 +47,10 @@ def send_progress(text: str) -> None:
     send_to_parent_process(say=text, zh=local(text, Language.ZH))
 
 
-def _read_request(lab: Lab, request: dict[str, Any]) -> tuple[Scenario, RehearsalBody]:
+def _read_request(replica: SiteReplica, request: dict[str, Any]) -> tuple[Scenario, RehearsalBody]:
     """Return the settings and the test function of the run that the parent process asks for."""
     if "rate" in request:
-        scenario = make_scenario_without_fault(lab.hospital.site, WITHOUT_FAULT, request["seed"], request["rate"])
+        scenario = make_scenario_without_fault(replica.site, WITHOUT_FAULT, request["seed"], request["rate"])
         return scenario, wait_for_enough_answers
     rehearsal = first_rehearsal_of_procedure(request["procedure"], request["trigger"], request["target"])
     rehearsal = rehearsal.copy_skipping_optional_runbook()
@@ -71,23 +72,23 @@ def main() -> None:
         settings = replace(settings, variables=options["variables"])
     if options.get("settings"):
         settings = LabSettings(**options["settings"])
-    Lab(settings).down()  # an earlier comparison may have left a changed replica
-    lab = Lab(settings)
+    provision.down(SiteReplica(settings))  # an earlier comparison may have left a changed replica
+    replica = SiteReplica(settings)
     try:
-        lab.up(send_progress, new_data=True)
-        raise_cpu_priority(lab)
+        provision.up(replica, send_progress, new_data=True)
+        raise_cpu_priority(replica)
         send_to_parent_process(ready=True, without_fault=True, load_share=True)
         with closing(SimulatedClientsManager(reuse_clients=True)) as workload:
             for line in sys.stdin:
                 request = json.loads(line)
-                move_database(lab, request.get("active_node", ""), workload, send_progress)
-                scenario, body = _read_request(lab, request)
+                move_database(replica, request.get("active_node", ""), workload, send_progress)
+                scenario, body = _read_request(replica, request)
                 scenario = replace(scenario, load_share=request.get("load_share", 1.0))
-                run = run_and_store_rehearsal(lab, scenario, body, send_progress, workload)
+                run = run_and_store_rehearsal(replica, scenario, body, send_progress, workload)
                 send_to_parent_process(run=str(run.path))
     finally:
         if not options["keep"]:
-            lab.down()
+            provision.down(replica)
 
 
 if __name__ == "__main__":

@@ -12,7 +12,7 @@ from lab.core.settings import PROJECT, LabSettings, state_root_folder
 from lab.core.text import Say, _
 from lab.rehearsal.headroom import choose_load_share
 from lab.replica.docker.lock import lab_lock
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.verify.against.checkouts import ComparedGitCheckout
 from lab.verify.against.git import temporary_checkout
@@ -102,7 +102,8 @@ def _compare_versions(
                 load_share = 1.0
             version.load_share = load_share
             if settings.site:
-                schemas[series] = read_loaded_schema(Lab(settings).hospital, query_foreign_keys(Lab(settings)))
+                replica = SiteReplica(settings)
+                schemas[series] = read_loaded_schema(replica.database, query_foreign_keys(replica))
             if settings.site and is_new:
                 _compare_schemas(report, schemas["before"], schemas["after"])
             steps = report.measured_steps

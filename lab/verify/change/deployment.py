@@ -17,12 +17,13 @@ from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import SEMICOLON, Say, _
 from lab.rehearsal.final_reads import connect_as_schema_owner
+from lab.replica import provision
 from lab.replica.docker.engine import connect
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import pack_code_for_ansible_role
 from lab.replica.playbook import Event, PlannedTask
-from lab.replica.provision import Lab
 from lab.replica.site.export_runner import predict_error, run_statements_strictly
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.caveat import Caveat
@@ -54,13 +55,13 @@ def check_change_and_fetch_packages(change: PlannedProductionChange, settings: L
         ensure_java_image(connect(say), say)
 
 
-def offer_packages_of_change(lab: Lab, change: PlannedProductionChange, say: Say) -> None:
+def offer_packages_of_change(replica: SiteReplica, change: PlannedProductionChange, say: Say) -> None:
     """Give a new replica the repository with the change's packages, if the change has a playbook.
 
     Call this before the first snapshot of the settings, so that the repository does not count as part of the change.
     """
     if change.playbook or change.back_playbook:
-        offer_repository_to_servers(lab, fetch_package_repository(change.packages, say))
+        offer_repository_to_servers(replica, fetch_package_repository(change.packages, say))
 
 
 def require_valid_sql_and_playbooks(
@@ -82,41 +83,41 @@ def require_valid_sql_and_playbooks(
 
 
 def apply_change_to_replica(
-    lab: Lab, change: PlannedProductionChange, playbook_variables: Mapping[str, str] | None = None
+    replica: SiteReplica, change: PlannedProductionChange, playbook_variables: Mapping[str, str] | None = None
 ) -> list[str]:
     """Apply a planned change to a running replica, and describe its parts that were not run as written.
 
     Set the Ansible variables, run the playbook, the SQL script and the migrations, and install the application release,
     in this order. Raise StepFailed if a step fails, or may break an object that the replica has left out.
     """
-    left_out = lab.hospital.read_schema_load().left_out if change.sql or change.migration else []
-    names = read_names(lab.hospital) if left_out else set()
-    repairs = list_repairs(change, lab.hospital) if left_out else []
+    left_out = replica.database.read_schema_load().left_out if change.sql or change.migration else []
+    names = read_names(replica.database) if left_out else set()
+    repairs = list_repairs(change, replica.database) if left_out else []
     if change.variables:
         _set_variables_and_rerun_roles(
-            lab, merge_ansible_group_variables(lab.settings.variables, change.variables), change
+            replica, merge_ansible_group_variables(replica.settings.variables, change.variables), change
         )
-    not_applied = _run_playbook(lab, change, change.playbook, playbook_variables) if change.playbook else []
+    not_applied = _run_playbook(replica, change, change.playbook, playbook_variables) if change.playbook else []
     if change.project:
-        not_applied += change.project.describe_declined(list_inventory_names(lab.topology, change))
+        not_applied += change.project.describe_declined(list_inventory_names(replica.topology, change))
     if change.sql:
-        not_applied += _run_sql_script_and_recompile(lab, change.sql)
+        not_applied += _run_sql_script_and_recompile(replica, change.sql)
     if change.migration:
-        not_applied += apply_migration(lab, change.migration)
+        not_applied += apply_migration(replica, change.migration)
     if left_out:
-        require_repairs_compile(repairs, lab.hospital)
+        require_repairs_compile(repairs, replica.database)
         left_out = [item for item in left_out if item not in repairs]
-        now = read_names(lab.hospital)
-        hidden = find_hidden_effects(names - now, left_out, lab.hospital.site.schema_statements)
+        now = read_names(replica.database)
+        hidden = find_hidden_effects(names - now, left_out, replica.site.schema_statements)
         for problem in (*hidden, *find_altered_incomplete_tables((), names ^ now, left_out)):
             raise StepFailed(problem)
     if change.release:
-        _install_release(lab, change.release)
+        _install_release(replica, change.release)
     return not_applied
 
 
 def roll_back(
-    lab: Lab,
+    replica: SiteReplica,
     change: PlannedProductionChange,
     original_variables: Variables,
     playbook_variables: Mapping[str, str] | None = None,
@@ -127,13 +128,15 @@ def roll_back(
     Return messages for the parts that were not run as written. Raise StepFailed if a step fails.
     """
     if change.release:
-        _install_release(lab, PROJECT)
+        _install_release(replica, PROJECT)
     if change.migration and change.is_rolled_back_by_liquibase:
-        roll_back_last_liquibase_update(lab, change.migration)
-    not_applied = _run_sql_script_and_recompile(lab, change.back_sql, is_rollback=True) if change.back_sql else []
-    not_applied += _run_playbook(lab, change, change.back_playbook, playbook_variables) if change.back_playbook else []
+        roll_back_last_liquibase_update(replica, change.migration)
+    not_applied = _run_sql_script_and_recompile(replica, change.back_sql, is_rollback=True) if change.back_sql else []
+    not_applied += (
+        _run_playbook(replica, change, change.back_playbook, playbook_variables) if change.back_playbook else []
+    )
     if change.variables:
-        _set_variables_and_rerun_roles(lab, original_variables, change)
+        _set_variables_and_rerun_roles(replica, original_variables, change)
     return not_applied
 
 
@@ -177,12 +180,19 @@ def usual_ansible_settings(playbook: Path) -> dict[str, str]:
 
 
 def _run_playbook(
-    lab: Lab, change: PlannedProductionChange, playbook: Path, variables: Mapping[str, str] | None
+    replica: SiteReplica, change: PlannedProductionChange, playbook: Path, variables: Mapping[str, str] | None
 ) -> list[str]:
     events, settings = list[Event](), usual_ansible_settings(playbook) | change.ansible_environment
-    with temporary_inventory(lab.topology, change) as file:
-        result = lab.apply(
-            playbook, variables, on_event=events.append, check=False, environment=settings, inventory=file, limit=""
+    with temporary_inventory(replica.topology, change) as file:
+        result = provision.apply(
+            replica,
+            playbook,
+            variables,
+            on_event=events.append,
+            check=False,
+            environment=settings,
+            inventory=file,
+            limit="",
         )
     errors = {message: event["event_data"] for event in events if (message := ansible_task_error_message(event))}
     if errors:
@@ -237,52 +247,53 @@ def _list_plays_and_tasks_that_never_ran(events: list[Event]) -> list[str]:
     return list(dict.fromkeys([*(data["play"] for data in select("playbook_on_no_hosts_matched")), *tasks]))
 
 
-def _set_variables_and_rerun_roles(lab: Lab, variables: Variables, change: PlannedProductionChange) -> None:
+def _set_variables_and_rerun_roles(replica: SiteReplica, variables: Variables, change: PlannedProductionChange) -> None:
     """Set the Ansible variables, and rerun the Ansible roles on the server groups that the change affects."""
-    lab.reconfigure(variables)
-    lab.apply(SITE, tags=("configure", "run"), limit=_format_ansible_limit(lab, *change.variables))
+    replica.change_settings(variables=variables)
+    provision.apply(replica, SITE, tags=("configure", "run"), limit=_format_ansible_limit(replica, *change.variables))
 
 
-def _format_ansible_limit(lab: Lab, *groups: str) -> str:
+def _format_ansible_limit(replica: SiteReplica, *groups: str) -> str:
     """Return the value for Ansible's `--limit` option that selects these server groups.
 
     If the application servers are selected, those of the disaster-recovery site are selected too.
     """
-    return ",".join([*groups, *(["standby_appservers"] if lab.settings.standby and "appservers" in groups else [])])
+    return ",".join([*groups, *(["standby_appservers"] if replica.settings.standby and "appservers" in groups else [])])
 
 
-def install_release_on_emergency_server(lab: Lab, change: PlannedProductionChange) -> None:
+def install_release_on_emergency_server(replica: SiteReplica, change: PlannedProductionChange) -> None:
     """Give the emergency server the change's release, if it has one. Raise StepFailed if that fails."""
     playbook = ANSIBLE / "emergency_release.yml"
     if change.release and (payload := pack_code_for_ansible_role("app_server", change.release)):
-        lab.apply(playbook, payload.ansible_variables())
+        provision.apply(replica, playbook, payload.ansible_variables())
     elif change.programs:
-        lab.apply(playbook, lab.hospital.site.ansible_variables_for_release(change.programs))
+        provision.apply(replica, playbook, replica.site.ansible_variables_for_release(change.programs))
 
 
-def _install_release(lab: Lab, release: Path) -> None:
+def _install_release(replica: SiteReplica, release: Path) -> None:
     """Install an application release on the application servers, updating one instance at a time."""
     payload = pack_code_for_ansible_role("app_server", release)
-    lab.apply(
+    provision.apply(
+        replica,
         SITE,
         payload.ansible_variables() if payload else {},
         tags=("bake", "configure", "run"),
-        limit=_format_ansible_limit(lab, "appservers"),
+        limit=_format_ansible_limit(replica, "appservers"),
     )
 
 
-def _run_sql_script_and_recompile(lab: Lab, script: Path, *, is_rollback: bool = False) -> list[str]:
+def _run_sql_script_and_recompile(replica: SiteReplica, script: Path, *, is_rollback: bool = False) -> list[str]:
     """Run an SQL script as the schema owner, then recompile and check the schema's objects. Return notes.
 
     Raise StepFailed if a statement or a compilation fails. Earlier statements are not undone.
     """
-    statements = read_change_script(script, lab.hospital.site)
+    statements = read_change_script(script, replica.site)
     if is_rollback:
-        statements = leave_out_old_triggers(statements, lab.hospital)
-    missing = lab.hospital.read_schema_load().missing_objects
+        statements = leave_out_old_triggers(statements, replica.database)
+    missing = replica.database.read_schema_load().missing_objects
     try:
         with (
-            connect_as_schema_owner(lab) as connection,
+            connect_as_schema_owner(replica) as connection,
             require_nothing_newly_invalid(connection, script.name, missing),
         ):
             return run_statements_strictly(connection, statements)

@@ -10,8 +10,8 @@ from contextlib import ExitStack, contextmanager, suppress
 import oracledb
 
 from lab.rehearsal.final_reads import connect_as_system
-from lab.replica.provision import Lab
 from lab.replica.site.export_reader import FLAGS
+from lab.replica.site.hospital import SiteReplica
 from lab.services.dbclient.script import NAME, normalize_name, remove_comments
 
 OBJECT_GRANT = re.compile(
@@ -21,7 +21,7 @@ ACCOUNTS = "SELECT username FROM dba_users UNION SELECT role FROM dba_roles UNIO
 
 
 @contextmanager
-def temporary_grantees(lab: Lab, owner: oracledb.Cursor, text: str) -> Iterator[list[str]]:
+def temporary_grantees(replica: SiteReplica, owner: oracledb.Cursor, text: str) -> Iterator[list[str]]:
     """Create the missing accounts to which the SQL in `text` grants, without the right to log on. Yield their names.
 
     They are dropped afterwards, so that the replica lacks their privileges as it lacks those of `schema/`.
@@ -30,7 +30,7 @@ def temporary_grantees(lab: Lab, owner: oracledb.Cursor, text: str) -> Iterator[
     if not (grants := OBJECT_GRANT.findall(remove_comments(text))):
         yield []
         return
-    with connect_as_system(lab) as connection, ExitStack() as cleanups:
+    with connect_as_system(replica) as connection, ExitStack() as cleanups:
         system = connection.cursor()
         existing = {name for (name,) in system.execute(ACCOUNTS)}
         created = []

@@ -17,9 +17,9 @@ from lab.core.shell import ShellScript
 from lab.core.text import COMMA, _
 from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica.docker.execution import run_in_container
-from lab.replica.provision import Lab
 from lab.replica.site.export_order import parse_version
 from lab.replica.site.export_runner import NO_PRIVILEGES
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.change.grantees import temporary_grantees
 from lab.verify.change.tool_container import TIMEOUT_S, TOOL_USER, WORK_FOLDER, temporary_tool_container
@@ -82,12 +82,12 @@ class Migration:
         return scripts
 
 
-def apply_migration(lab: Lab, migration: Migration) -> list[str]:
+def apply_migration(replica: SiteReplica, migration: Migration) -> list[str]:
     """Run the new migrations as the schema's owner. Return a note if they grant to accounts that the replica lacks.
 
     Raise StepFailed if the tool fails, finds nothing to run, or leaves a program that does not compile.
     """
-    with _open_tool_and_check_compilation(lab, migration) as (run_tool, cursor, grantees):
+    with _open_tool_and_check_compilation(replica, migration) as (run_tool, cursor, grantees):
         if migration.applied:  # a history table that came with a site's schema does not have production's rows
             for table in migration.history_tables:
                 if _table_exists(cursor, table):
@@ -105,15 +105,15 @@ def apply_migration(lab: Lab, migration: Migration) -> list[str]:
     return [NO_PRIVILEGES.format(COMMA.join(grantees))] if grantees else []
 
 
-def roll_back_last_liquibase_update(lab: Lab, migration: Migration) -> None:
+def roll_back_last_liquibase_update(replica: SiteReplica, migration: Migration) -> None:
     """Let Liquibase undo the changesets that `apply_migration` ran. Raises StepFailed."""
-    with _open_tool_and_check_compilation(lab, migration) as (run_tool, cursor, _grantees):
+    with _open_tool_and_check_compilation(replica, migration) as (run_tool, cursor, _grantees):
         run_tool("rollback-count", f"--count={cursor.execute(LAST_UPDATE_SIZE_QUERY).fetchone()[0]}")
 
 
 @contextmanager
 def _open_tool_and_check_compilation(
-    lab: Lab, migration: Migration
+    replica: SiteReplica, migration: Migration
 ) -> Iterator[tuple[Callable[..., None], oracledb.Cursor, list[str]]]:
     """Yield a function that runs a command of the tool, a cursor of the schema's owner, and the temporary accounts.
 
@@ -122,15 +122,15 @@ def _open_tool_and_check_compilation(
     files = {"tool": migration.tool, "migrations": migration.folder}
     files |= {f"config{migration.config.suffix}": migration.config} if migration.config else {}
     text = "\n;".join(path.read_text("utf-8-sig", "replace") for path in migration.list_scripts())
-    missing = lab.hospital.read_schema_load().missing_objects
+    missing = replica.database.read_schema_load().missing_objects
     try:
         with (
-            temporary_tool_container(lab, files) as container,
-            connect_as_schema_owner(lab) as connection,
+            temporary_tool_container(replica, files) as container,
+            connect_as_schema_owner(replica) as connection,
             require_nothing_newly_invalid(connection, migration.folder.name, missing),
-            temporary_grantees(lab, connection.cursor(), text) as grantees,
+            temporary_grantees(replica, connection.cursor(), text) as grantees,
         ):
-            yield partial(_run_tool, lab, migration, container), connection.cursor(), grantees
+            yield partial(_run_tool, replica, migration, container), connection.cursor(), grantees
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=migration.folder.name) from None
 
@@ -146,9 +146,9 @@ def _query_executed_migrations(cursor: oracledb.Cursor, migration: Migration) ->
     return {position for (position,) in cursor.execute(EXECUTED_QUERIES[migration.tool_name])}
 
 
-def _run_tool(lab: Lab, migration: Migration, container: str, *command: str) -> None:
+def _run_tool(replica: SiteReplica, migration: Migration, container: str, *command: str) -> None:
     """Run one command of the tool. Its arguments override the database that the user's configuration names."""
-    (owner, password), url = lab.hospital.account, f"jdbc:oracle:thin:@//{lab.hospital.dsn}"
+    (owner, password), url = replica.database.account, f"jdbc:oracle:thin:@//{replica.database.dsn}"
     name, tables = migration.tool_name, migration.history_tables
     if migration.changelog:
         arguments = [f"--database-changelog-table-name={tables[0]}", "--search-path=."]

@@ -18,10 +18,12 @@ from lab.core.text import Say, _
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.labels import docker_labels_for_lab_object, shared_image_labels
 from lab.replica.docker.lock import lock_image_cache
+from lab.replica.handle import convert_docker_errors
 from lab.replica.images.apt import FORGET_CONFIG, temporary_apt_config
 from lab.replica.images.base import ensure_base_image, run_in_temp_container
 from lab.replica.images.content import hash_values
-from lab.replica.provision import Lab, convert_docker_errors, ignore_progress_message
+from lab.replica.provision import ignore_progress_message
+from lab.replica.site.hospital import SiteReplica
 
 WORK_FOLDER = "/srv"
 TOOL_USER = "65534"  # has no right to change the firewall
@@ -56,20 +58,20 @@ def ensure_java_image(client: docker.DockerClient, say: Say) -> str:
 
 
 @contextmanager
-def temporary_tool_container(lab: Lab, files: Mapping[str, Path]) -> Iterator[str]:
+def temporary_tool_container(replica: SiteReplica, files: Mapping[str, Path]) -> Iterator[str]:
     """Start the container, yield its id, and remove it. Run the tool in it as TOOL_USER.
 
     `files` maps names in WORK_FOLDER to the files or folders that are copied there.
     """
-    database, port = lab.hospital.dsn.partition("/")[0].split(":")
-    network, address = _find_network_and_free_address(lab, database)
+    database, port = replica.database.dsn.partition("/")[0].split(":")
+    network, address = _find_network_and_free_address(replica, database)
     with convert_docker_errors():
-        container = lab.client.containers.create(
-            ensure_java_image(lab.client, ignore_progress_message),
+        container = replica.client.containers.create(
+            ensure_java_image(replica.client, ignore_progress_message),
             ["sleep", "infinity"],
-            labels=docker_labels_for_lab_object(lab.settings, "helper"),
+            labels=docker_labels_for_lab_object(replica.settings, "helper"),
             network=network,
-            networking_config={network: lab.client.api.create_endpoint_config(ipv4_address=address)},
+            networking_config={network: replica.client.api.create_endpoint_config(ipv4_address=address)},
             cap_add=["NET_ADMIN"],
             security_opt=["no-new-privileges"],
             cpu_shares=CPU_SHARES,
@@ -84,12 +86,12 @@ def temporary_tool_container(lab: Lab, files: Mapping[str, Path]) -> Iterator[st
             container.remove(force=True, v=True)
 
 
-def _find_network_and_free_address(lab: Lab, database_address: str) -> tuple[str, str]:
+def _find_network_and_free_address(replica: SiteReplica, database_address: str) -> tuple[str, str]:
     """Return the Docker network of the database, and an address in it that no server or service may have.
 
     Docker's own choice could be a virtual address, or that of a server which is switched off.
     """
-    topology, database = lab.topology, IPv4Address(database_address)
+    topology, database = replica.topology, IPv4Address(database_address)
     network = next(network for network in topology.networks.values() if database in IPv4Network(network.subnet))
     taken = {*topology.service_addresses.values(), *topology.scan_addresses, *topology.node_vips.values()}
     taken.update(address for host in topology.hosts.values() for address in host.addresses.values())

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Set
 from dataclasses import dataclass
 
 from lab.rehearsal.final_reads import connect_as_schema_owner
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 KEYS = """SELECT c.constraint_name, k.position, c.table_name, k.column_name
           FROM user_constraints c JOIN user_cons_columns k ON k.constraint_name = c.constraint_name
@@ -39,9 +39,9 @@ class ForeignKey:
         return has_same_name or (self.table == other.table and set(self.columns) == set(other.columns))
 
 
-def query_foreign_keys(lab: Lab) -> set[ForeignKey]:
+def query_foreign_keys(replica: SiteReplica) -> set[ForeignKey]:
     """Return the foreign keys of the hospital's schema. Raises LabError, oracledb.Error."""
-    with connect_as_schema_owner(lab) as connection, connection.cursor() as cursor:
+    with connect_as_schema_owner(replica) as connection, connection.cursor() as cursor:
         keys: list[Row] = cursor.execute(KEYS).fetchall()
         indexes: list[Row] = cursor.execute(INDEXES).fetchall()
     return match_keys_with_indexes(keys, indexes)

@@ -30,7 +30,7 @@ from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.scenario import Scenario
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.diagnosis.pools import DEFAULTS, RECOMMENDED, list_recommended_settings, read_recommended_settings
 from tests.replica.drivers.clients import running_in_server_network, temporary_writes_table
 
@@ -113,7 +113,7 @@ def build_java_client(folder: Path) -> str:
     return class_path
 
 
-def measure_pools(lab: Lab, fault: str, class_path: str, say: Say) -> dict[str, Any]:
+def measure_pools(lab: SiteReplica, fault: str, class_path: str, say: Say) -> dict[str, Any]:
     """Inject one of FAULTS while all pools are at work, and return that fault's column of the table."""
     clients = [PoolClient(pool, variant) for pool in read_recommended_settings() for variant in (DEFAULTS, RECOMMENDED)]
     jars = [Path(jar).stem for jar in class_path.split(":") if jar.endswith(".jar") and "slf4j" not in jar]
@@ -167,7 +167,7 @@ def _running_pools(hospital: Hospital, clients: list[PoolClient], class_path: st
             command = [*program, client.pool, *client.settings]
             processes.append(stack.enter_context(running_in_server_network(hospital, command, client.record_output)))
             insert = f"INSERT INTO driver_writes VALUES ('{client.name}', :1)"
-            fields = (*hospital.lab.hospital.account, CONNECT_STRING, insert, SLOW_STATEMENT)
+            fields = (*hospital.replica.database.account, CONNECT_STRING, insert, SLOW_STATEMENT)
             print(*fields, sep="\t", file=processes[-1].stdin, flush=True)
         wait_until(lambda: not list_unready(), 90, "the pools to work", context=lambda: str(list_unready()))
         yield

@@ -119,7 +119,7 @@ def apply(database: SiteDatabase, sql: str, back: str = "COMMIT") -> tuple[Plann
     require_valid_sql_and_playbooks(change, LabSettings(site=str(database.site.folder)))
     if refused := find_unmet_need(change, database):
         raise StepFailed(refused)
-    return change, "\n".join(apply_change_to_replica(Mock(hospital=database), change))
+    return change, "\n".join(apply_change_to_replica(Mock(database=database, site=database.site), change))
 
 
 def test_one_change_with_the_usual_habits_is_made_and_rolled_back(make_site: MakeSite) -> None:
@@ -128,7 +128,7 @@ def test_one_change_with_the_usual_habits_is_made_and_rolled_back(make_site: Mak
     scripts, rollbacks, rows, expected_notes = zip(*TAKEN.values(), strict=True)
     change, notes = apply(database, "\n".join(scripts), "\n".join(reversed(rollbacks)))
     assert {count(database, source) for source in rows} == {1} and all(note in notes for note in expected_notes)
-    roll_back(Mock(hospital=database), change, {})
+    roll_back(Mock(database=database, site=database.site), change, {})
     assert read_names(database) == names
 
 
@@ -139,7 +139,7 @@ def test_a_change_is_read_as_the_schema_is_but_may_not_fail(make_site: MakeSite)
     for case, (sql, back, rows, note) in VARIANTS.items():
         change, notes = apply(database, sql, back)
         assert count(database, rows) == 1 and note in notes and bool(note) == bool(notes), case
-        roll_back(Mock(hospital=database), change, {})
+        roll_back(Mock(database=database, site=database.site), change, {})
         assert read_names(database) == names, case
     for sql, error in REFUSED.items():
         with pytest.raises(StepFailed, match=error):
@@ -149,7 +149,7 @@ def test_a_change_is_read_as_the_schema_is_but_may_not_fail(make_site: MakeSite)
 @pytest.mark.thorough
 def test_a_tool_can_grant_to_accounts_that_the_replica_lacks(make_site: MakeSite) -> None:
     database = load(make_site, "")
-    lab = Mock(hospital=database, secrets={"oracle_password": database.administrator})
+    lab = Mock(database=database, site=database.site, secrets={"oracle_password": database.administrator})
     grants = ['grant select, update on wards to lis, "PACS", his with grant option', "REVOKE DELETE ON wards FROM lis"]
     with database.connect() as connection, temporary_grantees(lab, connection.cursor(), ";".join(grants)) as created:
         for sql in grants:
@@ -170,7 +170,7 @@ def test_a_rollback_may_restore_an_invalid_program(make_site: MakeSite, sql: str
     database = load(make_site, TIDY.format("title") + CALLER)
     change, _notes = apply(database, sql, back)
     assert count(database, "user_objects WHERE status = 'INVALID'") == 0
-    roll_back(Mock(hospital=database), change, {})
+    roll_back(Mock(database=database, site=database.site), change, {})
     assert count(database, "user_objects WHERE object_name = 'TIDY' AND status = 'INVALID'") == 1
 
 
@@ -187,7 +187,7 @@ def test_a_repaired_trigger_is_left_out_again_by_its_rollback(make_site: MakeSit
         apply(database, TRIGGER.format("NULL"), "DROP TRIGGER told")
     change, _notes = apply(database, TRIGGER.format("NULL"), TRIGGER.format("payroll.tell"))
     assert count(database, "user_triggers") == 1
-    roll_back(Mock(hospital=database), change, {})
+    roll_back(Mock(database=database, site=database.site), change, {})
     assert count(database, "user_triggers") == 0
 
 

@@ -271,7 +271,7 @@ def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSit
         script.write_text(sql)
         refused = find_unmet_need(PlannedProductionChange(sql=script), database)
         assert name in refused and bool(name) == bool(refused)
-    lab = Mock(hospital=database)
+    lab = Mock(database=database, site=database.site)
     for sql, error in {
         "ALTER TABLE orders ADD (a DATE, b DATE); ALTER TABLE orders MODIFY n NUMBER(20)": "",
         "ALTER TABLE orders DROP COLUMN a": "",

@@ -323,7 +323,7 @@ def test_a_comparison_sees_which_part_of_a_package_has_changed(database: SiteDat
 def test_the_holder_of_a_lock_and_an_expiring_password_are_reported(
     database: SiteDatabase, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    server = Mock(timeout_s=60, lab=None)
+    server = Mock(timeout_s=60, replica=None)
     server.described.database = Mock(dsn=database.dsn, user="system", password_file=None, accounts=["staff"])
     server.described.read_password.return_value = database.administrator
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import before_the_fault, one_node
 
@@ -10,12 +10,12 @@ BALANCER = "/etc/haproxy/haproxy.cfg"
 HELD = r"/default_backend/i timeout tarpit 5s\nhttp-request tarpit if { path /api/dispensings }"
 
 
-def hold_the_pharmacy(lab: Lab) -> None:
+def hold_the_pharmacy(lab: SiteReplica) -> None:
     lab.exec("appserver-1", ["sed", "-i.whole", HELD, BALANCER])
     lab.exec("appserver-1", ["systemctl", "reload", "haproxy"])
 
 
-def answer_again(lab: Lab) -> None:
+def answer_again(lab: SiteReplica) -> None:
     lab.exec("appserver-1", ["mv", f"{BALANCER}.whole", BALANCER], check=False)
     lab.exec("appserver-1", ["systemctl", "reload", "haproxy"])
 

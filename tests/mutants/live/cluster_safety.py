@@ -5,7 +5,7 @@ from __future__ import annotations
 from lab.core.wait import wait_until
 from lab.replica.docker.array import read_controller_status
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import array_part, before_the_fault, passive, unrecoverable_node_failure, without_fencing
 
@@ -20,7 +20,7 @@ NO_FENCING = LiveMutant(
 CONTROLLER = "/opt/array/lab/services/array/controller.py"
 
 
-def let_everybody_write(lab: Lab) -> None:
+def let_everybody_write(lab: SiteReplica) -> None:
     without_fencing(lab)
     for host in lab.topology.group("controllers"):
         lab.exec(host.name, ["sed", "-i", "s/!= mirror.state.reserved_by:/is None:/", CONTROLLER])
@@ -45,7 +45,7 @@ with open("/etc/array/host.json", "w") as file:
 """
 
 
-def forget_three_paths(lab: Lab) -> None:
+def forget_three_paths(lab: SiteReplica) -> None:
     server = passive(lab)
     lab.exec(server, ["python3", "-c", KEEP_ONE_PATH])
     registry.inject(lab, "switchover", lab.find_active_node() or "")

@@ -7,7 +7,7 @@ from dataclasses import replace
 from lab.core.wait import wait_until
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import MIN_LOAD_SHARE
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import before_the_fault, one_node, passive
@@ -18,7 +18,7 @@ def at_lowest_rate(trigger: str) -> Rehearsal:
     return replace(one_node(trigger), load_share=MIN_LOAD_SHARE)
 
 
-def alter_system(lab: Lab, *clauses: str) -> None:
+def alter_system(lab: SiteReplica, *clauses: str) -> None:
     """Change settings of the PostgreSQL inside the stand-in."""
     for statement in (*(f"ALTER SYSTEM {clause}" for clause in clauses), "SELECT pg_reload_conf()"):
         lab.exec(lab.find_active_node() or "", ["/opt/oracle/bin/dbsql", statement])
@@ -51,7 +51,7 @@ Multipath.submit = submit_later
 """
 
 
-def install_write_cache(lab: Lab) -> None:
+def install_write_cache(lab: SiteReplica) -> None:
     node = passive(lab)  # its multipath program starts when it takes the storage
     lab.exec(node, ["tee", "-a", "/opt/array/lab/services/array/paths.py"], stdin=WRITE_CACHE)
     active = lab.find_active_node() or ""
@@ -60,7 +60,7 @@ def install_write_cache(lab: Lab) -> None:
     registry.heal(lab, "switchover", active)
 
 
-def enable_write_cache(lab: Lab) -> None:
+def enable_write_cache(lab: SiteReplica) -> None:
     lab.exec(lab.find_active_node() or "", ["touch", "/run/write-cache"])
 
 
@@ -96,7 +96,7 @@ IdempotentOperationRunner.run = run_and_book_again
 '''
 
 
-def release_double_booking(lab: Lab) -> None:
+def release_double_booking(lab: SiteReplica) -> None:
     for host in lab.topology.group("appservers"):
         lab.exec(host.name, ["tee", "-a", "/opt/his/lib/lab/sample/his/charging.py"], stdin=BOOK_AGAIN)
         lab.exec(host.name, ["systemctl", "restart", "ce@00", "ce@01"], timeout=120)

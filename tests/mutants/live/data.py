@@ -8,7 +8,7 @@ from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.sample.cashier import export
 from tests.mutants.copies import in_every_copy, nightly_copy, unwrap, with_backup, wrap
 from tests.mutants.live_mutant import LiveMutant
@@ -56,7 +56,7 @@ COPY_WITH_WRONG_STOCK = LiveMutant(
 )
 
 
-def repeat_an_invoice(lab: Lab) -> None:
+def repeat_an_invoice(lab: SiteReplica) -> None:
     with connect_as_schema_owner(lab) as connection, connection.cursor() as cursor:
         cursor.execute("ALTER TABLE invoices DROP CONSTRAINT invoices_invoice_no_uk")
         cursor.execute("SELECT * FROM invoices WHERE id = (SELECT MAX(id) FROM invoices)")
@@ -89,7 +89,7 @@ KEPT_BACKUP_DAMAGED = LiveMutant(
 )
 
 
-def disable_mirror_and_scrub(lab: Lab) -> None:
+def disable_mirror_and_scrub(lab: SiteReplica) -> None:
     for host in lab.topology.group("controllers"):
         lab.exec(
             host.name,
@@ -134,7 +134,7 @@ ROUTES = "/opt/his/lib/lab/sample/his/clinic_api.py"
 RIGHT, WRONG = "patient_id=patient_id)", "patient_id=patient_id % 100 + 1)"
 
 
-def release(lab: Lab, old: str = RIGHT, new: str = WRONG) -> None:
+def release(lab: SiteReplica, old: str = RIGHT, new: str = WRONG) -> None:
     script = f"sed -i 's/{old}/{new}/' {ROUTES}; systemctl restart ce@00 ce@01"
     for host in lab.topology.group("appservers"):
         lab.exec(host.name, ["sh", "-ec", script], timeout=120)
@@ -157,7 +157,7 @@ RETRY_WITHOUT_ITS_KEY = LiveMutant(
 )
 
 
-def delete_a_row(lab: Lab) -> None:
+def delete_a_row(lab: SiteReplica) -> None:
     with connect_as_schema_owner(lab) as connection, connection.cursor() as cursor:
         cursor.execute("DELETE FROM dispensing_lines WHERE dispensing_id = (SELECT MAX(id) FROM dispensings)")
         cursor.execute("DELETE FROM dispensings WHERE id = (SELECT MAX(id) FROM dispensings)")
@@ -173,7 +173,7 @@ ROW_DELETED = LiveMutant(
 
 
 def serve_the_stale_disk(hospital: Hospital) -> None:
-    registry.inject(hospital.lab, "power-loss", hospital.lab.topology.group("disks")[0].name)
+    registry.inject(hospital.replica, "power-loss", hospital.replica.topology.group("disks")[0].name)
 
 
 STALE_DISK_SERVED = LiveMutant(

@@ -9,14 +9,14 @@ from typing import Any
 from lab.core.wait import deliberate_sleep
 from lab.rehearsal.hospital import Hospital
 from lab.replica.faults import registry
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import app_server, passive, unrecoverable_node_failure
 
 AGENTS = "/usr/lib/ocf/resource.d/heartbeat"
 
 
-def disable_address_agent(lab: Lab) -> None:
+def disable_address_agent(lab: SiteReplica) -> None:
     """Make the agent only pretend to start the service address. It still manages the VIPs and the SCAN addresses."""
     pretend = f'[ "$OCF_RESOURCE_INSTANCE" != vip ] || exec {AGENTS}/Dummy "$@"'
     lab.exec(passive(lab), ["sed", "-i", f"1a {pretend}", f"{AGENTS}/IPaddr2"])
@@ -46,11 +46,11 @@ SETTINGS = "/etc/his/ce.env"
 WAIT_FOR_EVER = r"s/^(HIS_(CALL|REQUEST)_TIMEOUT)=.*/\1=86400/; s/^(HIS_POOL_SIZE)=.*/\1=1/"
 
 
-def remove_timeouts(lab: Lab) -> None:
+def remove_timeouts(lab: SiteReplica) -> None:
     _on_every_server(lab, f"cp -p {SETTINGS} /run/ce.env; sed -Ei '{WAIT_FOR_EVER}' {SETTINGS}")
 
 
-def restore_timeouts(lab: Lab) -> None:
+def restore_timeouts(lab: SiteReplica) -> None:
     _on_every_server(lab, f"cp -p /run/ce.env {SETTINGS}")
 
 
@@ -67,14 +67,14 @@ def hold_the_answers(hospital: Hospital) -> None:
     @contextmanager
     def hang_before_fault(*args: Any, **kwargs: Any) -> Iterator[None]:
         with around_fault(*args, **kwargs):
-            registry.inject(hospital.lab, "hang-database", active)
+            registry.inject(hospital.replica, "hang-database", active)
             deliberate_sleep(0.6)
             yield
 
     bursts.around_fault = hang_before_fault  # type: ignore[method-assign]
 
 
-def _on_every_server(lab: Lab, script: str) -> None:
+def _on_every_server(lab: SiteReplica, script: str) -> None:
     for host in lab.topology.group("appservers"):
         lab.exec(host.name, ["sh", "-ec", f"{script}; systemctl restart ce@00 ce@01"], timeout=120)
 
@@ -97,12 +97,12 @@ HUNG_PROGRAM_CHECKERS = (
 )  # which one fails depends on how many clients used the hung program
 
 
-def disable_health_checks(lab: Lab) -> None:
+def disable_health_checks(lab: SiteReplica) -> None:
     lab.exec("appserver-1", ["sed", "-i.whole", "s/default-server check/default-server/", BALANCER])
     lab.exec("appserver-1", ["systemctl", "reload", "haproxy"])
 
 
-def restore_health_checks(lab: Lab) -> None:
+def restore_health_checks(lab: SiteReplica) -> None:
     lab.exec("appserver-1", ["mv", f"{BALANCER}.whole", BALANCER])
     lab.exec("appserver-1", ["systemctl", "reload", "haproxy"])
 

@@ -117,7 +117,7 @@ def running_clients(hospital: Hospital, commands: WriterCommands, clients: list[
             record = partial(_record_attempts, clients=own)
             writer = stack.enter_context(running_in_server_network(hospital, command, record))
             for client in own.values():
-                fields = (client.name, *hospital.lab.hospital.account, client.call_timeout_ms, client.dsn)
+                fields = (client.name, *hospital.replica.database.account, client.call_timeout_ms, client.dsn)
                 print(*fields, sep="\t", file=writer.stdin, flush=True)
         yield
 
@@ -135,7 +135,7 @@ def running_in_server_network(
     hospital: Hospital, command: list[str], read_output: Callable[[Iterable[str]], None]
 ) -> Iterator[subprocess.Popen[str]]:
     """Run a program of this machine with the network and the host names of an application server."""
-    server = hospital.lab.container("appserver-1").attrs
+    server = hospital.replica.container("appserver-1").attrs
     enter = ["nsenter", "--net", "--uts", "--target", str(server["State"]["Pid"]), "unshare", "--mount"]
     enter += ["sh", "-c", USE_SERVERS_NAMES, str(Path(server["HostsPath"]).parent)]
     pipe, variables = subprocess.PIPE, {"PATH": os.environ["PATH"]}  # without this machine's proxy

@@ -20,7 +20,7 @@ from lab.plan.limits import Limits
 from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.scenario import Scenario
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome
 from tests.conftest import say
@@ -65,7 +65,7 @@ def writers(tmp_path_factory: pytest.TempPathFactory) -> WriterCommands:
     return build_writer_commands(folder)
 
 
-def rehearse(lab: Lab, scenario: Scenario, body: RehearsalBody) -> None:
+def rehearse(lab: SiteReplica, scenario: Scenario, body: RehearsalBody) -> None:
     result = run_and_store_rehearsal(lab, scenario.without_time_limits(), body, say)
     if result.error:
         raise result.error
@@ -97,7 +97,9 @@ def test_a_lost_or_doubled_row_is_noticed() -> None:
 
 
 @pytest.mark.catalogue
-def test_after_a_power_loss_good_strings_serve_and_bad_ones_fail_as_reviewed(lab: Lab, writers: WriterCommands) -> None:
+def test_after_a_power_loss_good_strings_serve_and_bad_ones_fail_as_reviewed(
+    lab: SiteReplica, writers: WriterCommands
+) -> None:
     def body(hospital: Hospital) -> None:
         node = hospital.active.name
         good = [Client(driver, name, dsn) for name, dsn in GOOD_STRINGS.items() for driver in writers]
@@ -118,7 +120,7 @@ def test_after_a_power_loss_good_strings_serve_and_bad_ones_fail_as_reviewed(lab
 
 
 @pytest.mark.catalogue
-def test_under_rac_timing_a_client_without_timeouts_misses_the_limit(lab: Lab, writers: WriterCommands) -> None:
+def test_under_rac_timing_a_client_without_timeouts_misses_the_limit(lab: SiteReplica, writers: WriterCommands) -> None:
     assert Weakness.NO_TIMEOUT in review_connect_string(parse_connect_string(SCAN))
     recommended = GOOD_STRINGS["recommended"]
     without = [Client(driver, "no time-out", SCAN, call_timeout_ms=0) for driver in writers]
@@ -143,7 +145,7 @@ def test_under_rac_timing_a_client_without_timeouts_misses_the_limit(lab: Lab, w
 
 
 @pytest.mark.catalogue
-def test_the_recommended_string_with_both_sites_follows_a_switchover(lab: Lab, writers: WriterCommands) -> None:
+def test_the_recommended_string_with_both_sites_follows_a_switchover(lab: SiteReplica, writers: WriterCommands) -> None:
     dsn = propose_connect_string(parse_connect_string(SCAN), has_standby=True)
     both_sites = [Client(driver, "both sites", dsn) for driver in writers]
     one_site = [Client(driver, "one site", SCAN) for driver in writers]

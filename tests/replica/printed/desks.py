@@ -14,25 +14,27 @@ from typing import Any
 import pytest
 
 from lab.replica.docker.execution import CompletedCommand
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.sample import centre, program
 from lab.sample.centre import SimulatedItDepartment
 from lab.sample.pc import SimulatedCashierPc
 from tests.replica.printed.typist import ENVIRONMENT, Typist
 
-EXEC = Lab.exec
+EXEC = SiteReplica.exec
 APPROVE = SimulatedItDepartment.approve_reference_data_on_pcs
 PHARMACY_LIST = "/run/by-hand.csv"
 
 
 def give_staff_the_page(typist: Typist, patch: pytest.MonkeyPatch) -> None:
     """Send the staff's commands, on the servers and on the PCs, through the page until `patch` is undone."""
-    patch.setattr(Lab, "exec", lambda *arguments, **options: _run_on_server(typist, *arguments, **options))
+    patch.setattr(SiteReplica, "exec", lambda *arguments, **options: _run_on_server(typist, *arguments, **options))
     patch.setattr(SimulatedItDepartment, "approve_reference_data_on_pcs", lambda it: _approve(typist, patch, it))
     patch.setattr(SimulatedCashierPc, "close_shift_and_export_offline_sales", lambda pc: _collect(typist, patch, pc))
 
 
-def _run_on_server(typist: Typist, lab: Lab, host: str, argv: Sequence[str], **options: Any) -> CompletedCommand:
+def _run_on_server(
+    typist: Typist, lab: SiteReplica, host: str, argv: Sequence[str], **options: Any
+) -> CompletedCommand:
     match argv:
         case ["lab-emergency", "invoice-number", "--cashier", cashier, "--number", number]:
             output = typist.type(typist.take_line("invoice-number", CASHIER=cashier, NUMBER=number))
@@ -92,8 +94,8 @@ def _collect(typist: Typist, patch: pytest.MonkeyPatch, pc: SimulatedCashierPc) 
 
 
 def _import(typist: Typist, pc: SimulatedCashierPc, file: Path, *_unused: object) -> SimpleNamespace:
-    lab = typist.context.lab
-    line = typist.take_line("import", FILE=file, PRICES="base.data", PROOF=pc.reports[-1], DSN=lab.hospital.dsn)
+    lab = typist.context.replica
+    line = typist.take_line("import", FILE=file, PRICES="base.data", PROOF=pc.reports[-1], DSN=lab.database.dsn)
     copies = " ".join(f"--invoice {number} {code}" for number, code in pc.copies.items())
     line = line.replace("--invoice NUMBER CODE", copies)
     result = json.loads(typist.type(line, folder=file.parent, HIS_PASSWORD=lab.secrets["his_password"]))

@@ -15,7 +15,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.context import RunContext, Steps
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.replica.conftest import perform
 from tests.replica.printed.desks import give_staff_the_page
@@ -48,7 +48,7 @@ MISPRINTS = [
 ]
 
 
-def print_pages(lab: Lab, rehearsal: str) -> dict[str, str]:
+def print_pages(lab: SiteReplica, rehearsal: str) -> dict[str, str]:
     command = [sys.executable, "-m", "lab.cli", "plan", "runbook", "--on", "replica", "--lab", lab.settings.name]
     return {name: subprocess.check_output([*command, name], cwd=PROJECT, text=True) for name in REHEARSALS[rehearsal]}
 
@@ -85,7 +85,9 @@ def list_complaints(run: RunResult) -> str:
 
 @pytest.mark.catalogue
 @pytest.mark.parametrize("rehearsal", REHEARSALS)
-def test_a_procedure_passes_from_its_page(steady_lab: Lab, monkeypatch: pytest.MonkeyPatch, rehearsal: str) -> None:
+def test_a_procedure_passes_from_its_page(
+    steady_lab: SiteReplica, monkeypatch: pytest.MonkeyPatch, rehearsal: str
+) -> None:
     pages = print_pages(steady_lab, rehearsal)
     finished = use_pages_for_playbooks(monkeypatch, pages)
     (run,) = perform(steady_lab, rehearsal, adjust=keep_limits)
@@ -99,7 +101,7 @@ def test_a_procedure_passes_from_its_page(steady_lab: Lab, monkeypatch: pytest.M
     [pytest.param(*case, id=f"{case[0]}-{'wrong' if case[2] else 'omitted'}") for case in MISPRINTS],
 )
 def test_a_misprint_fails_the_rehearsal(
-    lab: Lab, monkeypatch: pytest.MonkeyPatch, procedure: str, right: str, wrong: str | None, complaint: str
+    lab: SiteReplica, monkeypatch: pytest.MonkeyPatch, procedure: str, right: str, wrong: str | None, complaint: str
 ) -> None:
     rehearsal = next(name for name, procedures in REHEARSALS.items() if procedure in procedures)
     pages = print_pages(lab, rehearsal)

@@ -99,7 +99,7 @@ class Typist:
         """Type a line, and return its output. Raises StepFailed unless it ends as the page's comment expects."""
         self.context.record.say(f"$ {line}")
         if system := re.search(r"/redfish/v1/Systems/([\w-]+)", line):
-            stdin = self.context.lab.secrets["bmc_passwords"][system[1]] + "\n"
+            stdin = self.context.replica.secrets["bmc_passwords"][system[1]] + "\n"
         result = subprocess.run(
             ["bash", "-c", line],
             input=stdin,
@@ -149,7 +149,7 @@ class Typist:
                 if condition in (Condition.FAILED, Condition.SURVIVOR):
                     return (host in self.facts["failed_server"].split(",")) == (condition is Condition.FAILED)
                 if condition in (Condition.ACTIVE, Condition.PASSIVE):
-                    return (host == self.context.lab.find_active_node()) == (condition is Condition.ACTIVE)
+                    return (host == self.context.replica.find_active_node()) == (condition is Condition.ACTIVE)
                 return condition in (Condition.REACHABLE, f"to-{self.facts.get('switch_to')}")
         return True
 
@@ -161,14 +161,14 @@ class Typist:
             record.add_timeline_entry(Kind.PLANNED_STOP, self._stop_began, PlannedStopDetail(servers=[]))
         if "When the application works" in sentence:
             for server in re.findall(r"(\S+) \(`http", sentence) or self.context.clients.used.values():
-                works = partial(can_appserver_commit_transaction, self.context.lab.topology, server)
+                works = partial(can_appserver_commit_transaction, self.context.replica.topology, server)
                 wait_until(works, TIMEOUT_S, f"the application on {server}", interval=0.5)
         if sentence.startswith(words.PLANNED_STOP["end"]):
             detail = PlannedStopDetail(servers=[])
             record.add_timeline_entry(Kind.PLANNED_STOP, self._stop_began, detail, until=record.now())
 
     def _type_block(self, block: str, *, only_running: bool) -> None:
-        lab = self.context.lab
+        lab = self.context.replica
         for line in _list_commands(block):
             host = next((host.name for host in lab.topology.hosts.values() if host.container in line.split()), "")
             if line in self._lines_for_staff or (only_running and lab.container(host).status != "running"):

@@ -113,7 +113,7 @@ def test_an_odd_argument_gets_one_line(words: list[str], capsys) -> None:
 
 def test_site_can_follow_the_command_like_lab(tmp_path, monkeypatch, capsys) -> None:
     monkeypatch.setenv("LAB_SITE", "")
-    monkeypatch.setattr("lab.cli.commands.shell.Lab", lambda _: pytest.fail(os.environ["LAB_SITE"]))
+    monkeypatch.setattr("lab.cli.commands.shell.SiteReplica", lambda _: pytest.fail(os.environ["LAB_SITE"]))
     monkeypatch.setattr("lab.cli.options.load_saved_lab_settings", lambda _: make_settings())
     with pytest.raises(pytest.fail.Exception, match=tmp_path.name):
         main(["shell", "--site", str(tmp_path), "dbserver-a"])

@@ -13,7 +13,7 @@ from lab.core.errors import MachineNotReady
 from lab.core.settings import LabSettings
 from lab.replica.docker import preflight
 from lab.replica.docker.preflight import GIB, MachineResources
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 FREE_RUNNER_GIB = 6.5  # of 7.75 GiB in all, with room for the system and the runner's own programs
 
@@ -24,7 +24,7 @@ def run_doctor(monkeypatch: pytest.MonkeyPatch, engine: str, available_gib: floa
     client.containers.list.return_value = []
     client.images.list.return_value = []
     machine = MachineResources(99 * GIB, "/", int(available_gib * GIB), cgroups=True)
-    monkeypatch.setattr(Lab, "client", client)
+    monkeypatch.setattr(SiteReplica, "client", client)
     monkeypatch.setattr(doctor, "connect", Mock(return_value=client))
     monkeypatch.setattr(preflight, "measure_free_resources", Mock(return_value=machine))
     monkeypatch.setattr(preflight, "install_tools_and_raise_inotify_limit", Mock())
@@ -43,9 +43,9 @@ def test_the_doctor_fits_a_free_runner_and_says_that_a_replica_does_not(monkeypa
     output = run_doctor(monkeypatch, engine, FREE_RUNNER_GIB).stdout
     assert "yes: " in output and "`lab up` needs 8 GiB" in output and "can begin" not in output
     settings = LabSettings(engine=engine)
-    needs = preflight.estimate_remaining_needs(Lab.client, settings)
+    needs = preflight.estimate_remaining_needs(SiteReplica.client, settings)
     with pytest.raises(MachineNotReady, match="8 GiB needed"):
-        preflight.require_enough_resources(preflight.measure_free_resources(Lab.client), settings, needs=needs)
+        preflight.require_enough_resources(preflight.measure_free_resources(SiteReplica.client), settings, needs=needs)
 
 
 @pytest.mark.parametrize(

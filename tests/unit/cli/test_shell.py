@@ -33,7 +33,7 @@ def run_shell(tmp_path: Path, monkeypatch: pytest.MonkeyPatch):
     (tmp_path / "docker").chmod(0o755)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
-    monkeypatch.setattr(shell, "Lab", lambda _: Mock(container=lambda _: Mock(status="running")))
+    monkeypatch.setattr(shell, "SiteReplica", lambda _: Mock(container=lambda _: Mock(status="running")))
 
     def run(command: str, stdin: TextIO, *options: str) -> str:
         monkeypatch.setattr(sys, "stdin", stdin)

@@ -19,7 +19,7 @@ from lab.cli import main
 from lab.cli.output import wrap_prose
 from lab.core.settings import PROJECT
 from lab.rehearsal.runner import RunResult
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome, Verdict
 
 STEP = "building [timing=rac]"  # rich would take the brackets for markup
@@ -93,7 +93,7 @@ def test_prose_breaks_between_words_but_not_in_a_command(monkeypatch: pytest.Mon
     assert lines == ["  Run", "  `lab shell -n appserver-1 reboot`", "  and wait."]
 
 
-def start_replica(_lab: Lab, say, **_options) -> None:
+def start_replica(_lab: SiteReplica, say, **_options) -> None:
     say(STEP)
     sys.stdin.readline()
 
@@ -109,7 +109,8 @@ def pass_rehearsal(hospital, rehearsal, *_arguments) -> RunResult:
 
 if __name__ == "__main__":
     with (
-        patch.multiple(Lab, up=start_replica, find_active_node=lambda _lab: "dbserver-a"),
+        patch("lab.replica.provision.up", start_replica),
+        patch.object(SiteReplica, "find_active_node", lambda _lab: "dbserver-a"),
         patch("lab.rehearsal.suites.day.run_and_evaluate_rehearsal", pass_rehearsal),
     ):
         sys.exit(main())

@@ -29,7 +29,7 @@ def lab(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Any:
     """Provide a replica in which a job creates a queue, and a start drops that and changes a parameter."""
     lab = MagicMock(facts={DRIFTING: "a", INDEX: ""}, node="a", image="golden-1", failing="", dropped=QUEUE)
     lab.settings.engine, lab.settings.control_file = "oracle-xe", tmp_path / "control.json"
-    lab.hospital.site.application_settings, lab.find_active_node = None, lambda: lab.node
+    lab.site.application_settings, lab.find_active_node = None, lambda: lab.node
 
     def run(host: str, argv: list[str], **options: Any) -> CompletedCommand:
         if argv[0] == lab.failing:

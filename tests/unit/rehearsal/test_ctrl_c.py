@@ -42,7 +42,7 @@ from lab.core.settings import LabSettings
 here = Path(sys.argv[1])
 lab = SimpleNamespace(settings=LabSettings())
 def play(name, desk=here):
-    run_playbook(lab, here / name, {"human_step_desk": str(desk)}, inventory=here / "hosts")
+    run_playbook(lab.settings, here / name, {"human_step_desk": str(desk)}, inventory=here / "hosts")
 with ManualStepResponder(here, lambda asked: play("inner.yml", here / "unattended")):
     play("outer.yml")
 """

@@ -62,9 +62,9 @@ def stage(done: list[str]) -> Any:
         run=RunMetadata(procedure="3.1-one-node"),
     )
     return SimpleNamespace(
-        lab=SimpleNamespace(
+        replica=SimpleNamespace(
             settings=LabSettings(name="phases"),
-            hospital=SimpleNamespace(site=SimpleNamespace(application={})),
+            site=SimpleNamespace(application={}),
             topology=SimpleNamespace(group=lambda name: [], hosts_without_cold_spares=[]),
         ),
         **{"after_test_actions": [], "disturbed": False, "service_timed_out": False, "begin_disturbance": nothing},
@@ -125,7 +125,7 @@ def test_a_target_resolves_to_its_servers(target: Target, hosts: list[str]) -> N
 
 def test_an_application_fault_waits_for_twenty_answers_and_probes_do_not_count() -> None:
     context, counts = MagicMock(), [Counter({("a", "register"): number, ("a", "(probe)"): 99}) for number in (11, 20)]
-    context.scenario, context.lab.hospital.site.operation_names = Scenario("3.1.2-appservers", ""), ["register"]
+    context.scenario, context.replica.site.operation_names = Scenario("3.1.2-appservers", ""), ["register"]
     context.clients.count_acknowledged.side_effect = counts
     _wait_for_latency_baseline(context)
     assert context.clients.count_acknowledged.call_count == 2

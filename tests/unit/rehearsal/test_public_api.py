@@ -8,7 +8,7 @@ import pytest
 from lab.core.settings import PROJECT
 
 # The attributes that lead from the API's objects into the lab, private ones, and the ways to hide a name.
-INTERNAL = re.compile(r"context|lab|record|audit|clients|backend|people|centre|paper|_.+")
+INTERNAL = re.compile(r"context|replica|record|audit|clients|backend|people|centre|paper|_.+")
 DYNAMIC = {"getattr", "attrgetter", "vars", "eval", "exec", "import_module", "importlib", "__import__"}
 
 
@@ -37,7 +37,8 @@ def test_rehearsals_use_only_the_public_api(folder: str) -> None:
 
 
 @pytest.mark.parametrize(
-    "source", ["h.lab", "h.array.context", "s._hospital", "getattr(h, 'lab')", "from lab.core import x", "import lab"]
+    "source",
+    ["h.replica", "h.array.context", "s._hospital", "getattr(h, 'replica')", "from lab.core import x", "import lab"],
 )
 def test_a_way_round_the_api_is_found(source: str) -> None:
     assert internal_uses(source)

@@ -55,7 +55,7 @@ def test_a_failed_playbook_records_the_losses_of_an_activated_standby(
 def test_the_final_reads_follow_the_primary(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(states, "find_primary_site", lambda topology: "dr")
     monkeypatch.setattr(states, "make_hospital_database", lambda lab, dsn: Mock(dsn=dsn))
-    lab = Mock(topology=read_topology(LabSettings(standby=True)), hospital=Mock(dsn="pair:1521/XEPDB1"))
+    lab = Mock(topology=read_topology(LabSettings(standby=True)), database=Mock(dsn="pair:1521/XEPDB1"))
     address = lab.topology.host("standby-server").addresses["management"]
     assert states.find_primary_database(lab).dsn == f"{address}:1521/XEPDB1"
 
@@ -75,8 +75,8 @@ def test_staff_go_on_after_a_failed_entry_and_wait_less(monkeypatch: pytest.Monk
 
 def test_a_refused_password_is_not_tried_until_the_account_is_locked() -> None:
     audit = MagicMock()
-    audit.lab.topology = read_topology(LabSettings(standby=True))
-    audit.lab.hospital.configure_mock(dsn="db:1521/XEPDB1", account=("his", "old"))
+    audit.replica.topology = read_topology(LabSettings(standby=True))
+    audit.replica.database.configure_mock(dsn="db:1521/XEPDB1", account=("his", "old"))
     with patch.object(oracledb, "connect", side_effect=oracledb.DatabaseError("ORA-01017: denied")) as connect:
         errors = NewPrimaryReader(audit)._log_on_to_services("dr")
     assert connect.call_count == len(errors) and all("ORA-01017" in error for error in errors.values())

@@ -37,7 +37,7 @@ def test_a_running_standby_server_is_sampled_by_its_answer(
     )
     monkeypatch.setattr(oracledb, "connect", lambda **account: session)
     monkeypatch.setattr(sampler, "is_running", lambda lab, host: not frozen)
-    lab = MagicMock(topology=read_topology(LabSettings(standby=True)), hospital=Mock(dsn="pair:1521/XEPDB1"))
+    lab = MagicMock(topology=read_topology(LabSettings(standby=True)), database=Mock(dsn="pair:1521/XEPDB1"))
     sites = sampler.OpenModeAndLagSampler(lab, time.monotonic)
     for _ in range(2):
         sites._record_writable_sites(("standby-server",))

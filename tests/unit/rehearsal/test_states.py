@@ -26,9 +26,9 @@ def test_the_final_reads_have_every_operation_that_the_ledger_knows(
     record, lab = Mock(now=lambda: 9.0), Mock()
     record.folder.run = RunMetadata(parameters=WorkloadParameters(run="run"))
     record.folder.ledger_path = tmp_path / "history.jsonl"
-    lab.topology.hosts, lab.hospital.site.application_settings = {}, None
+    lab.topology.hosts, lab.site.application_settings = {}, None
     lab.topology.settings.standby = False
-    lab.hospital.final_rows = lambda before, after: rows_for_final_state_file(after, before)
+    lab.database.final_rows = lambda before, after: rows_for_final_state_file(after, before)
     with closing(LedgerFileWriter(record.folder.ledger_path)) as ledger:
         for phase, key in [(ClientRequestState.INVOKE, "new"), *((ClientRequestState.OK, key) for key in answered)]:
             ledger.append(LedgerRecord(1.0, phase, "desk", "register", key, 1, "appserver-1"))

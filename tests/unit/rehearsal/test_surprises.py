@@ -14,7 +14,9 @@ from lab.cli import main
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT, LabSettings, make_state_folder
 from lab.rehearsal.runner import RunResult
-from lab.replica.provision import Lab, LabStartReport
+from lab.replica import provision
+from lab.replica.provision import LabStartReport
+from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
@@ -40,16 +42,16 @@ def suite(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> SimpleNamespace:
     def rehearse(hospital, scenario, *_) -> RunResult:
         state.done.append(scenario.procedure)
         if scenario.standby and state.standby_error:
-            hospital.lab.settings = replace(hospital.lab.settings, standby=True)
+            hospital.replica.settings = replace(hospital.replica.settings, standby=True)
             raise state.standby_error
         return RunResult(tmp_path, state.verdict, tmp_path / "report.html", None, run.run)
 
     monkeypatch.setattr("lab.rehearsal.suites.day.run_and_evaluate_rehearsal", rehearse)
     monkeypatch.setattr("lab.rehearsal.suites.causes.read_image_digest", lambda *_: "present")
-    monkeypatch.setattr(Lab, "client", None)
-    monkeypatch.setattr(Lab, "up", lambda *_, **__: None)
-    monkeypatch.setattr(Lab, "reset", lambda *_, **__: state.done.append("reset") or LabStartReport([], {}))
-    monkeypatch.setattr(Lab, "find_active_node", lambda _: "dbserver-a")
+    monkeypatch.setattr(SiteReplica, "client", None)
+    monkeypatch.setattr(provision, "up", lambda *_, **__: None)
+    monkeypatch.setattr(provision, "reset", lambda *_, **__: state.done.append("reset") or LabStartReport([], {}))
+    monkeypatch.setattr(SiteReplica, "find_active_node", lambda _: "dbserver-a")
     return state
 
 

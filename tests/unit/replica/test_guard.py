@@ -19,7 +19,6 @@ from lab.core.settings import ANSIBLE, PROJECT, LabSettings
 from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import ansible_mitogen_env_variables, find_playbook_problem, run_playbook
-from lab.replica.provision import Lab
 from lab.verify.change.deployment import ansible_task_error_message, require_valid_sql_and_playbooks
 from lab.verify.change.planned import PlannedProductionChange
 from tests.playbooks import outputs, unguarded
@@ -143,7 +142,7 @@ def test_nothing_runs_on_the_control_machine_whatever_the_environment_says(tmp_p
     (tmp_path / "callback_plugins/notify.py").write_text(f"open('{trace}', 'w')")
     tasks = [*on_the_control_machine(trace), {"set_fact": {"sum": "{{ lookup('items', [1]) + 1 }}"}}]
     path = Path(play(tmp_path, {"block": tasks, "ignore_errors": True}, "localhost"))
-    run_playbook(Lab(LabSettings()), path, on_event=events.append, inventory=EXAMPLE)
+    run_playbook(LabSettings(), path, on_event=events.append, inventory=EXAMPLE)
     results = [event for event in events if event["event"] in ("runner_on_ok", "runner_on_failed")]
     assert [REFUSAL_SUFFIX in ansible_task_error_message(event) for event in results] == [
         *[True] * (len(tasks) - 1),
@@ -157,7 +156,7 @@ def test_only_filters_that_compute_are_loaded(tmp_path: Path, monkeypatch) -> No
     filters, events = ["community.general.counter", "community.sops.decrypt(sops_binary='/bin/true')"], []
     tasks = [{"debug": {"msg": f"{{{{ 'x' | {name} }}}}"}} for name in filters]
     path = Path(play(tmp_path, {"block": tasks, "ignore_errors": True}, "localhost"))
-    run_playbook(Lab(LabSettings()), path, on_event=events.append, inventory=EXAMPLE)
+    run_playbook(LabSettings(), path, on_event=events.append, inventory=EXAMPLE)
     results = [event["event"] for event in events if event["event"] in ("runner_on_ok", "runner_on_failed")]
     assert results == ["runner_on_ok", "runner_on_failed"]
 

@@ -13,7 +13,6 @@ from lab.core.settings import LabSettings
 from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import PlannedTask, run_playbook
-from lab.replica.provision import Lab
 from lab.verify.change.deployment import require_valid_sql_and_playbooks
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.reboots import ServerStateTracker
@@ -122,7 +121,7 @@ def test_what_the_review_cannot_see_is_refused_when_it_runs(tmp_path: Path, monk
     }
     playbook = write_playbook(tmp_path, files)
     review(playbook)
-    assert run_playbook(Lab(LabSettings()), playbook, inventory=EXAMPLE, check=False).ok == is_allowed
+    assert run_playbook(LabSettings(), playbook, inventory=EXAMPLE, check=False).ok == is_allowed
     assert not (tmp_path / "trace").exists()
 
 

@@ -50,7 +50,10 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
     hospital = MagicMock(site=read_site(None))
     hospital.read_schema_load.return_value.left_out = []
-    monkeypatch.setattr(replicas, "Lab", lambda settings: MagicMock(settings=settings, hospital=hospital))
+    monkeypatch.setattr(replicas, "provision", MagicMock())
+    monkeypatch.setattr(replicas.TrialReplica, "database", hospital)
+    for name in ("client", "topology", "container", "exec", "secrets", "status", "find_active_node"):
+        monkeypatch.setattr(replicas.TrialReplica, name, MagicMock())
     monkeypatch.setattr(replicas, "move_database", MagicMock())
     monkeypatch.setattr(verification, "connect", MagicMock())
     monkeypatch.setattr(measurement, "is_machine_busy", lambda lab_name: False)
@@ -127,9 +130,9 @@ def test_without_a_way_back_all_is_rehearsed_and_nothing_is_rolled_back(verify, 
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
     run = store_run(tmp_path / "green")
     events = []
-    build = replicas.LocallyBuiltReplica.build
+    build = replicas.TrialReplica.build
 
-    def note_build(replica: replicas.LocallyBuiltReplica) -> None:
+    def note_build(replica: replicas.TrialReplica) -> None:
         events.append("build")
         build(replica)
 
@@ -137,7 +140,7 @@ def test_without_a_way_back_all_is_rehearsed_and_nothing_is_rolled_back(verify, 
         events.append(f"{scenario.runs.name}: {scenario.trigger}")
         return run
 
-    monkeypatch.setattr(replicas.LocallyBuiltReplica, "build", note_build)
+    monkeypatch.setattr(replicas.TrialReplica, "build", note_build)
     monkeypatch.setattr(verification, "query_foreign_keys", MagicMock(side_effect=[set(), {BARE}] * 2))
     monkeypatch.setattr(verification, "apply_change_to_replica", MagicMock())
     status, answer = verify(note_run, fallbacks=True)

@@ -173,7 +173,7 @@ def test_the_page_is_in_the_readers_language(tmp_path: Path, monkeypatch: pytest
 )
 def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd, key, text, first) -> None:
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
-    monkeypatch.setattr(replicas, "Lab", None)
+    monkeypatch.setattr(replicas, "provision", None)
     (tmp_path / "it").write_text(text)
     (tmp_path / "change.yml").write_text(f"\ufeff{key}: it\nback: none")
     assert main(["verify", str(tmp_path / "change.yml"), "--undecided", "0"]) == 2
@@ -209,9 +209,9 @@ def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
 def test_other_labs_are_named_and_a_kept_replica_is_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(verification, "connect", print)
     monkeypatch.setattr(verification, "list_running_labs", lambda client: {"drills", "verified-after"})
-    with patch.object(verification, "Lab") as lab:
+    with patch("lab.replica.provision.down") as down:
         verification.prepare_machine(decide(parse(PASSING)), (said := list[str]()).append)
-    assert [call.args[0].name for call in lab.call_args_list] == ["verified-after"]
+    assert [call.args[0].settings.name for call in down.call_args_list] == ["verified-after"]
     assert "removing verified-after" in said[0] and "the lab drills is running too" in said[1]
 
 

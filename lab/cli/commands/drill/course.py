@@ -18,7 +18,7 @@ from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder, state_root_folder
 from lab.core.text import _
 from lab.plan.catalogue import read_emergency_plan
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.training.drills import register, words
 from lab.training.drills.course import first_drill_not_passed, supported_drills
@@ -119,12 +119,12 @@ def start_drill_command(options: Options, name: str | None, who: str, unannounce
         if name
         else _choose_drill(drills, _read_scores_of_passed_drills(trainee), at_random=unannounced)
     )
-    lab = Lab(options.settings_for_new_lab())
+    replica = SiteReplica(options.settings_for_new_lab())
     with progress(quiet=options.json) as say:
-        began = start_drill_in_background(lab, drill, trainee, options.language, say, announced=not unannounced)
+        began = start_drill_in_background(replica, drill, trainee, options.language, say, announced=not unannounced)
     answer = {"drill": None if unannounced else drill.id, "began": began}
     options.print_json_or_prose(
-        answer, words.format_drill_start_message(drill, DrillState.for_lab(lab.settings).read_drill_json())
+        answer, words.format_drill_start_message(drill, DrillState.for_lab(replica.settings).read_drill_json())
     )
 
 

@@ -14,7 +14,7 @@ from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.text import SEMICOLON, _
 from lab.plan.letterhead import hospital_name
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.report.table import print_table, wide_console
 from lab.training.drills import record, register, words
 from lab.training.drills.drill import get_drill_by_name
@@ -96,10 +96,10 @@ def selftest_drills_command(options: Options, names: tuple[str, ...]) -> int:
     Return the exit status: 1 if a drill has a defect, otherwise 0.
     """
     drills = [get_drill_by_name(name, available_drills()) for name in names] or available_drills()
-    lab, results = Lab(options.settings_for_new_lab()), {}
+    replica, results = SiteReplica(options.settings_for_new_lab()), {}
     with progress(quiet=options.json) as say:
         for drill in drills:
-            results[drill.id] = try_wrong_actions_then_solution(lab, drill, say)
+            results[drill.id] = try_wrong_actions_then_solution(replica, drill, say)
             if not options.json:
                 echo(f"{drill.id:24} " + (SEMICOLON.join(results[drill.id]) or _("sound")))
     if options.json:

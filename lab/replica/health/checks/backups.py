@@ -45,7 +45,7 @@ def check_free_space_for_backup(server: HealthCheckTarget) -> Problems:
     if not nodes or server.run("test -d %s", folder).rc:
         yield Code.PATH_MISSING(folder if nodes else data)
     # without the LUN, a replica's folder is on this machine's disk
-    elif server.active_database_nodes or not server.lab:
+    elif server.active_database_nodes or not server.replica:
         # not a bare mount point
         active = max(nodes, key=lambda node: len(node.read_command_output("df --output=target %s", data)))
         needed, free = _read_disk_space_mib(active, "used", data), _read_disk_space_mib(server, "avail", folder)

@@ -135,7 +135,7 @@ def check_agent_scripts_exist(server: HealthCheckTarget) -> Problems:
 def check_resources_are_monitored(server: HealthCheckTarget) -> Problems:
     """Report each resource of the service that runs without a monitor, so that its failure would go unnoticed."""
     cluster = server.cluster_status_xml
-    for name in (*list_service_resources(server), *([SERVICE_CHECK] if server.lab else [])):
+    for name in (*list_service_resources(server), *([SERVICE_CHECK] if server.replica else [])):
         # An unmanaged resource has no monitor either, and is reported as unmanaged.
         for node in cluster.findall(f"resources//resource[@id='{name}'][@role='Started'][@managed='true']/node"):
             if not server.list_monitor_intervals(name, node.attrib["name"]):

@@ -82,7 +82,7 @@ def data_guard(server: HealthCheckTarget) -> Problems:
 
     The standby of a replica is checked by `list_standby_problems` instead.
     """
-    if not server.lab:
+    if not server.replica:
         yield from require_inventory_value(read_data_guard_status(server), "data_guard").problems
 
 

@@ -87,8 +87,8 @@ async def _query_db_version_and_problems(server: HealthCheckTarget) -> tuple[str
     if (access := server.described.database) is None:
         return "", []
     names = [name.upper() for name in (access.user, *access.accounts)]
-    idle_s = IDLE_ON_REPLICA_S if server.lab else IDLE_S
-    total_s = LONG_CALL_S if server.lab else LONG_CALLS_IN_PRODUCTION_S
+    idle_s = IDLE_ON_REPLICA_S if server.replica else IDLE_S
+    total_s = LONG_CALL_S if server.replica else LONG_CALLS_IN_PRODUCTION_S
     queries: list[tuple[str, FindProblems]] = [
         ("GV_$SESSION", partial(_find_long_calls, total_s=total_s)),  # first, because they slow the others down
         ("DBA_USERS", partial(_find_account_problems, names=names)),
@@ -111,7 +111,7 @@ async def run_database_queries(
             async with log_on_to_database(server, access) as session:
                 version = session.version
                 while pending:
-                    problems += await _run_query(session, *pending[0], is_dba=bool(server.lab))
+                    problems += await _run_query(session, *pending[0], is_dba=bool(server.replica))
                     del pending[0]
                     has_answered = True
         except HealthCheckAborted as stopped:
@@ -144,7 +144,7 @@ async def log_on_to_database(
         ):
             yield session
     except (OSError, oracledb.Error, BadInput) as error:
-        if session and isinstance(error, TimeoutError) and not server.lab:  # a replica's views are never slow
+        if session and isinstance(error, TimeoutError) and not server.replica:  # a replica's views are never slow
             raise HealthCheckAborted(Code.QUERY_TIMED_OUT(server.timeout_s)) from None
         if "ORA-01017" in str(error):
             record_rejected_password(*account)

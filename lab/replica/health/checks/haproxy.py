@@ -12,7 +12,7 @@ from lab.replica.health.check import APPSERVERS, Check, HealthCheckAborted, Prob
 from lab.replica.health.checks.replica import HAPROXY
 from lab.replica.health.needed import as_warning
 from lab.replica.health.server import HealthCheckTarget
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 Row = dict[str, str]  # a frontend, backend or server in `show stat`; see section 9.1 of HAProxy's management guide
 COLUMNS = ("# pxname", "svname", "status", "weight", "type")
@@ -48,15 +48,15 @@ sys.exit(reason)"""
 @Check(APPSERVERS, name="haproxy")
 def check_haproxy_uses_every_program(server: HealthCheckTarget) -> Problems:
     """Report each program or frontend that HAProxy would not use. A real server need not have HAProxy."""
-    if server.lab:
-        yield from _check_replica(server, server.lab)
+    if server.replica:
+        yield from _check_replica(server, server.replica)
     elif not server.run("systemctl is-active haproxy || pgrep -x haproxy").rc:
         yield from _check_real_server(server)
 
 
-def _check_replica(server: HealthCheckTarget, lab: Lab) -> Problems:
+def _check_replica(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     """Compare HAProxy's answer with the programs that the site has, whatever its configuration file says."""
-    application = lab.hospital.site.application_settings
+    application = replica.site.application_settings
     numbers = application.program_numbers if application else [program.removeprefix("CE") for program in PROGRAMS]
     fixed_port = server.run(READ_FIXED_PORT).stdout.strip() if application else ""
     ports = {f"ce/ce{number}": fixed_port or f"80{number}" for number in numbers}

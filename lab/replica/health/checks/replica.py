@@ -20,7 +20,7 @@ from lab.replica.faults.application_programs import PROGRAMS
 from lab.replica.faults.cables import list_unplugged_networks
 from lab.replica.health.check import APPLIANCES, APPSERVERS, DATABASE_SERVERS, RUNNING, Check, Problems
 from lab.replica.health.server import HealthCheckTarget
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 from lab.results.store import write_atomically
 
 HAPROXY = "/etc/haproxy/haproxy.cfg"
@@ -41,17 +41,17 @@ LOSS_REPORTED = 0.05
 
 
 @Check((*RUNNING, *APPLIANCES, "spares"), name="hardware")
-def check_cables_and_server_status(server: HealthCheckTarget, lab: Lab) -> Problems:
+def check_cables_and_server_status(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     """Report the server's unplugged network cables, and the problems already found by the lab's status.
 
     Those problems concern the server's power, the disk array, the standby or a failed test transaction.
     """
     yield from server.external
-    yield from map(Code.UNPLUGGED, list_unplugged_networks(lab, server.name))
+    yield from map(Code.UNPLUGGED, list_unplugged_networks(replica, server.name))
 
 
 @Check(DATABASE_SERVERS, name="engine")
-def check_database_can_start_here(server: HealthCheckTarget, lab: Lab) -> Problems:
+def check_database_can_start_here(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     """Check that the database could be started on this node, and that the primary's data files are intact.
 
     The standby's files are read by `examine_standby`.
@@ -60,14 +60,14 @@ def check_database_can_start_here(server: HealthCheckTarget, lab: Lab) -> Proble
         code, subject = line.split(maxsplit=1)
         yield CODES[code](subject)
     if server.runs_primary_database:
-        if not (verify := CAPABILITIES[lab.settings.engine].verify_files):
+        if not (verify := CAPABILITIES[replica.settings.engine].verify_files):
             yield Code.FILES_NOT_VERIFIED()
         elif damaged := server.read_command_output(f"timeout 20 {verify}").split():
             yield Code.DATA_CORRUPT(", ".join(damaged[:3]) + (f" (+{len(damaged) - 3})" if damaged[3:] else ""))
 
 
 @Check(DATABASE_SERVERS, name="services")
-def check_database_services_run(server: HealthCheckTarget, lab: Lab) -> Problems:
+def check_database_services_run(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     """Check that the primary offers each of its named services."""
     if server.runs_primary_database:
         listed = server.read_command_output("lab-engine services status || [ $? = 5 -o $? = 7 ]")
@@ -75,30 +75,32 @@ def check_database_services_run(server: HealthCheckTarget, lab: Lab) -> Problems
 
 
 @Check(DATABASE_SERVERS, measures=True, name="active_node")
-def check_storage_speed_and_vip(server: HealthCheckTarget, lab: Lab) -> Problems:
+def check_storage_speed_and_vip(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     """Check the primary for slow storage, and each server for a conflict on an address at which it serves."""
     if server.runs_primary_database and server.run("lab-engine probe").rc == SLOW_STORAGE:
         yield Code.STORAGE_SLOW()
-    addresses = [*lab.topology.service_addresses.values(), lab.topology.host(server.name).addresses[LAN]]
+    addresses = [*replica.topology.service_addresses.values(), replica.topology.host(server.name).addresses[LAN]]
     if not server.is_down and "Unicast reply" in server.run(NETWORK.command("find_duplicates", *addresses)).stdout:
         yield Code.ADDRESS_CONFLICT()
 
 
 @Check(DATABASE_SERVERS, measures=True, name="network")
-def check_packet_loss_mtu_and_port(server: HealthCheckTarget, lab: Lab) -> Problems:
+def check_packet_loss_mtu_and_port(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     """Check the database node's LAN for packet loss, a wrong MTU and a blocked listener port.
 
     A ping problem is reported only if it occurs with every running application server.
     """
     problem = None
     for client in (peer for peer in server.site if peer.described.group in APPSERVERS and not peer.is_down):
-        if not (problem := _find_ping_problem(server, lab.topology.host(client.name).addresses[LAN])):
+        if not (problem := _find_ping_problem(server, replica.topology.host(client.name).addresses[LAN])):
             break
     if problem:
         yield problem
     elif not server.is_down:
         try:
-            socket.create_connection((lab.topology.host(server.name).addresses[LAN], LISTENER_PORT), timeout=2).close()
+            socket.create_connection(
+                (replica.topology.host(server.name).addresses[LAN], LISTENER_PORT), timeout=2
+            ).close()
         except TimeoutError:
             yield Code.PORT_BLOCKED(LISTENER_PORT)
         except OSError:
@@ -116,7 +118,7 @@ def _find_ping_problem(server: HealthCheckTarget, address: str) -> Problem | Non
 
 
 @Check((*APPSERVERS, "emergency"), name="application")
-def check_application_health(server: HealthCheckTarget, lab: Lab) -> Problems:
+def check_application_health(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     """Check the application on this server.
 
     Report an outdated release, an invalid HAProxy configuration, a refused database logon, and
@@ -130,7 +132,7 @@ def check_application_health(server: HealthCheckTarget, lab: Lab) -> Problems:
     else:
         yield from _compare_haproxy_with_its_file(server)
     if server.described.group in APPSERVERS and not server.in_primary_site:
-        if not http_get(lab.topology, server.name, "/alive")[0]:
+        if not http_get(replica.topology, server.name, "/alive")[0]:
             yield Code.HTTP_SILENT()
         elif (result := server.run("/opt/his/programs check")).rc:
             yield Code.CANNOT_SERVE(result.stderr.rpartition(": ")[2].rstrip(")\n"))
@@ -142,7 +144,7 @@ def check_application_health(server: HealthCheckTarget, lab: Lab) -> Problems:
             if len(streak["keys"]) >= FAILURES and time.time() - streak["time"] < FAILURES_REPORTED_S:
                 yield Code.OPERATION_FAILS(operation, streak["code"])
     if server.described.group in APPSERVERS and not server.external:
-        status, body = http_get(lab.topology, server.name, "/health/logon")
+        status, body = http_get(replica.topology, server.name, "/health/logon")
         with suppress(ValueError, LookupError, TypeError):  # a site's application does not have this page
             if status == HTTPStatus.SERVICE_UNAVAILABLE:
                 yield Code.LOGON_REFUSED(json.loads(body)["error"]["message"].split(": ", 1)[-1])
@@ -159,7 +161,7 @@ def _compare_haproxy_with_its_file(server: HealthCheckTarget) -> Problems:
 
 
 @Check(APPSERVERS, measures=True, name="speed")
-def check_application_response_time(server: HealthCheckTarget, lab: Lab) -> Problems:
+def check_application_response_time(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     """Check that the application server's recent operations and its commits are not slow.
 
     The fastest of three test commits is compared with the median time from earlier checks.
@@ -167,14 +169,14 @@ def check_application_response_time(server: HealthCheckTarget, lab: Lab) -> Prob
     if server.external or not server.in_primary_site:
         return
     for program in PROGRAMS:
-        body = http_get(lab.topology, server.name, "/health/business", Cookie=f"HIS_CE={program.lower()}")[1]
+        body = http_get(replica.topology, server.name, "/health/business", Cookie=f"HIS_CE={program.lower()}")[1]
         with suppress(ValueError, LookupError, TypeError):  # it is idle, or does not have this page
             if (answer := json.loads(body))["instance"] == program and answer["quickest_s"] > SLOW_S:
                 yield Code.SLOW(program, answer["quickest_s"])
-    path, earlier = lab.settings.state / f"commits-{server.name}.json", []
+    path, earlier = replica.settings.state / f"commits-{server.name}.json", []
     with suppress(OSError, ValueError):
         earlier = json.loads(path.read_text())
-    seconds = min(_measure_test_commit_seconds(lab, server.name) for _attempt in range(3))
+    seconds = min(_measure_test_commit_seconds(replica, server.name) for _attempt in range(3))
     if seconds > max(SLOW_S, SLOW_FACTOR * median(earlier or [0])):
         yield Code.SLOW("COMMIT", seconds)
     else:
@@ -182,15 +184,15 @@ def check_application_response_time(server: HealthCheckTarget, lab: Lab) -> Prob
             write_atomically(path, json.dumps([*earlier[-COMMITS_KEPT:], seconds]))
 
 
-def _measure_test_commit_seconds(lab: Lab, appserver: str) -> float:
+def _measure_test_commit_seconds(replica: SiteReplica, appserver: str) -> float:
     start = time.monotonic()
-    can_appserver_commit_transaction(lab.topology, appserver)
+    can_appserver_commit_transaction(replica.topology, appserver)
     return time.monotonic() - start
 
 
 @Check(["emergency"], measures=True, name="emergency_copy")
-def check_emergency_server_db_copy(server: HealthCheckTarget, lab: Lab) -> Problems:
+def check_emergency_server_db_copy(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     """Report the emergency server's problems, such as a failed or outdated nightly database copy."""
     if not server.unreachable_reason:
-        status = read_emergency_server_status(lab.topology)
+        status = read_emergency_server_status(replica.topology)
         yield from status.problems if status else [Code.CHECK_FAILED("lab-emergency", Code.NOT_REACHED.message)]

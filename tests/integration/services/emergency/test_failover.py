@@ -82,7 +82,7 @@ def test_the_lab_reads_the_sequences_services_and_rows_of_a_new_primary(
     sample: Hospital, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     lab, record = MagicMock(secrets={"oracle_password": "manager"}), MagicMock(now=lambda: 0.0)
-    lab.hospital = SampleDatabase(MagicMock(owner="his"), sample.settings.dsn, "secret", {}, {})
+    lab.database = SampleDatabase(MagicMock(owner="his"), sample.settings.dsn, "secret", {}, {})
     lab.topology.group.return_value = [MagicMock(addresses={"lan": "127.0.0.1"}, vars={readings.SERVICES: ["STOPPED"]})]
     lab.topology.service_addresses = {"db_vip": "127.0.0.1"}
     lab.settings.data_allowance_s = 0

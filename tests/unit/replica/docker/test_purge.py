@@ -9,7 +9,7 @@ import pytest
 from lab.core.settings import LabSettings
 from lab.replica import provision
 from lab.replica.docker import cleanup
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 
 @pytest.mark.parametrize(("others", "whose"), [([], ""), (["second"], "first")])
@@ -20,8 +20,8 @@ def test_images_that_another_lab_may_be_about_to_use_stay(
     monkeypatch.setattr(provision, "list_other_locked_labs", lambda _: others)
     monkeypatch.setattr(cleanup, "remove_lab", lambda *_: {})
     monkeypatch.setattr(cleanup, "remove_unused_cached_images", lambda _, lab: lab)
-    lab = Lab(LabSettings("first"))
+    lab = SiteReplica(LabSettings("first"))
     lab.__dict__["client"] = None
     messages: list[str] = []
-    assert lab.down(purge=True, progress=messages.append) == {"images": whose}
+    assert provision.down(lab, purge=True, progress=messages.append) == {"images": whose}
     assert any("second" in line for line in messages) == bool(others)

@@ -18,7 +18,7 @@ from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
 from lab.replica.docker.status import HostStatus, LabStatus
 from lab.replica.faults.cables import VirtualNetworkCable, list_unplugged_networks
-from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.handle import Replica
 from tests.unit.replica.docker.test_array_status import WHOLE
 
 
@@ -56,7 +56,7 @@ def test_a_cable_that_is_missing_altogether_is_seen(monkeypatch: pytest.MonkeyPa
     remaining = [cable for cable in there if cable.address != topology.host("dbserver-a").addresses["interconnect"]]
     monkeypatch.setattr("lab.replica.faults.cables.get_container_init_pid", lambda *_: 7)
     monkeypatch.setattr("lab.replica.faults.cables.list_network_cables", lambda *_: remaining)
-    lab = cast(LabAccessForFaults, SimpleNamespace(topology=topology))
+    lab = cast(Replica, SimpleNamespace(topology=topology))
     assert sorted(list_unplugged_networks(lab, "dbserver-a")) == ["interconnect", "lan"]
 
 
@@ -69,7 +69,9 @@ def test_the_status_of_an_unhealthy_lab_with_a_standby_fits_80_columns(language:
     serving = ("appserver-1", "appserver-2", "appserver-3", "standby-appserver")
     status = LabStatus("hospital", "standin", WHOLE, hosts, "dbserver-a", serving, (), problems)
     monkeypatch.setenv("COLUMNS", "80")
-    monkeypatch.setattr("lab.cli.commands.status.Lab", lambda _: SimpleNamespace(settings=settings, topology=topology))
+    monkeypatch.setattr(
+        "lab.cli.commands.status.SiteReplica", lambda _: SimpleNamespace(settings=settings, topology=topology)
+    )
     monkeypatch.setattr("lab.cli.commands.status.run_replica_health_checks", lambda _: status)
     monkeypatch.setattr("lab.cli.commands.status.read_emergency_server_status", lambda *_, verify: None)
     assert main(["status", "--lang", language]) == 1

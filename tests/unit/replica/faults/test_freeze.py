@@ -10,7 +10,7 @@ from docker.errors import APIError
 
 from lab.core.errors import StepFailed, TimedOut
 from lab.replica.faults import freeze
-from lab.replica.faults.fault import LabAccessForFaults
+from lab.replica.handle import Replica
 
 BUSY = "Cannot pause container 8e0b: OCI runtime pause failed: unable to freeze: unknown"
 
@@ -29,8 +29,8 @@ class Server:
             raise APIError(answer)
 
 
-def lab_with(server: Server) -> LabAccessForFaults:
-    return cast(LabAccessForFaults, SimpleNamespace(container=lambda host: server))
+def lab_with(server: Server) -> Replica:
+    return cast(Replica, SimpleNamespace(container=lambda host: server))
 
 
 def test_a_server_that_is_busy_at_that_moment_is_frozen_a_moment_later() -> None:

@@ -70,7 +70,7 @@ def run(
 
     description = ProductionServerSettings(name=name, group="dbservers", ansible_host="a")
     host = SimpleNamespace(run=execute, backend=BaseBackend)
-    server = HealthCheckTarget(description, host, [], lab=lab, in_primary_site=in_primary_site)
+    server = HealthCheckTarget(description, host, [], replica=lab, in_primary_site=in_primary_site)
     server.site.append(server)
     return RunnableHealthCheck(check, server, ()).run().problems
 
@@ -82,7 +82,7 @@ def codes(problems: tuple[Problem, ...]) -> str:
 def replica(*own_programs: str) -> Mock:
     """Return a replica of the sample, or of a site whose application has these programs."""
     lab = Mock()
-    lab.hospital.site.application_settings = Mock(program_numbers=own_programs) if own_programs else None
+    lab.site.application_settings = Mock(program_numbers=own_programs) if own_programs else None
     return lab
 
 

@@ -17,7 +17,7 @@ from lab.replica.docker.execution import CompletedCommand
 from lab.replica.images import backup_trial
 from lab.replica.images.standby_trial import StandbySmokeTest
 from lab.replica.images.trial import EngineSmokeTest, find_crash_recovery_problems, find_dump_import_problems
-from lab.replica.provision import Lab
+from lab.replica.site.hospital import SiteReplica
 
 
 @pytest.mark.parametrize(
@@ -94,7 +94,7 @@ def test_a_backup_that_is_not_proved_fails_although_the_role_passes(monkeypatch:
 def test_a_lab_that_exists_keeps_its_settings(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(doctor, "_find_startup_problems", lambda *_: iter(()))
     monkeypatch.setattr(doctor, "_find_missing_machine_features", lambda *_: iter(()))
-    monkeypatch.setattr(Lab, "client", None)
+    monkeypatch.setattr(SiteReplica, "client", None)
     monkeypatch.setattr(cleanup, "list_lab_containers", lambda *_: ["a server"])
     result = CliRunner().invoke(cli, ["doctor", "--engine", "oracle-xe", "--lab", "elsewhere"])
     assert isinstance(result.exception, BadInput) and "--quick" in result.exception.format_one_line()

@@ -82,7 +82,7 @@ def test_the_folders_of_the_server_are_not_writable() -> None:
 def test_flyway_fails_with_an_error_on_standard_output(monkeypatch: pytest.MonkeyPatch) -> None:
     result = Mock(status=0, stdout="Migrating\nERROR: failed\nMessage : ORA-00942: no table\n", stderr="")
     monkeypatch.setattr(migrations, "run_in_container", Mock(return_value=result))
-    lab = Mock(hospital=Mock(account=("HIS", "hush")))
+    lab = Mock(database=Mock(account=("HIS", "hush")))
     with pytest.raises(StepFailed, match="ORA-00942"):
         migrations._run_tool(lab, migrations.Migration(Path(), Path()), "tool", "migrate")
 

@@ -9,7 +9,8 @@ import pytest
 
 from lab.cli import main
 from lab.core.settings import LabSettings, save_lab_settings
-from lab.replica.provision import Lab
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.sensitive import find_private_files_open_to_git
 from lab.verify.against.git import run_git
 
@@ -51,7 +52,7 @@ def test_an_existing_state_folder_is_closed_to_others_and_to_git(site: Path, mon
 def test_down_names_the_other_folder_that_owns_the_lab(tmp_path: Path, monkeypatch, capsys, containers: int) -> None:
     client = MagicMock(**{"api.containers.return_value": [{"Labels": {"lab.root": str(tmp_path)}}] * containers})
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
-    monkeypatch.setattr(Lab, "client", client)
-    monkeypatch.setattr(Lab, "down", lambda *_, **__: {"containers": 0})
+    monkeypatch.setattr(SiteReplica, "client", client)
+    monkeypatch.setattr(provision, "down", lambda *_, **__: {"containers": 0})
     assert main(["down"]) == 2 * containers
     assert capsys.readouterr().err.count(f"({tmp_path}). Run `lab down` in that folder") == containers

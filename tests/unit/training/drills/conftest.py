@@ -42,7 +42,7 @@ class FakeLab:
     sampler = SimpleNamespace(active_node="dbserver-a")
 
     def __init__(self) -> None:
-        self.lab, self.settings, self.hospital = self, LabSettings(), SimpleNamespace(site=SAMPLE)
+        self.replica, self.settings, self.site = self, LabSettings(), SAMPLE
         self.topology, self.active_faults, self.off = read_topology(self.settings), [], {"appserver-3"}
         self.clients = SimpleNamespace(used=AREAS, config=SimpleNamespace(client_group=AREAS.get))
 
@@ -75,7 +75,7 @@ class FakeLab:
     def exec(self, *_, **__):
         """Ignore the command."""
 
-    wait_for_service = reload_second_site_setting = exec
+    wait_for_service = reload_standby_setting = exec
 
 
 @pytest.fixture

@@ -129,7 +129,7 @@ def test_an_error_names_no_server_before_a_hint(view: CachedLabStatusView, begin
         raise LabError("dbserver-a does not answer")
 
     begin("seat-taken")
-    view.lab.status = fail
+    view.replica.status = fail
     assert "not known" in view.look().problem and "dbserver" not in repr(view.look())
 
 
