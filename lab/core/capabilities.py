@@ -23,7 +23,7 @@ class EngineCapabilities:
         oracle_dumps: Whether impdp reads real Oracle dump files and accepts every TRANSFORM.
         own_grammar: Whether `standin.api` can check SQL for this engine without a running database.
         needs_control_experiment: Whether the engine is slow and changes things by itself, so that the lab
-            measures both before the first rehearsal. See `lab.rehearsal.control`.
+            measures both before the first rehearsal. See `lab.rehearsal.readings.control`.
         verify_files: The command that lists damaged data files while the database runs.
         show_settings: The command that prints the settings that the data dictionary does not show.
         stamp_tables: The command that prints a stamp for each table, which changes with every write to it.

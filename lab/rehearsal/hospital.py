@@ -18,18 +18,18 @@ from lab.core.problems import Problem, format_problem_lines, parse_problem_patte
 from lab.core.text import SEMICOLON, _
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.cluster_log import record_cluster_events
-from lab.rehearsal.context import RunContext, Steps
-from lab.rehearsal.disk_array import DiskArray
-from lab.rehearsal.emergency.day import EmergencyServerPeriod, wait_for_database
-from lab.rehearsal.emergency.server import EmergencyServer
-from lab.rehearsal.final_reads import connect_as_schema_owner, connect_as_system
-from lab.rehearsal.offline import OfflineWorkSimulation
-from lab.rehearsal.own_paper import PaperFormsSimulation
-from lab.rehearsal.people import NO_INVOICES, make_reply
-from lab.rehearsal.standby.sampler import dsn_on_management_network
-from lab.rehearsal.standby.site import StandbySite
-from lab.rehearsal.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.readings.cluster_log import record_cluster_events
+from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.people import NO_INVOICES, make_reply
+from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.systems.disk_array import DiskArray
+from lab.rehearsal.systems.emergency.day import EmergencyServerPeriod, wait_for_database
+from lab.rehearsal.systems.emergency.server import EmergencyServer
+from lab.rehearsal.systems.offline import OfflineWorkSimulation
+from lab.rehearsal.systems.own_paper import PaperFormsSimulation
+from lab.rehearsal.systems.standby.sampler import dsn_on_management_network
+from lab.rehearsal.systems.standby.site import StandbySite
+from lab.replica.database import connect_as_schema_owner, connect_as_system
 from lab.replica.docker.backend import LabBackend
 from lab.replica.docker.standby import find_primary_site
 from lab.replica.docker.status import can_appserver_commit_transaction, http_get

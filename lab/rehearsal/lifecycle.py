@@ -16,13 +16,13 @@ import pytest
 from lab.core.errors import LabError, TimedOut
 from lab.core.text import SEMICOLON, _
 from lab.core.wait import wait_until
-from lab.rehearsal.application_recovery import ApplicationRecoveryRecorder
-from lab.rehearsal.cluster_state import store_cluster_state
-from lab.rehearsal.context import RunContext
-from lab.rehearsal.database_clients import read_database_clients
 from lab.rehearsal.hospital import StopTestBeforeRunbook
-from lab.rehearsal.sampler import postpone_full_garbage_collections
-from lab.rehearsal.standby.sampler import OpenModeAndLagSampler, wait_until_standby_has_earlier_work
+from lab.rehearsal.readings.cluster_state import store_cluster_state
+from lab.rehearsal.readings.database_clients import read_database_clients
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.sampler import postpone_full_garbage_collections
+from lab.rehearsal.systems.application_recovery import ApplicationRecoveryRecorder
+from lab.rehearsal.systems.standby.sampler import OpenModeAndLagSampler, wait_until_standby_has_earlier_work
 from lab.replica.cluster_timing import apply_timing_profile, confirm_timing_profile, restore_default_timing
 from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.containers import RUNNING

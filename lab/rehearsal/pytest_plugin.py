@@ -16,7 +16,7 @@ from lab.core.errors import LabError
 
 if TYPE_CHECKING:
     from lab.rehearsal.hospital import Hospital, Server
-    from lab.rehearsal.suites.day import RehearsalSuitePlugin
+    from lab.rehearsal.suites.suite import RehearsalSuitePlugin
 
 SUITE_PLUGIN = "lab-day"  # the name under which a session's `RehearsalSuitePlugin` is registered
 
@@ -61,7 +61,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 
 def _create_and_register_suite_plugin(config: pytest.Config, items: list[pytest.Function]) -> RehearsalSuitePlugin:
-    from lab.rehearsal.suites.day import RehearsalSuitePlugin
+    from lab.rehearsal.suites.suite import RehearsalSuitePlugin
     from lab.replica.site.hospital import SiteReplica
     from lab.replica.site.loader import SITE, load_updated_settings
 

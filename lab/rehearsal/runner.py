@@ -18,18 +18,22 @@ from lab.plan.areas import HospitalArea
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import ClauseKind
 from lab.plan.limits import limits_from_dict
-from lab.rehearsal.cluster_state import store_cluster_state
-from lab.rehearsal.context import RunContext
-from lab.rehearsal.control import ensure_control_experiment, read_control_result
-from lab.rehearsal.departures import add_plan_record
-from lab.rehearsal.headroom import fit_load_to_machine
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.lifecycle import run_all_rehearsal_phases
-from lab.rehearsal.proof import find_unproved_clauses_with_reasons
-from lab.rehearsal.record import RunTimelineWriter
-from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.versions import describe_cpu_count_and_memory, package_versions, read_git_commit_and_dirty_flag
-from lab.rehearsal.workload_session import SimulatedClientsManager
+from lab.rehearsal.readings.cluster_state import store_cluster_state
+from lab.rehearsal.readings.control import ensure_control_experiment, read_control_result
+from lab.rehearsal.readings.departures import add_plan_record
+from lab.rehearsal.readings.proof import find_unproved_clauses_with_reasons
+from lab.rehearsal.readings.versions import (
+    describe_cpu_count_and_memory,
+    package_versions,
+    read_git_commit_and_dirty_flag,
+)
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.headroom import fit_load_to_machine
+from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.scenario import Scenario
+from lab.rehearsal.run.session import SimulatedClientsManager
 from lab.replica import provision
 from lab.replica.configuration import hash_configuration_parts
 from lab.replica.docker.lock import lab_lock

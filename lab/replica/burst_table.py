@@ -1,4 +1,4 @@
-"""The lab's own account and table, and the program with which `lab.rehearsal.burst` commits rows at each fault."""
+"""The lab's own account and table, and the program with which `lab.rehearsal.run.burst` commits rows at each fault."""
 
 from __future__ import annotations
 

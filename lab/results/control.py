@@ -1,6 +1,6 @@
 """The result of the control experiment: what a database engine changes by itself (noise), and how slow it is.
 
-`lab.rehearsal.control` performs the experiment.
+`lab.rehearsal.readings.control` performs the experiment.
 """
 
 from __future__ import annotations

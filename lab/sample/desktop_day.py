@@ -11,12 +11,12 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, _
 from lab.core.wait import wait_until
-from lab.rehearsal.context import Steps
-from lab.rehearsal.copies.audit import TIMEOUT_S
-from lab.rehearsal.final_reads import Rows, connect_as_schema_owner
-from lab.rehearsal.offline import OfflineWorkSimulation
-from lab.rehearsal.targets import Target
+from lab.rehearsal.run.context import Steps
+from lab.rehearsal.run.targets import Target
+from lab.rehearsal.systems.copies.audit import TIMEOUT_S
+from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.replica.comparison import Contents
+from lab.replica.database import Rows, connect_as_schema_owner
 from lab.sample.centre import SimulatedItDepartment
 from lab.sample.hospital_on_paper import PaperWorkSimulation
 from lab.sample.orders import read_patients

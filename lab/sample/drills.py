@@ -12,11 +12,11 @@ from lab.core.errors import BadInput, LabError
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.plan.paper.pack import read_serial_numbers
-from lab.rehearsal.context import RunContext, Steps
-from lab.rehearsal.emergency import day as emergency
-from lab.rehearsal.emergency.server import PROGRAMS
-from lab.rehearsal.offline import ANNOUNCER
-from lab.rehearsal.targets import Target
+from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.targets import Target
+from lab.rehearsal.systems.emergency import day as emergency
+from lab.rehearsal.systems.emergency.server import PROGRAMS
+from lab.rehearsal.systems.offline import ANNOUNCER
 from lab.results.report.follower import OUTAGE_AFTER_S
 from lab.sample.desktop_day import CashierPcSimulation
 from lab.sample.emergency_day import OutpatientSimulation

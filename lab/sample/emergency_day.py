@@ -9,10 +9,10 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, _
-from lab.rehearsal.context import Steps
-from lab.rehearsal.emergency.day import EmergencyServerPeriod
-from lab.rehearsal.final_reads import Rows, connect_as_schema_owner
-from lab.rehearsal.targets import Target
+from lab.rehearsal.run.context import Steps
+from lab.rehearsal.run.targets import Target
+from lab.rehearsal.systems.emergency.day import EmergencyServerPeriod
+from lab.replica.database import Rows, connect_as_schema_owner
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import load_write_request_records

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from lab.core.text import _
-from lab.rehearsal.context import RunContext
+from lab.rehearsal.run.context import RunContext
 from lab.results.details import SpoiledInvoicesDetail
 from lab.results.history import first_success_per_operation, load_write_request_records
 from lab.results.timeline import Kind, select_entries

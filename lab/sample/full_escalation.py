@@ -20,11 +20,11 @@ from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
 from lab.core.text import _
 from lab.core.wait import wait_until
-from lab.rehearsal import array_power
-from lab.rehearsal.context import MIN_OUTAGE_S, RunContext, Step, Steps
-from lab.rehearsal.emergency.day import DECLARER
-from lab.rehearsal.offline import ANNOUNCER
-from lab.rehearsal.targets import FaultAndTarget, Target
+from lab.rehearsal.run.context import MIN_OUTAGE_S, RunContext, Step, Steps
+from lab.rehearsal.run.targets import FaultAndTarget, Target
+from lab.rehearsal.systems import array_power
+from lab.rehearsal.systems.emergency.day import DECLARER
+from lab.rehearsal.systems.offline import ANNOUNCER
 from lab.replica.docker.array import HEALTHY, array_status, read_controller_status
 from lab.replica.faults import disks_lost
 from lab.replica.playbook import run_playbook

@@ -19,16 +19,16 @@ from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.context import RunContext, Step, Steps
-from lab.rehearsal.emergency.day import BATCH, DECLARER, PROCEDURE, wait_for_database
-from lab.rehearsal.emergency.opened_copy import (
+from lab.rehearsal.run.context import RunContext, Step, Steps
+from lab.rehearsal.run.people import ManualStepResponder
+from lab.rehearsal.run.targets import FaultAndTarget, Target
+from lab.rehearsal.systems.copies.nightly import (
     ActivatedCopySummary,
     connect_to_emergency_schema,
     read_copy_sequences_and_row_count,
 )
-from lab.rehearsal.final_reads import connect_as_schema_owner
-from lab.rehearsal.people import ManualStepResponder
-from lab.rehearsal.targets import FaultAndTarget, Target
+from lab.rehearsal.systems.emergency.day import BATCH, DECLARER, PROCEDURE, wait_for_database
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.execution import CompletedCommand
 from lab.replica.faults.processes import (
     cpu_time_ns,

@@ -6,7 +6,7 @@ from dataclasses import asdict
 
 import oracledb
 
-from lab.rehearsal.copies.audit import UnreadableDatabaseCopy
+from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
 from lab.replica.comparison import (
     Contents,
     CopyVersusSourceResult,

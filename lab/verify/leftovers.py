@@ -12,8 +12,8 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import Text, _
-from lab.rehearsal.final_reads import connect_as_schema_owner
-from lab.rehearsal.states import list_compared_parts, read_servers_and_dictionary
+from lab.rehearsal.readings.snapshots import list_compared_parts, read_servers_and_dictionary
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.large_tables import read_group_sums
 from lab.replica.site.application import INSTALL_FOLDER
 from lab.replica.site.hospital import SiteReplica

@@ -17,8 +17,8 @@ from typing import Any
 
 from lab.core.errors import LabError, StepFailed
 from lab.core.text import _
-from lab.rehearsal.context import RunContext
-from lab.rehearsal.people import ManualStepResponder
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.people import ManualStepResponder
 from lab.replica.docker.array import read_controller_status
 from lab.replica.docker.status import http_get
 from lab.replica.site.hospital import SiteReplica

@@ -20,13 +20,13 @@ from lab.core.settings import LabSettings
 from lab.core.text import Say, _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation, Limits
-from lab.rehearsal.context import MIN_ACKNOWLEDGED
 from lab.rehearsal.hospital import Hospital, RehearsalBody
+from lab.rehearsal.run.context import MIN_ACKNOWLEDGED
+from lab.rehearsal.run.scenario import Scenario
+from lab.rehearsal.run.session import SimulatedClientsManager
+from lab.rehearsal.run.steady_state import STEADY_SECONDS
 from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
-from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.steady_state import STEADY_SECONDS
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica import provision
 from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.pressure import read_cpu_seconds_of_containers

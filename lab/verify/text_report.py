@@ -18,7 +18,7 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.privacy import mask_secrets
 from lab.core.text import COLON, COMMA, SEMICOLON, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.emergency.day import INCLUDED_PROCEDURES
+from lab.rehearsal.systems.emergency.day import INCLUDED_PROCEDURES
 from lab.replica.site.loader import read_site
 from lab.results.history import ClientRequestState
 from lab.results.report.table import wide_console

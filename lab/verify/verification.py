@@ -19,12 +19,12 @@ from lab.core.errors import StepFailed, TimedOut
 from lab.core.privacy import mask_data_in_error, mask_secrets
 from lab.core.settings import LabSettings
 from lab.core.text import COLON, Say, Text, _
-from lab.rehearsal.control import read_control_result
-from lab.rehearsal.final_reads import connect_as_schema_owner, fail_permanently_if_logon_denied
 from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.readings.control import read_control_result
+from lab.rehearsal.readings.snapshots import without_changes_by_application
 from lab.rehearsal.runner import RunResult
-from lab.rehearsal.states import without_changes_by_application
 from lab.replica import provision
+from lab.replica.database import connect_as_schema_owner, fail_permanently_if_logon_denied
 from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock

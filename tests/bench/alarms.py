@@ -13,10 +13,10 @@ from typing import Any
 from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
 from lab.plan.limits import FailoverExpectation, Limits
-from lab.rehearsal.cluster_log import parse_cluster_log
 from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.readings.cluster_log import parse_cluster_log
+from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.rehearsal.scenario import Scenario
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import RateAndTimeouts
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.settings import LabSettings, runs_root_folder
-from lab.rehearsal.versions import read_git_commit_and_dirty_flag
+from lab.rehearsal.readings.versions import read_git_commit_and_dirty_flag
 from lab.results.store import write_atomically
 
 

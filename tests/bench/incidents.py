@@ -19,10 +19,10 @@ from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
 from lab.plan.limits import Limits
 from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.run.scenario import Scenario
+from lab.rehearsal.run.steady_state import clear_cluster_failures
+from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.steady_state import clear_cluster_failures
-from lab.rehearsal.targets import FaultAndTarget, Target
 from lab.replica import provision
 from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.site.hospital import SiteReplica

@@ -16,9 +16,9 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import Say
-from lab.rehearsal.emergency.server import EmergencyServer
-from lab.rehearsal.final_reads import connect_as_schema_owner
+from lab.rehearsal.systems.emergency.server import EmergencyServer
 from lab.replica import provision
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.preflight import measure_free_resources, require_room_for_data
 from lab.replica.docker.servers import COPIES
 from lab.replica.faults.processes import (

@@ -14,7 +14,11 @@ import click
 
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
-from lab.rehearsal.versions import describe_cpu_count_and_memory, package_versions, read_git_commit_and_dirty_flag
+from lab.rehearsal.readings.versions import (
+    describe_cpu_count_and_memory,
+    package_versions,
+    read_git_commit_and_dirty_flag,
+)
 from lab.results.store import write_atomically
 
 PAGE = PROJECT / "docs/measurements.md"

@@ -7,12 +7,12 @@ import random
 from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
 from lab.plan.limits import Limits
-from lab.rehearsal.context import RunContext
-from lab.rehearsal.copies.mirror import compare_disks
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.scenario import Scenario
+from lab.rehearsal.run.steady_state import SETTLING_SECONDS
+from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
-from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.steady_state import SETTLING_SECONDS
-from lab.rehearsal.targets import FaultAndTarget, Target
+from lab.rehearsal.systems.copies.mirror import compare_disks
 from lab.replica.docker.array import scrub_and_repair_disks
 from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.checker import SOAK

@@ -16,8 +16,8 @@ from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.run.steady_state import STEADY_SECONDS
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.rehearsal.steady_state import STEADY_SECONDS
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults import registry

@@ -19,7 +19,7 @@ from lab.core.topology import read_topology
 from lab.core.yamlfile import json_schema
 from lab.plan.limits import Limits
 from lab.plan.oracle_notes import NOT_RUN, read_oracle_notes
-from lab.rehearsal.targets import Target
+from lab.rehearsal.run.targets import Target
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.site.values import SiteFile
 from lab.results.checkers.checker import CheckerCategory

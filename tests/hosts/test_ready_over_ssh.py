@@ -14,9 +14,9 @@ from click.testing import CliRunner
 from lab.cli.commands.ready import command
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
-from lab.rehearsal.final_reads import connect_as_system
-from lab.rehearsal.steady_state import clear_cluster_failures
+from lab.rehearsal.run.steady_state import clear_cluster_failures
 from lab.replica import provision
+from lab.replica.database import connect_as_system
 from lab.replica.docker.engine import connect
 from lab.replica.docker.keys import generate_ssh_key_pair
 from lab.replica.faults import registry

@@ -12,7 +12,7 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.core.settings import make_settings
-from lab.rehearsal.final_reads import connect_as_schema_owner
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.cleanup import list_lab_containers, remove_lab
 from lab.replica.docker.networks import ensure_networks
 from lab.replica.site.hospital import SiteReplica

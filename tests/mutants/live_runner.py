@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 
 from lab.core.text import Say
 from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.run.session import SimulatedClientsManager
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica import provision
 from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome

@@ -9,9 +9,9 @@ from threading import Event
 import pytest
 
 from lab.rehearsal.runner import RunResult
-from lab.rehearsal.suites.day import RehearsalSuitePlugin
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import run_pytest
+from lab.rehearsal.suites.suite import RehearsalSuitePlugin
 from lab.replica import provision
 from lab.replica.site.hospital import SiteReplica
 from tests.conftest import say

@@ -10,7 +10,7 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
-from lab.rehearsal.people import ManualStepResponder
+from lab.rehearsal.run.people import ManualStepResponder
 from lab.replica.playbook import run_playbook
 from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome

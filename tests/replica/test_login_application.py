@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import make_settings
-from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.replica import provision
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site

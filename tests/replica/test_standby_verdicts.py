@@ -9,11 +9,11 @@ import pytest
 from lab import Hospital
 from lab.core.errors import StepFailed
 from lab.core.wait import deliberate_sleep
-from lab.rehearsal.final_reads import connect_as_system
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.rehearsal.standby.sampler import find_dsn_of_site
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
+from lab.rehearsal.systems.standby.sampler import find_dsn_of_site
 from lab.replica import provision
+from lab.replica.database import connect_as_system
 from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Finding, Outcome, Verdict
 from tests.conftest import say

@@ -10,9 +10,9 @@ import pytest
 
 from lab import Hospital
 from lab.core.wait import wait_until
-from lab.rehearsal.final_reads import connect_as_schema_owner, connect_as_system
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.replica import provision
+from lab.replica.database import connect_as_schema_owner, connect_as_system
 from lab.replica.docker.changes import find_files_differing_from_image
 from lab.replica.docker.facts import CIB_FILE
 from lab.replica.health.runner import run_replica_health_checks

@@ -9,7 +9,7 @@ from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME
 from lab.core.text import Text, _
-from lab.rehearsal.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
 from lab.replica.docker.lock import lab_lock
 from lab.replica.faults import registry
 from lab.replica.site.hospital import SiteReplica

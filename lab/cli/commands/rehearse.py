@@ -25,11 +25,11 @@ from lab.core.settings import IS_INSTALLED, selected_site_folder
 from lab.core.text import NEWLINE, SEMICOLON, Text, _, local
 from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.suites.day import RehearsalSuitePlugin
+from lab.rehearsal.run.targets import Target
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.reporter import ResultTableReporter
 from lab.rehearsal.suites.session import run_pytest
-from lab.rehearsal.targets import Target
+from lab.rehearsal.suites.suite import RehearsalSuitePlugin
 from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs, switch_off_servers
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock

@@ -12,7 +12,7 @@ import click
 from lab.cli.options import Options, add_common_options
 from lab.core.errors import BadInput, LabNotRunning
 from lab.core.text import _
-from lab.rehearsal.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
 from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.shells import HISTORY
 from lab.training.drills.state import DrillState

@@ -11,8 +11,8 @@ from lab.core.errors import TimedOut
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import SEMICOLON, _, labelled
 from lab.plan.catalogue import read_emergency_plan
+from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import RunResult, required_runbook_steps
-from lab.rehearsal.scenario import Scenario
 from lab.replica.images.engines.oracle import read_image_digest
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.trial import REPORT

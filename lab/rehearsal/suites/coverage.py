@@ -11,8 +11,8 @@ from lab.core.settings import selected_site_folder
 from lab.core.text import Language, _, local
 from lab.plan.catalogue import NO_STANDBY, EmergencyPlan
 from lab.plan.clause import Clause, ClauseKind
-from lab.rehearsal.proof import find_unproved_clauses_with_reasons
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.readings.proof import find_unproved_clauses_with_reasons
+from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.replica.site.site import Site
 from lab.results.checkers.judge import CHECKERS

@@ -19,7 +19,7 @@ from lab.plan.clause import ClauseKind
 from lab.plan.limits import Limits
 from lab.plan.procedure import Procedure
 from lab.rehearsal.hospital import Hospital
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.site import FEATURES, Site
 
 SUITES = RESOURCES / "tests" / "rehearsals"

@@ -14,8 +14,8 @@ from lab.core.terms import translate_status_word
 from lab.core.text import NEWLINE, _, labelled
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.causes import STANDBY_REMOVE, summarise_by_cause
-from lab.rehearsal.suites.day import RehearsalSuitePlugin
 from lab.rehearsal.suites.overview import write_overview
+from lab.rehearsal.suites.suite import RehearsalSuitePlugin
 from lab.results.checkers.judge import list_failed_queries
 from lab.results.report.table import VerdictTable, list_table_footnotes, wide_console
 from lab.results.seal.runs import verify_run_signature

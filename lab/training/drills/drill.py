@@ -17,7 +17,7 @@ from lab.core.yamlfile import BilingualText, StrictYamlModel, read_and_validate_
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.oracle_notes import read_oracle_notes
 from lab.plan.traits import AllowedStop
-from lab.rehearsal.targets import FaultAndTarget, Target
+from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.replica.faults.registry import get_fault_by_name
 from lab.training.drills.lesson import PostDrillExplanation, load_teaching_principles
 from lab.training.drills.spare_parts import PARTS

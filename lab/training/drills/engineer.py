@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 
 from lab.core.errors import LabError, StepFailed
 from lab.core.text import Text, _
-from lab.rehearsal import array_power
-from lab.rehearsal.context import RunContext
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.systems import array_power
 from lab.replica.docker.array import rebuild_failed_disks
 from lab.replica.docker.containers import SWITCHED_OFF
 from lab.replica.faults.fault import RepairerRole

@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from lab.core.plugins import Plugin, load_plugin
-from lab.rehearsal import offline
-from lab.rehearsal.context import RunContext
-from lab.rehearsal.emergency import day as emergency
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.systems import offline
+from lab.rehearsal.systems.emergency import day as emergency
 
 PAPER_PROCEDURE = "4.2-departments"
 

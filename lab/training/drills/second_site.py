@@ -8,8 +8,8 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.text import _
-from lab.rehearsal.context import RunContext
-from lab.rehearsal.standby.site import StandbySite
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.systems.standby.site import StandbySite
 from lab.replica import provision
 from lab.replica.docker.standby import APPSERVER_GROUPS, read_status_of_both_sites
 from lab.services.standby.state import DR, MAIN

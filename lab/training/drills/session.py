@@ -19,12 +19,12 @@ from lab.core.text import Say, Text, _
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import Limits
-from lab.rehearsal.context import RunContext
 from lab.rehearsal.hospital import Hospital
-from lab.rehearsal.people import ManualStepResponder
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.people import ManualStepResponder
+from lab.rehearsal.run.scenario import Scenario
+from lab.rehearsal.run.steady_state import clear_cluster_failures
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.steady_state import clear_cluster_failures
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.faults import registry
 from lab.replica.health.check import FAILOVER, REINSTATE

@@ -1,6 +1,6 @@
 """The state folder shared by the drill commands and the drill's background process.
 
-Requests are files that `lab.rehearsal.people.ManualStepResponder` answers. `drill.json` holds trainee, drill and
+Requests are files that `lab.rehearsal.run.people.ManualStepResponder` answers. `drill.json` holds trainee, drill and
 progress.
 """
 

@@ -14,7 +14,7 @@ from lab.core.errors import BadInput
 from lab.core.text import Language, _
 from lab.core.yamlfile import NonBlankText, StrictYamlModel, make_pydantic_validator
 from lab.plan.areas import HospitalArea
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.site import Site
 from lab.replica.workload.config import RateAndTimeouts
 from lab.results.checkers.checker import EXERCISE

@@ -5,7 +5,7 @@ from __future__ import annotations
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.paper.forms import Forms
 from lab.plan.paper.pack import list_department_duties
-from lab.rehearsal.emergency.day import PROCEDURE
+from lab.rehearsal.systems.emergency.day import PROCEDURE
 from lab.training.exercises.programme import CENTRE, ParticipantRole
 
 CALM, EMERGENCY, PAPER, BACK = "calm", "2", "1", "back"  # the parts of a card

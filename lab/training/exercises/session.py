@@ -17,10 +17,10 @@ from lab.core.text import Say, Text, _
 from lab.core.wait import wait_until
 from lab.plan.areas import HospitalArea
 from lab.rehearsal.hospital import Hospital
-from lab.rehearsal.offline import OfflineWorkSimulation
-from lab.rehearsal.people import ManualStepResponder
+from lab.rehearsal.run.people import ManualStepResponder
+from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
-from lab.rehearsal.targets import FaultAndTarget, Target
+from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.checkers.exercise_timeline import TO_PAPER
 from lab.results.details import CommandDetail, PhaseDetail

@@ -16,8 +16,8 @@ from lab.core.errors import StepFailed
 from lab.core.ownership import read_file, without_links
 from lab.core.settings import LabSettings, state_root_folder
 from lab.core.text import COLON, Say, Text, _
+from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import RunResult
-from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data

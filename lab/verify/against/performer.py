@@ -18,10 +18,10 @@ from lab.core.settings import LabSettings, make_settings
 from lab.core.text import Language, local
 from lab.core.timing import TimingProfile
 from lab.rehearsal.hospital import RehearsalBody
+from lab.rehearsal.run.scenario import Scenario
+from lab.rehearsal.run.session import SimulatedClientsManager
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica import provision
 from lab.replica.site.hospital import SiteReplica
 from lab.verify.measurement import WITHOUT_FAULT

@@ -10,7 +10,7 @@ from lab.core.errors import StepFailed
 from lab.core.privacy import mask_data_in_error
 from lab.core.settings import PROJECT, LabSettings, state_root_folder
 from lab.core.text import Say, _
-from lab.rehearsal.headroom import choose_load_share
+from lab.rehearsal.run.headroom import choose_load_share
 from lab.replica.docker.lock import lab_lock
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site

@@ -16,8 +16,8 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import SEMICOLON, Say, _
-from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.replica import provision
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.engine import connect
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import pack_code_for_ansible_role

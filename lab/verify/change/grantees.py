@@ -9,7 +9,7 @@ from contextlib import ExitStack, contextmanager, suppress
 
 import oracledb
 
-from lab.rehearsal.final_reads import connect_as_system
+from lab.replica.database import connect_as_system
 from lab.replica.site.export_reader import FLAGS
 from lab.replica.site.hospital import SiteReplica
 from lab.services.dbclient.script import NAME, normalize_name, remove_comments

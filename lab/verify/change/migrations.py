@@ -15,7 +15,7 @@ from lab.core.errors import StepFailed
 from lab.core.privacy import mask_secrets
 from lab.core.shell import ShellScript
 from lab.core.text import COMMA, _
-from lab.rehearsal.final_reads import connect_as_schema_owner
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.execution import run_in_container
 from lab.replica.site.export_order import parse_version
 from lab.replica.site.export_runner import NO_PRIVILEGES

@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Set
 from dataclasses import dataclass
 
-from lab.rehearsal.final_reads import connect_as_schema_owner
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica
 
 KEYS = """SELECT c.constraint_name, k.position, c.table_name, k.column_name

@@ -16,9 +16,10 @@ import pytest
 
 from lab.core.errors import QueryRejected
 from lab.core.wait import wait_until
-from lab.rehearsal import states, steady_state
-from lab.rehearsal.context import RunContext
-from lab.rehearsal.record import RunTimelineWriter
+from lab.rehearsal.readings import snapshots as states
+from lab.rehearsal.run import steady_state
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.record import RunTimelineWriter
 from lab.replica.docker import dictionary
 from lab.replica.health.checks import capacity, database
 from lab.replica.snapshot import read_snapshot

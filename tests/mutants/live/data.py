@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from unittest.mock import patch
 
-from lab.rehearsal.final_reads import connect_as_schema_owner
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.faults import registry
 from lab.replica.site.hospital import SiteReplica
 from lab.sample.cashier import export

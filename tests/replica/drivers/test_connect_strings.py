@@ -18,8 +18,8 @@ from lab.core.timing import TimingProfile
 from lab.core.wait import wait_until
 from lab.plan.limits import Limits
 from lab.rehearsal.hospital import RehearsalBody
+from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import run_and_store_rehearsal
-from lab.rehearsal.scenario import Scenario
 from lab.replica.site.hospital import SiteReplica
 from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome

@@ -12,7 +12,7 @@ import pytest
 
 from lab.core.settings import PROJECT
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.context import RunContext, Steps
+from lab.rehearsal.run.context import RunContext, Steps
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.site.hospital import SiteReplica

@@ -21,8 +21,8 @@ from lab.core.wait import wait_until
 from lab.plan import runbook_words as words
 from lab.plan.clause import Clause, Condition
 from lab.plan.procedure import Procedure
-from lab.rehearsal.context import RunContext, Steps
-from lab.rehearsal.steps import BackupHandler
+from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.steps import BackupHandler
 from lab.replica.docker.status import can_appserver_commit_transaction
 from lab.results.details import BackupFigures, PlannedStopDetail, StepDetail
 from lab.results.timeline import Kind

@@ -10,8 +10,8 @@ from unittest.mock import Mock
 import pytest
 
 from lab.core.errors import TimedOut
-from lab.rehearsal.context import RunContext
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.scenario import Scenario
 
 ONE, OTHER = "appserver-1", "appserver-2"
 

@@ -6,8 +6,8 @@ from unittest.mock import Mock
 import pytest
 
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal import backlog
-from lab.rehearsal.context import RunContext
+from lab.rehearsal.run import backlog
+from lab.rehearsal.run.context import RunContext
 from lab.results.checkers.attempts import ClientRequestAttempt
 from lab.results.history import ClientRequestState
 

@@ -6,8 +6,8 @@ from unittest.mock import MagicMock, Mock
 import oracledb
 import pytest
 
-from lab.rehearsal.copies import audit
-from lab.rehearsal.copies.backup import BackupRestoreVerifier
+from lab.rehearsal.systems.copies import audit
+from lab.rehearsal.systems.copies.backup import BackupRestoreVerifier
 
 
 def test_a_reading_that_hangs_does_not_hold_up_the_playbook() -> None:

@@ -12,7 +12,7 @@ import pytest
 from click.testing import CliRunner
 
 from lab.core.settings import make_settings
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.scenario import Scenario
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.results.report.phases import FIRST_COMMIT, seconds_from_fault_to_each_event
 from tests.bench import commands as bench

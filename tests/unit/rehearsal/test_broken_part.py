@@ -9,8 +9,8 @@ import pytest
 
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.rehearsal import broken_part
-from lab.rehearsal.broken_part import SWITCH_PATH, BrokenPart
+from lab.rehearsal.run import broken_part
+from lab.rehearsal.run.broken_part import SWITCH_PATH, BrokenPart
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.faults.registry import get_fault_by_name
 from lab.replica.workload.config import UseProgramMessage

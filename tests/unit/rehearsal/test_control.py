@@ -9,10 +9,10 @@ from unittest.mock import MagicMock
 import pytest
 
 from lab.core.capabilities import FREE_EDITION
-from lab.rehearsal import control
-from lab.rehearsal.proof import find_unproved_clauses_with_reasons
+from lab.rehearsal.readings import control
+from lab.rehearsal.readings.proof import find_unproved_clauses_with_reasons
+from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import _add_control_result
-from lab.rehearsal.scenario import Scenario
 from lab.replica.docker.execution import CompletedCommand
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.control import ControlResult, can_be_noise, mark_noise_harmless

@@ -9,8 +9,8 @@ from typing import Any
 import pytest
 
 from lab.plan.limits import Limits
-from lab.rehearsal.copies.audit import UnreadableDatabaseCopy
-from lab.rehearsal.copies.mirror import count_compared_and_differing_blocks
+from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
+from lab.rehearsal.systems.copies.mirror import count_compared_and_differing_blocks
 from lab.replica.comparison import (
     Contents,
     CopyVersusSourceResult,

@@ -36,7 +36,7 @@ import sys
 from pathlib import Path
 from types import SimpleNamespace
 from lab.replica.playbook import run_playbook
-from lab.rehearsal.people import ManualStepResponder
+from lab.rehearsal.run.people import ManualStepResponder
 from lab.core.settings import LabSettings
 
 here = Path(sys.argv[1])

@@ -15,9 +15,9 @@ from lab.core.topology import read_topology
 from lab.plan.catalogue import EmergencyPlan, read_base_plan, read_emergency_plan
 from lab.plan.findings import read_plan_findings
 from lab.plan.limits import Limits
-from lab.rehearsal.departures import add_plan_record
+from lab.rehearsal.readings.departures import add_plan_record
+from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import list_waiting_servers_by_fallback
-from lab.rehearsal.scenario import Scenario
 from lab.rehearsal.suites.overview import write_overview
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict
 from lab.results.departures import LIMITS_BY_CHECKER, PlanComparison, compare_run_with_plan, summarise_comparisons

@@ -9,7 +9,7 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
-from lab.rehearsal.emergency.server import EmergencyServer
+from lab.rehearsal.systems.emergency.server import EmergencyServer
 from lab.replica.docker.execution import CompletedCommand
 
 

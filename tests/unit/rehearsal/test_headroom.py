@@ -6,8 +6,8 @@ from unittest.mock import Mock
 
 import pytest
 
-from lab.rehearsal import headroom
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run import headroom
+from lab.rehearsal.run.scenario import Scenario
 from lab.replica.workload.config import RateAndTimeouts
 
 SCENARIO = Scenario("3.1-one-node", "freeze")

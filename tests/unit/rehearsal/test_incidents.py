@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from lab.rehearsal.targets import FaultAndTarget, Target
+from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.results.verdict import Finding, Outcome, Verdict
 from tests.bench.incidents import Endured, drawn, problems, shrunk
 

@@ -15,9 +15,9 @@ from lab.core.errors import StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
 from lab.rehearsal.lifecycle import _wait_for_end_of_backlog, _wait_for_latency_baseline, run_all_rehearsal_phases
-from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.targets import Target, resolve_target_to_host_names
-from lab.rehearsal.workload_session import SimulatedClientsManager
+from lab.rehearsal.run.scenario import Scenario
+from lab.rehearsal.run.session import SimulatedClientsManager
+from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
 from lab.replica.faults import registry
 from lab.replica.workload.process import ClientsCrashed
 from lab.results.history import ClientRequestState, LedgerRecord

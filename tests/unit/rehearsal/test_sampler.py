@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from lab.rehearsal.sampler import postpone_full_garbage_collections
+from lab.rehearsal.run.sampler import postpone_full_garbage_collections
 
 
 def count_full_collections_while_the_heap_doubles() -> int:

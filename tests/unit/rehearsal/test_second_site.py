@@ -11,10 +11,10 @@ import pytest
 from lab.core.errors import StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.rehearsal import states
-from lab.rehearsal.ledger import RETRY_TIMEOUT_S
-from lab.rehearsal.standby import losses, site
-from lab.rehearsal.standby.readings import NewPrimaryReader
+from lab.rehearsal.readings import snapshots as states
+from lab.rehearsal.run.ledger import RETRY_TIMEOUT_S
+from lab.rehearsal.systems.standby import losses, site
+from lab.rehearsal.systems.standby.readings import NewPrimaryReader
 from lab.replica.comparison import Contents, PossibleRowChanges, TableRowsByPrimaryKey, compare_second_site_with_main
 from lab.results.history import ClientRequestState, LedgerRecord
 

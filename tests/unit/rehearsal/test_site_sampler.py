@@ -12,8 +12,8 @@ import pytest
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
 from lab.core.wait import wait_until
-from lab.rehearsal.standby import sampler
-from lab.rehearsal.standby.sampler import wait_until_standby_has_earlier_work
+from lab.rehearsal.systems.standby import sampler
+from lab.rehearsal.systems.standby.sampler import wait_until_standby_has_earlier_work
 from lab.results.failovers import SITE_SAMPLES
 
 
@@ -49,7 +49,7 @@ def test_a_running_standby_server_is_sampled_by_its_answer(
 def test_a_run_waits_until_the_previous_runs_log_is_applied(monkeypatch: pytest.MonkeyPatch) -> None:
     lags = iter([6.0, 7.0, None, 9.0, 3.5, 4.5])  # the clock advances by a second for each of them
     broker = Mock(read_site_status=lambda *_: {"max_lag_s": 33, "lag_s": next(lags)})
-    monkeypatch.setattr("lab.rehearsal.standby.sampler.make_broker_client", lambda _: broker)
-    monkeypatch.setattr("lab.rehearsal.standby.sampler.PERIOD_S", 0.001)
+    monkeypatch.setattr("lab.rehearsal.systems.standby.sampler.make_broker_client", lambda _: broker)
+    monkeypatch.setattr("lab.rehearsal.systems.standby.sampler.PERIOD_S", 0.001)
     wait_until_standby_has_earlier_work(Mock(), count().__next__)
     assert list(lags) == [4.5]

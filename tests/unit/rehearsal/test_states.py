@@ -8,7 +8,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from lab.rehearsal.states import BeforeAfterSnapshotRecorder, DataAndSettingsSnapshot
+from lab.rehearsal.readings.snapshots import BeforeAfterSnapshotRecorder, DataAndSettingsSnapshot
 from lab.replica.snapshot import TableSnapshot
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
 from lab.results.metadata import RunMetadata, WorkloadParameters

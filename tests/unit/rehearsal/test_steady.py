@@ -9,7 +9,7 @@ from unittest.mock import MagicMock, Mock
 import pytest
 
 from lab.core.problems import Code, Problem, format_problem_lines
-from lab.rehearsal import steady_state
+from lab.rehearsal.run import steady_state
 from lab.replica.health.needed import as_warning
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.report.table import list_notes

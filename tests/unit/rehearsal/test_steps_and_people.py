@@ -13,9 +13,9 @@ import pytest
 from lab.core.settings import ANSIBLE, PROJECT
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.people import ManualStepResponder
-from lab.rehearsal.record import RunTimelineWriter
-from lab.rehearsal.steps import PlaybookStepRecorder
+from lab.rehearsal.run.people import ManualStepResponder
+from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.steps import PlaybookStepRecorder
 from lab.results.metadata import RunMetadata
 from lab.results.store import RunFolderWriter
 from lab.results.timeline import Kind, select_entries

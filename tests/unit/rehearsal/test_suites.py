@@ -61,7 +61,7 @@ def findings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, list]
         by_label["done"].append("reset")
         return LabStartReport([], {}, by_label["changed by hand"])
 
-    monkeypatch.setattr("lab.rehearsal.suites.day.run_and_evaluate_rehearsal", judged)
+    monkeypatch.setattr("lab.rehearsal.suites.suite.run_and_evaluate_rehearsal", judged)
     monkeypatch.setattr(provision, "up", lambda *_, **__: None)
     monkeypatch.setattr(provision, "reset", reset)
     monkeypatch.setattr(SiteReplica, "find_active_node", lambda _: "dbserver-a")

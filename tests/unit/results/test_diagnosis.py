@@ -9,7 +9,7 @@ import pytest
 
 from lab.core.archives import read_text_of_files_and_archives
 from lab.plan.limits import Limits
-from lab.rehearsal.application_recovery import count_connections
+from lab.rehearsal.systems.application_recovery import count_connections
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.diagnosis.pools import list_recommended_settings, read_pool_measurements, read_recommended_settings
 from lab.results.diagnosis.recovery import MEASURED_FAULTS, diagnose_recovery

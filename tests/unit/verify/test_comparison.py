@@ -15,7 +15,7 @@ import pytest
 
 from lab.core.errors import TimedOut
 from lab.core.settings import make_settings
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.scenario import Scenario
 from lab.results.report.phases import EVENT_NAMES
 from lab.verify import verification
 from lab.verify.change.planned import PlannedProductionChange

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import EXAMPLE
 from lab.verify.change.planned import PlannedProductionChange

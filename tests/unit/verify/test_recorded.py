@@ -21,7 +21,7 @@ from pydantic import TypeAdapter
 from lab.cli import main
 from lab.cli.commands import verify
 from lab.core.settings import PROJECT, LabSettings
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.scenario import Scenario
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.decision import NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
 from lab.verify.text_report import format_report_for_terminal, write_decision_html

@@ -13,8 +13,8 @@ from unittest.mock import MagicMock
 import pytest
 
 from lab.cli import main
+from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import RunResult
-from lab.rehearsal.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data

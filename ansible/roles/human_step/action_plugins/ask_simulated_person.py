@@ -1,4 +1,4 @@
-"""Ask a simulated person to do a step, through files in a folder. `lab/rehearsal/people.py` answers.
+"""Ask a simulated person to do a step, through files in a folder. `lab/rehearsal/run/people.py` answers.
 
 As an action plugin, this takes one task and starts no program. The default suite has over seventy such steps.
 """

@@ -11,7 +11,7 @@ from lab import ShellFault
 from lab.cli import main
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.rehearsal.targets import CLASSES, resolve_target_to_host_names
+from lab.rehearsal.run.targets import CLASSES, resolve_target_to_host_names
 from lab.replica.faults import registry
 
 ONE_SITE = read_topology(LabSettings())

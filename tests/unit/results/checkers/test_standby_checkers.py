@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from lab.plan.limits import Limits
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.scenario import Scenario
 from lab.results.checkers.availability import AvailabilityState, compute_availability
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
 from lab.results.failovers import (

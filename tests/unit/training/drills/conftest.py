@@ -13,8 +13,8 @@ import pytest
 from lab.core.problems import Code
 from lab.core.settings import LabSettings, runs_root_folder
 from lab.core.topology import read_topology
-from lab.rehearsal.people import ManualStepResponder
-from lab.rehearsal.targets import resolve_target_to_host_names
+from lab.rehearsal.run.people import ManualStepResponder
+from lab.rehearsal.run.targets import resolve_target_to_host_names
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.status import EmergencyServerStatus, HostStatus, LabStatus
 from lab.results.history import ClientRequestState, LedgerRecord

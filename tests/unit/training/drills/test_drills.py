@@ -11,8 +11,8 @@ import pytest
 from lab.core.errors import BadInput
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.oracle_notes import read_oracle_notes
+from lab.rehearsal.run.targets import Target
 from lab.rehearsal.runner import RunResult
-from lab.rehearsal.targets import Target
 from lab.results.verdict import Finding, Outcome, Verdict
 from lab.sample.site import SAMPLE
 from lab.training.drills.debrief import build_debriefing_text, feedback_for_quiz_answers, quiz_questions

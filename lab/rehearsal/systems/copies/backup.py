@@ -16,9 +16,14 @@ import yaml
 from lab.core.settings import ANSIBLE
 from lab.core.text import _
 from lab.core.wait import wait_until
-from lab.rehearsal.copies.audit import TIMEOUT_S, DatabaseCopyVerifier, UnreadableDatabaseCopy, read_copied_schema
-from lab.rehearsal.final_reads import Rows, connect_as_system
+from lab.rehearsal.systems.copies.audit import (
+    TIMEOUT_S,
+    DatabaseCopyVerifier,
+    UnreadableDatabaseCopy,
+    read_copied_schema,
+)
 from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_schema_copy_with_source
+from lab.replica.database import Rows, connect_as_system
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.dump import DATA_PUMP_DIR, DUMP_TIMEOUT_S
 from lab.results.details import BackupFigures

@@ -14,7 +14,7 @@ from lab.core.errors import LabError, StepFailed
 from lab.core.shell import ShellScript
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
-from lab.rehearsal.copies.audit import DatabaseCopyVerifier
+from lab.rehearsal.systems.copies.audit import DatabaseCopyVerifier
 from lab.replica.docker.servers import COPIES
 from lab.replica.docker.servers import EMERGENCY_SETTINGS as SETTINGS
 from lab.replica.site.hospital import SiteReplica

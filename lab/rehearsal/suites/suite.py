@@ -14,6 +14,7 @@ from lab.core.errors import BadInput, LabError, QueryRejected
 from lab.core.text import Say, _
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.hospital import Hospital, RehearsalBody
+from lab.rehearsal.run.session import SimulatedClientsManager
 from lab.rehearsal.runner import RunResult, run_and_evaluate_rehearsal
 from lab.rehearsal.suites.causes import (
     SNAPSHOT,
@@ -23,7 +24,6 @@ from lab.rehearsal.suites.causes import (
     read_steps_failed_in_doctor,
 )
 from lab.rehearsal.suites.marks import Rehearsal, build_rehearsal_from_test
-from lab.rehearsal.workload_session import SimulatedClientsManager
 from lab.replica import provision
 from lab.replica.docker.lock import lab_lock
 from lab.replica.queries import REJECTED

@@ -21,7 +21,7 @@ from lab.core.errors import LabError
 from lab.core.ownership import read_file
 from lab.core.text import _
 from lab.core.topology import LAN
-from lab.rehearsal.context import RunContext
+from lab.rehearsal.run.context import RunContext
 from lab.results.details import ConnectionsDetail
 from lab.results.diagnosis.settings import SEARCHED_SUFFIXES, find_pool_names, find_pool_settings
 from lab.results.metadata import ConnectionPools

@@ -17,10 +17,15 @@ from lab.core.errors import QueryRejected, TimedOut
 from lab.core.text import _
 from lab.core.topology import LAN
 from lab.core.wait import wait_until
-from lab.rehearsal.copies.audit import TIMEOUT_S, DatabaseCopyVerifier, UnreadableDatabaseCopy, read_copied_schema
-from lab.rehearsal.final_reads import LOGON_DENIED, connect_as_schema_owner, connect_as_system
-from lab.rehearsal.standby.sampler import find_dsn_of_site
+from lab.rehearsal.systems.copies.audit import (
+    TIMEOUT_S,
+    DatabaseCopyVerifier,
+    UnreadableDatabaseCopy,
+    read_copied_schema,
+)
+from lab.rehearsal.systems.standby.sampler import find_dsn_of_site
 from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_second_site_with_main
+from lab.replica.database import LOGON_DENIED, connect_as_schema_owner, connect_as_system
 from lab.replica.docker.dictionary import USERS
 from lab.replica.queries import fetch_dictionary_rows
 from lab.results.details import NewPrimaryDetail, SequencesDetail

@@ -12,17 +12,17 @@ import oracledb
 from lab.core.errors import LabError, StepFailed
 from lab.core.text import _
 from lab.core.wait import wait_until
-from lab.rehearsal.context import RunContext, Step, Steps
-from lab.rehearsal.emergency.opened_copy import (
+from lab.rehearsal.run.context import RunContext, Step, Steps
+from lab.rehearsal.run.people import NO_DEPARTMENTS
+from lab.rehearsal.run.steady_state import clear_cluster_failures
+from lab.rehearsal.systems.copies.nightly import (
     ActivatedCopySummary,
     connect_to_emergency_schema,
     emergency_connect_string,
     read_copy_sequences_and_row_count,
 )
-from lab.rehearsal.emergency.server import EmergencyServer
-from lab.rehearsal.final_reads import Rows, connect_as_schema_owner
-from lab.rehearsal.people import NO_DEPARTMENTS
-from lab.rehearsal.steady_state import clear_cluster_failures
+from lab.rehearsal.systems.emergency.server import EmergencyServer
+from lab.replica.database import Rows, connect_as_schema_owner
 from lab.replica.site.database import read_keys_of_stored_requests
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.reach import inserts_into_compared_table

@@ -14,8 +14,8 @@ from dataclasses import dataclass
 from lab.core.errors import TimedOut
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.sampler import DatabaseNodeSampler
-from lab.rehearsal.targets import SWITCHES
+from lab.rehearsal.run.sampler import DatabaseNodeSampler
+from lab.rehearsal.run.targets import SWITCHES
 from lab.replica.docker.array import PATH_NAME, array_status, read_controller_status
 from lab.replica.faults.application_programs import ApplicationInstanceFault
 from lab.replica.faults.cut_networks import UnplugNetworkCablesFault

@@ -13,9 +13,8 @@ import oracledb
 from lab.core.errors import LabError, QueryRejected, TimedOut
 from lab.core.text import _
 from lab.core.wait import wait_until
-from lab.rehearsal.emergency.opened_copy import connect_to_emergency_schema
-from lab.rehearsal.final_reads import connect_as_schema_owner
-from lab.rehearsal.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.systems.copies.nightly import connect_to_emergency_schema
 from lab.replica.comparison import (
     Contents,
     CopyVersusSourceResult,
@@ -26,6 +25,7 @@ from lab.replica.comparison import (
     count_rows_damaged_by_merge,
     read_schema_contents,
 )
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.operation import LEDGER
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE

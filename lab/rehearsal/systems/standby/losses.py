@@ -11,8 +11,8 @@ import httpx
 from lab.core.errors import BadInput, LabError, StepFailed, TimedOut
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.ledger import RETRY_TIMEOUT_S
-from lab.rehearsal.standby.sampler import find_dsn_of_site
+from lab.rehearsal.run.ledger import RETRY_TIMEOUT_S
+from lab.rehearsal.systems.standby.sampler import find_dsn_of_site
 from lab.replica.site.hospital import HospitalDatabase, make_hospital_database
 from lab.replica.workload.outcome import RepeatedOperation
 from lab.results.checkers.checker import WITH_PEOPLE
@@ -28,7 +28,7 @@ from lab.results.history import (
 from lab.results.timeline import Kind, select_entries
 
 if TYPE_CHECKING:
-    from lab.rehearsal.context import RunContext
+    from lab.rehearsal.run.context import RunContext
 
 READ_TIMEOUT_S = 60.0
 SHORT_RETRY_S = 1.0  # once a second entry has failed, the run cannot pass, and hundreds more may fail

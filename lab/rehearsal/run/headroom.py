@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import cache
 
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.scenario import Scenario
 from lab.replica.docker.pressure import measure_capacity
 from lab.replica.workload.config import MIN_LOAD_SHARE
 from lab.results.checkers.checker import WITH_PEOPLE

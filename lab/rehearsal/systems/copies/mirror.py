@@ -11,7 +11,7 @@ from pathlib import Path
 from lab.core.errors import TimedOut
 from lab.core.text import _
 from lab.core.wait import wait_until
-from lab.rehearsal.copies.audit import UnreadableDatabaseCopy
+from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
 from lab.replica.comparison import CopyVersusSourceResult
 from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults.processes import PROC, get_container_init_pid

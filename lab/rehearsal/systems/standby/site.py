@@ -10,9 +10,9 @@ from functools import cache, partial
 
 from lab.core.errors import LabError
 from lab.core.text import SEMICOLON, _
-from lab.rehearsal.context import RunContext, Steps
-from lab.rehearsal.people import REPAIRED, SEQUENCES_NOT_RAISED
-from lab.rehearsal.targets import Target
+from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.people import REPAIRED, SEQUENCES_NOT_RAISED
+from lab.rehearsal.run.targets import Target
 from lab.replica.docker.standby import find_primary_site, make_broker_client
 from lab.replica.site.site import DATABASE
 from lab.results.details import DecisionDetail

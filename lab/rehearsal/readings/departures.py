@@ -17,7 +17,7 @@ from lab.plan.departures import DepartureEntry, DepartureKind
 from lab.plan.files import ProcedureFile
 from lab.plan.limits import Limits
 from lab.plan.procedure import Procedure
-from lab.rehearsal.scenario import Scenario
+from lab.rehearsal.run.scenario import Scenario
 from lab.results.checkers.checker import WITH_PEOPLE, get_run_purpose
 from lab.results.departures import LimitSource
 from lab.results.details import ReplyCode

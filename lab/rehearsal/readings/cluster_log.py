@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from lab.core.errors import LabError
 from lab.core.ownership import replace_file
-from lab.rehearsal.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunTimelineWriter
 from lab.replica.site.hospital import SiteReplica
 from lab.results.details import HostDetail, NodeFailoverDetail, ResourceDetail
 from lab.results.records import Record

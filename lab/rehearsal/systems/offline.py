@@ -6,8 +6,8 @@ from dataclasses import dataclass
 
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, _
-from lab.rehearsal.context import RunContext, Steps
-from lab.rehearsal.steady_state import STEADY_SECONDS, wait_for_steady_state
+from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.steady_state import STEADY_SECONDS, wait_for_steady_state
 from lab.results.checkers.procedure import OFFLINE_DECISION
 from lab.results.details import DecisionDetail
 from lab.results.timeline import Kind

@@ -13,9 +13,9 @@ import oracledb
 from lab.core.errors import TimedOut
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
-from lab.rehearsal.final_reads import Rows, connect_as_schema_owner, connect_as_system, fail_permanently_if_logon_denied
-from lab.rehearsal.record import RunTimelineWriter
-from lab.rehearsal.standby.sampler import find_dsn_of_site
+from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.systems.standby.sampler import find_dsn_of_site
+from lab.replica.database import Rows, connect_as_schema_owner, connect_as_system, fail_permanently_if_logon_denied
 from lab.replica.docker.dictionary import read_data_dictionary
 from lab.replica.docker.facts import list_replica_components, read_settings_of_all_components
 from lab.replica.docker.standby import find_primary_site

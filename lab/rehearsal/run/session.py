@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from types import TracebackType
 from typing import Self
 
-from lab.rehearsal.states import BeforeAfterSnapshotRecorder
+from lab.rehearsal.readings.snapshots import BeforeAfterSnapshotRecorder
 from lab.replica.workload.config import ResumeClientsMessage, WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
 

@@ -11,8 +11,8 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.text import Text, _
 from lab.plan.clause import CLAUSE_ID
 from lab.plan.procedure import Procedure
-from lab.rehearsal.people import CodedReply, ManualStepResponder
-from lab.rehearsal.record import RunTimelineWriter
+from lab.rehearsal.run.people import CodedReply, ManualStepResponder
+from lab.rehearsal.run.record import RunTimelineWriter
 from lab.results.details import BackupFigures, PlannedStopDetail, ReplyCode, StepDetail
 from lab.results.timeline import NO_DETAIL, Kind
 

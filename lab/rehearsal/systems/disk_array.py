@@ -13,11 +13,11 @@ from typing import Any
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal import array_power
-from lab.rehearsal.context import RunContext, Steps
-from lab.rehearsal.copies.mirror import compare_disks
-from lab.rehearsal.final_reads import Rows
-from lab.rehearsal.targets import Target
+from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.targets import Target
+from lab.rehearsal.systems import array_power
+from lab.rehearsal.systems.copies.mirror import compare_disks
+from lab.replica.database import Rows
 from lab.replica.docker.array import (
     HEALTHY,
     REBUILDING,

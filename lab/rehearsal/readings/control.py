@@ -16,9 +16,13 @@ from lab.core.errors import LabError, StepFailed
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import COMMA, Say, _, labelled, restored, translations
 from lab.core.wait import wait_until
-from lab.rehearsal.final_reads import connect_as_system
-from lab.rehearsal.states import list_compared_parts, read_servers_and_dictionary, without_changes_by_application
-from lab.rehearsal.steady_state import STEADY_SECONDS, wait_for_steady_state
+from lab.rehearsal.readings.snapshots import (
+    list_compared_parts,
+    read_servers_and_dictionary,
+    without_changes_by_application,
+)
+from lab.rehearsal.run.steady_state import STEADY_SECONDS, wait_for_steady_state
+from lab.replica.database import connect_as_system
 from lab.replica.docker.servers import list_volume_names_for_server_type
 from lab.replica.docker.volume import find_image_that_initialised_disks
 from lab.replica.faults import registry

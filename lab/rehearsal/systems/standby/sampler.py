@@ -15,8 +15,8 @@ from lab.core.errors import LabError, TimedOut
 from lab.core.text import _
 from lab.core.topology import Host
 from lab.core.wait import wait_until
-from lab.rehearsal.final_reads import Rows
-from lab.rehearsal.sampler import DatabaseProcessScanner, find_nodes_running_database
+from lab.rehearsal.run.sampler import DatabaseProcessScanner, find_nodes_running_database
+from lab.replica.database import Rows
 from lab.replica.docker.standby import DATABASE_GROUPS, make_broker_client
 from lab.replica.faults.processes import is_running
 from lab.replica.site.hospital import SiteReplica

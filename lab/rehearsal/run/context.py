@@ -24,24 +24,19 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import ManualStepSimulation
 from lab.plan.commands import playbook_tags_of_non_excluded_steps
 from lab.plan.procedure import Procedure
-from lab.rehearsal.backlog import wait_for_backlog_to_clear
-from lab.rehearsal.broken_part import BrokenPart
-from lab.rehearsal.burst import BurstRecorder
-from lab.rehearsal.copies.audit import DatabaseCopyVerifier
-from lab.rehearsal.copies.backup import BackupRestoreVerifier
-from lab.rehearsal.emergency.server import EmergencyServer
-from lab.rehearsal.final_reads import Rows
-from lab.rehearsal.host_checks import run_testinfra_checks
-from lab.rehearsal.hung_locks import read_locked_tables
-from lab.rehearsal.ledger import StaffOperationRecorder
-from lab.rehearsal.people import REPAIRED, ManualStepResponder
-from lab.rehearsal.record import RunTimelineWriter
-from lab.rehearsal.sampler import DatabaseNodeSampler
-from lab.rehearsal.scenario import Scenario
-from lab.rehearsal.standby.losses import FailoverDataLossRecorder
-from lab.rehearsal.standby.readings import NewPrimaryReader
-from lab.rehearsal.states import BeforeAfterSnapshotRecorder
-from lab.rehearsal.steady_state import (
+from lab.rehearsal.readings.snapshots import BeforeAfterSnapshotRecorder
+from lab.rehearsal.run.backlog import wait_for_backlog_to_clear
+from lab.rehearsal.run.broken_part import BrokenPart
+from lab.rehearsal.run.burst import BurstRecorder
+from lab.rehearsal.run.host_checks import run_testinfra_checks
+from lab.rehearsal.run.hung_locks import read_locked_tables
+from lab.rehearsal.run.ledger import StaffOperationRecorder
+from lab.rehearsal.run.people import REPAIRED, ManualStepResponder
+from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.sampler import DatabaseNodeSampler
+from lab.rehearsal.run.scenario import Scenario
+from lab.rehearsal.run.session import SimulatedClientsManager
+from lab.rehearsal.run.steady_state import (
     SETTLING_SECONDS,
     STEADY_SECONDS,
     UNANSWERED,
@@ -50,10 +45,15 @@ from lab.rehearsal.steady_state import (
     wait_for_steady_state,
     wait_unless_repair_is_needed,
 )
-from lab.rehearsal.steps import BackupHandler, PlaybookStepRecorder
-from lab.rehearsal.targets import IDLE_TARGETS, Target, resolve_target_to_host_names
-from lab.rehearsal.workload_session import SimulatedClientsManager
+from lab.rehearsal.run.steps import BackupHandler, PlaybookStepRecorder
+from lab.rehearsal.run.targets import IDLE_TARGETS, Target, resolve_target_to_host_names
+from lab.rehearsal.systems.copies.audit import DatabaseCopyVerifier
+from lab.rehearsal.systems.copies.backup import BackupRestoreVerifier
+from lab.rehearsal.systems.emergency.server import EmergencyServer
+from lab.rehearsal.systems.standby.losses import FailoverDataLossRecorder
+from lab.rehearsal.systems.standby.readings import NewPrimaryReader
 from lab.replica.cluster_timing import restore_default_timing
+from lab.replica.database import Rows
 from lab.replica.docker.status import LabStatus
 from lab.replica.faults import registry
 from lab.replica.faults.application_programs import HangApplicationFault

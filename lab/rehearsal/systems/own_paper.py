@@ -13,8 +13,8 @@ from typing import Any
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.plan.paper.forms import generate_form_serial_numbers
-from lab.rehearsal.context import Steps
-from lab.rehearsal.offline import OfflineWorkSimulation
+from lab.rehearsal.run.context import Steps
+from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.replica.site.database import SiteDatabase
 from lab.replica.workload.outcome import RequestOutcome
 from lab.results.history import ClientRequestState

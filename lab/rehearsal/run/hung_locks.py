@@ -7,7 +7,7 @@ from contextlib import suppress
 
 import oracledb
 
-from lab.rehearsal.final_reads import connect_as_system
+from lab.replica.database import connect_as_system
 from lab.replica.health.checks.database import BLOCKERS, OBJECT
 from lab.replica.site.hospital import SiteReplica
 
