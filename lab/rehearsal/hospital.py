@@ -19,26 +19,26 @@ from lab.core.text import SEMICOLON, _
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.rehearsal.readings.cluster_log import record_cluster_events
-from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.people import NO_INVOICES, make_reply
+from lab.rehearsal.run.runbook import Steps
+from lab.rehearsal.run.steady_state import wait_for_database
 from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
 from lab.rehearsal.systems.disk_array import DiskArray
-from lab.rehearsal.systems.emergency.day import EmergencyServerPeriod, wait_for_database
-from lab.rehearsal.systems.emergency.server import EmergencyServer
+from lab.rehearsal.systems.emergency.day import EmergencyServerPeriod
+from lab.rehearsal.systems.emergency.server import EmergencyServer, get_emergency_server
 from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.rehearsal.systems.own_paper import PaperFormsSimulation
-from lab.rehearsal.systems.standby.sampler import dsn_on_management_network
 from lab.rehearsal.systems.standby.site import StandbySite
-from lab.replica.database import connect_as_schema_owner, connect_as_system
+from lab.replica.database import connect_as_schema_owner, connect_as_system, dsn_on_management_network
 from lab.replica.docker.backend import LabBackend
 from lab.replica.docker.standby import find_primary_site
 from lab.replica.docker.status import can_appserver_commit_transaction, http_get
 from lab.replica.faults import registry
-from lab.replica.faults.registry import get_fault_by_name, start_stopped_servers
+from lab.replica.faults.registry import get_fault_by_name
 from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.site.hospital import SiteReplica
-from lab.results.details import FaultDetail, ReplyCode
-from lab.results.timeline import Kind
+from lab.results.details import ReplyCode
 from lab.services.standby.state import DR
 
 START_SECONDS = 90.0
@@ -120,11 +120,11 @@ class Server(Host):  # type: ignore[misc]
         Raises:
             LabError: The fault has no effect.
         """
-        self._hospital.context.inject(fault, self._role, [self.name], kind=kind)
+        self._hospital.context.faults.inject(fault, self._role, [self.name], kind=kind)
 
     def heal(self) -> None:
         """Heal the server's faults, power it on, and wait until it has booted."""
-        self._hospital.context.heal_faults(host=self.name)
+        self._hospital.context.faults.heal(host=self.name)
         self._hospital.replica.container(self.name).start()
         self.wait_for_boot()
 
@@ -233,7 +233,7 @@ class Hospital:
     @property
     def emergency_server(self) -> EmergencyServer:
         """The object through which a test makes and checks the nightly copies."""
-        return self.context.emergency_server
+        return get_emergency_server(self.context)
 
     @property
     def engine(self) -> EngineCapabilities:
@@ -262,13 +262,11 @@ class Hospital:
 
         `target` is a host name, or a role or group such as `active` or `appservers`. See `Server.inject` for `kind`.
         """
-        self.context.inject(fault, target, kind=kind)
+        self.context.faults.inject(fault, target, kind=kind)
 
     def heal(self, *faults: str, power_on: bool = False) -> None:
         """Remove the named faults, or all, without waiting for recovery. Servers stay off unless `power_on` is set."""
-        self.context.heal_faults(*faults)
-        if power_on:
-            start_stopped_servers(self.replica)
+        self.context.faults.heal(*faults, power_on=power_on)
 
     def symptom_of(self, fault: str) -> str:
         """Return the problem that `lab status` reports for the named fault, as a pattern for `wait_for_status`."""
@@ -284,12 +282,8 @@ class Hospital:
 
         The outage is measured from the start of the block. The test must undo what the block changed.
         """
-        self.context.begin_disturbance()
-        with self.context.bursts.around_fault(name, (), self.context.clients):
-            begin = self.context.record.now()
+        with self.context.faults.disturbance(name):
             yield
-        detail = FaultDetail(fault=name, host="", role="")
-        self.context.record.add_timeline_entry(Kind.FAULT, begin, detail, name=name, until=self.context.record.now())
 
     # ---- the record
 
@@ -303,7 +297,7 @@ class Hospital:
 
     def serving_since(self, time: float) -> set[str]:
         """Return the names of the servers that have acknowledged a client's operation since `time`."""
-        return {server for server, _operation in self.context.clients.count_acknowledged(time)}
+        return {server for server, _operation in self.context.clients.process.count_acknowledged(time)}
 
     def say(self, message: str) -> None:
         """Print a line in the rehearsal's progress."""
@@ -326,15 +320,15 @@ class Hospital:
         )
         self.wait_for_service()
         successor = self.active
-        record_cluster_events(self.replica, context.record, successor.name, context.injected_at, old)
+        record_cluster_events(self.replica, context.record, successor.name, context.faults.injected_at, old)
         return successor
 
     def wait_for_service(self, on: Server | None = None) -> None:
         """Wait until every simulated client, or each one `on` an application server, gets successful responses."""
         if on is None:
-            self.context.wait_for_service(settle_in_background=True)
+            self.context.clients.wait_for_service(settle_in_background=True)
         else:
-            self.context.wait_for_service(on.name, settle=0)
+            self.context.clients.wait_for_service(on.name, settle=0)
 
     def wait_for_database(self) -> None:
         """Wait until the main database answers. Clear the cluster's failures meanwhile, so that it tries again."""
@@ -342,7 +336,7 @@ class Hospital:
 
     def wait_for_outage(self) -> None:
         """Wait until the outage has lasted long enough for staff to act."""
-        self.context.wait_for_outage()
+        self.context.clients.wait_for_outage()
 
     def wait_for_status(self, symptom: str, on: Server | None = None) -> None:
         """Wait until the health checks of `lab status` report a problem that matches the pattern `symptom`.
@@ -370,8 +364,8 @@ class Hospital:
         """
         context, before = self.context, self.context.sampler.active_node
         deliberate_sleep(seconds + context.scenario.timing.misscount_s)
-        context.wait_for_service(settle=0)
-        record_cluster_events(self.replica, context.record, self.active.name, context.injected_at, before)
+        context.clients.wait_for_service(settle=0)
+        record_cluster_events(self.replica, context.record, self.active.name, context.faults.injected_at, before)
 
     # ---- manual actions
 
@@ -385,8 +379,8 @@ class Hospital:
         """
         if self.context.scenario.skip_runbook:
             raise StopTestBeforeRunbook
-        self.context.variables |= variables
-        self.context.run_procedure_playbook(procedure, steps)
+        self.context.runbook.set_variables(**variables)
+        self.context.runbook.run(procedure, steps)
 
     def skip_step(self, reply: str) -> str:
         """Return the reply for a manual step that the test does not perform. The report lists that departure."""
@@ -397,12 +391,12 @@ class Hospital:
 
         Return a message that describes the change.
         """
-        return SEMICOLON.join(self.context.redirect_clients(home.name, use.name) for home in home_servers)
+        return SEMICOLON.join(self.context.clients.redirect(home.name, use.name) for home in home_servers)
 
     def repair(self) -> None:
         """Remove all injected faults, power on the stopped servers, and wait until the replica is healthy."""
-        self.context.heal_faults()
-        self.context.power_on_and_wait_steady("between")
+        self.context.faults.heal()
+        self.context.health.wait_between()
 
     def emergency_day(self) -> EmergencyServerPeriod:
         """Return a context manager that simulates work on the emergency server (plan section 3.2.1).

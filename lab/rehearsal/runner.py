@@ -18,8 +18,8 @@ from lab.plan.areas import HospitalArea
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import ClauseKind
 from lab.plan.limits import limits_from_dict
+from lab.rehearsal import lifecycle
 from lab.rehearsal.hospital import Hospital, RehearsalBody
-from lab.rehearsal.lifecycle import run_all_rehearsal_phases
 from lab.rehearsal.readings.cluster_state import store_cluster_state
 from lab.rehearsal.readings.control import ensure_control_experiment, read_control_result
 from lab.rehearsal.readings.departures import add_plan_record
@@ -94,7 +94,7 @@ def run_and_evaluate_rehearsal(
             replica, scenario, RunTimelineWriter(folder, say), workload or SimulatedClientsManager()
         )
         try:
-            run_all_rehearsal_phases(hospital.context, partial(test_body, hospital))
+            lifecycle.run(hospital.context, partial(test_body, hospital))
         except (Exception, pytest.fail.Exception) as error:
             problem = error
             _save_test_error_in_run_folder(folder, error, say)

@@ -11,12 +11,14 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, _
 from lab.core.wait import wait_until
-from lab.rehearsal.run.context import Steps
+from lab.rehearsal.run.clients import app_server_url
+from lab.rehearsal.run.record import Rows
+from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target
-from lab.rehearsal.systems.copies.audit import TIMEOUT_S
+from lab.rehearsal.systems.copies.audit import TIMEOUT_S, get_copy_audit
 from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.replica.comparison import Contents
-from lab.replica.database import Rows, connect_as_schema_owner
+from lab.replica.database import connect_as_schema_owner
 from lab.sample.centre import SimulatedItDepartment
 from lab.sample.hospital_on_paper import PaperWorkSimulation
 from lab.sample.orders import read_patients
@@ -67,7 +69,13 @@ class CashierPcSimulation(OfflineWorkSimulation):
         first = int(time.time()) % FORM_NUMBERS + 1
         main = str(Target.OUTPATIENT)
         self.paper = PaperWorkSimulation(
-            context.app_server_url(main), main, context.staff_ledger, newer, patients, first, context.record.now
+            app_server_url(context.replica, main),
+            main,
+            context.staff_ledger,
+            newer,
+            patients,
+            first,
+            context.record.now,
         )
         context.reads.append(self._read_pc_and_paper_records)
         self.paper.create_prescription_before_outage()
@@ -99,7 +107,7 @@ class CashierPcSimulation(OfflineWorkSimulation):
     def _approve_and_verify_pc_data(self) -> str:
         answer = self.centre.approve_reference_data_on_pcs()
         for pc in self.centre.pcs:
-            self.context.copy_audit.run_and_record_comparison(
+            get_copy_audit(self.context).run_and_record_comparison(
                 "base-data", pc.name, partial(compare_pc_data_with_database, self._before, pc, self._after)
             )
         return answer

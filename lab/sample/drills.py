@@ -12,7 +12,8 @@ from lab.core.errors import BadInput, LabError
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.plan.paper.pack import read_serial_numbers
-from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target
 from lab.rehearsal.systems.emergency import day as emergency
 from lab.rehearsal.systems.emergency.server import PROGRAMS
@@ -93,7 +94,7 @@ class EmergencyServerDrillTask:
         for clause in ("3.2.1-N", "3.2.1-O"):
             self.context.record.say(steps[clause]())
         _start_or_stop_programs(self.context, "stop")  # no cashier works with both systems
-        self.context.run_procedure_playbook(emergency.PROCEDURE, steps, tags=("repair", "P", "main", "takings", "Q"))
+        self.context.runbook.run(emergency.PROCEDURE, steps, tags=("repair", "P", "main", "takings", "Q"))
 
 
 @dataclass

@@ -9,10 +9,12 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, _
-from lab.rehearsal.run.context import Steps
+from lab.rehearsal.run.clients import app_server_url
+from lab.rehearsal.run.record import Rows
+from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target
 from lab.rehearsal.systems.emergency.day import EmergencyServerPeriod
-from lab.replica.database import Rows, connect_as_schema_owner
+from lab.replica.database import connect_as_schema_owner
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import load_write_request_records
@@ -52,9 +54,9 @@ class OutpatientSimulation(EmergencyServerPeriod):
         except oracledb.Error as error:
             raise StepFailed(_("The main system's patients cannot be read"), where=str(error)) from None
         main = str(Target.OUTPATIENT)
-        places = (main, context.app_server_url(main)), (self.server.name, self.server.url)
+        places = (main, app_server_url(context.replica, main)), (self.server.name, self.server.url)
         self.people = SimulatedStaffAndOutpatients(
-            *places, context.new_idempotency_key_prefix(), context.staff_ledger, patients, context.record.now
+            *places, context.record.new_idempotency_key_prefix(), context.staff_ledger, patients, context.record.now
         )
         context.record.say(self.people.create_visits_before_outage())
 
@@ -72,7 +74,7 @@ class OutpatientSimulation(EmergencyServerPeriod):
         return {"emergency": rows, "spoiled_invoices": self.spoiled, MAIN_BEFORE_MERGE: self.main_rows}
 
     def _register_patients_on_emergency_server(self) -> str:
-        if f"{self.server.url}/" not in (instruction := self.context.asked["3.2.1-J"]):
+        if f"{self.server.url}/" not in (instruction := self.context.runbook.asked["3.2.1-J"]):
             raise StepFailed(_("The desks were not given the emergency system's address"), where=instruction)
         self._record_database_after_activation()
         return self.people.register_patients_on_emergency_system()

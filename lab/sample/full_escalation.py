@@ -20,7 +20,9 @@ from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
 from lab.core.text import _
 from lab.core.wait import wait_until
-from lab.rehearsal.run.context import MIN_OUTAGE_S, RunContext, Step, Steps
+from lab.rehearsal.run.clients import MIN_OUTAGE_S
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.runbook import Step, Steps
 from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.systems import array_power
 from lab.rehearsal.systems.emergency.day import DECLARER
@@ -78,7 +80,7 @@ class FullEscalation:
     def close_for_the_night(self) -> str:
         """Stop the clients before the backup, which would miss any later operation."""
         self._backup_on = self.context.sampler.active_node or ""
-        self.context.clients.close()
+        self.context.clients.process.close()
         self.context.record.add_timeline_entry(Kind.CLIENTS_STOPPED, self.context.record.now(), NO_DETAIL)
         return "tonight; every client is stopped before the backup begins"
 
@@ -87,7 +89,7 @@ class FullEscalation:
         topology = self.context.replica.topology
         array_power.start_disk_array_and_wait(self.context.replica)
         disks = [host.name for host in topology.group("disks")]
-        self._since["lost"] = self.context.inject(*LOST, disks, kind="loss")
+        self._since["lost"] = self.context.faults.inject(*LOST, disks, kind="loss")
         wait_until(
             lambda: not read_controller_status(topology).disks,
             ARRAY_SECONDS,
@@ -143,8 +145,8 @@ class FullEscalation:
     def _lose_the_backbone(self) -> None:
         manned = self.context.replica.topology.hosts_without_cold_spares
         names = [host.name for host in manned if host.server_class in ("appserver", "emergency")]
-        since = self.context.inject(*CUT, names, kind="loss")
-        self.context.wait_for_outage()
+        since = self.context.faults.inject(*CUT, names, kind="loss")
+        self.context.clients.wait_for_outage()
         self._phase(TO_DESKTOP, "detect", since, evidence=f"no client has had an answer for {MIN_OUTAGE_S:g} s")
 
     # ---- level 1: the cashiers' PCs and paper, in a thread of their own
@@ -173,11 +175,11 @@ class FullEscalation:
         """Repair the network, resume work on the emergency server, and wait for the main system."""
         record = self.context.record
         begin = record.now()
-        self.context.heal_faults(CUT.fault)
+        self.context.faults.heal(CUT.fault)
         self._phase(FROM_DESKTOP, "return", begin)
         self._timed(FROM_DESKTOP, "verify", self._emergency_answers)
         announced = record.now()
-        self.context.wait_for_service(self.emergency.server.name, for_clients=self.emergency.clients)
+        self.context.clients.wait_for_service(self.emergency.server.name, for_clients=self.emergency.clients)
         self.desktop.paper.end_paper_work()
         self._phase(FROM_DESKTOP, "announce", announced, who=ANNOUNCER)
         self._network_back.set()
@@ -219,8 +221,8 @@ class FullEscalation:
         self._phase(TO_MAIN, "return", self._since["returning"])
         reply = self._timed(TO_MAIN, "verify", settle)
         begin = self.context.record.now()
-        self.context.start_clients()
-        self.context.wait_for_service()
+        self.context.clients.start()
+        self.context.clients.wait_for_service()
         self._phase(TO_MAIN, "announce", begin, who=DECLARER)
         self._main_back.set()
         return reply

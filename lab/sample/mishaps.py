@@ -19,15 +19,17 @@ from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.run.context import RunContext, Step, Steps
+from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.people import ManualStepResponder
+from lab.rehearsal.run.runbook import Step, Steps
+from lab.rehearsal.run.steady_state import wait_for_database
 from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.systems.copies.nightly import (
     ActivatedCopySummary,
     connect_to_emergency_schema,
     read_copy_sequences_and_row_count,
 )
-from lab.rehearsal.systems.emergency.day import BATCH, DECLARER, PROCEDURE, wait_for_database
+from lab.rehearsal.systems.emergency.day import BATCH, DECLARER, PROCEDURE
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.execution import CompletedCommand
 from lab.replica.faults.processes import (
@@ -138,9 +140,9 @@ class Mishaps:
     def declare_and_break_off(self, decide: Step) -> str:
         """Check that a stale copy is refused, then declare the emergency and kill the activation several times."""
         server = self.day.server
-        self.context.inject(*STALE, kind="loss")
+        self.context.faults.inject(*STALE, kind="loss")
         self._attempt("declared with a stale copy", REFUSED, "declare", "--by", DECLARER)
-        self.context.heal_faults(STALE.fault)
+        self.context.faults.heal(STALE.fault)
         reply = decide()
         server.command("declare", "--by", DECLARER)
         self._attempt("declared twice", AGAIN, "declare", "--by", "somebody else")
@@ -180,7 +182,7 @@ class Mishaps:
 
         before = self._opened()
         with TemporaryDirectory(prefix="desk-") as folder, ManualStepResponder(Path(folder), work):
-            extra = {"human_step_desk": folder, **self.context.variables}
+            extra = {"human_step_desk": folder, **self.context.runbook.variables}
             log = f"{self.context.record.folder.path.name}-again"
             result = run_playbook(
                 self.context.replica.settings,
@@ -261,7 +263,7 @@ class Mishaps:
         send_signal_to_processes(self._processes(command), signal.SIGKILL)
 
     def _fail_main_during_merge(self) -> None:
-        (active,) = self.context.resolve_target_hosts(Target.ACTIVE)
+        (active,) = self.context.faults.resolve(Target.ACTIVE)
         with self._blocked_command(
             connect_as_schema_owner(self.context.replica),
             HOLD_ROLLS,
@@ -269,9 +271,9 @@ class Mishaps:
             *MERGE,
             begun=self._something_arrived,
         ):
-            self.context.inject(*POWER, [active], kind="loss")
+            self.context.faults.inject(*POWER, [active], kind="loss")
         self._reopen_during_merge()
-        self.context.heal_faults()
+        self.context.faults.heal()
         self.context.replica.container(active).start()  # the application servers stay off until the day is merged
         wait_for_database(self.context.replica)
 

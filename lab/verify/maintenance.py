@@ -46,11 +46,11 @@ def _move_clients(context: RunContext, renamed: Mapping[str, str], request: dict
     if not step or (server := renamed.get(step[2], step[2])) not in servers:
         raise StepFailed(_("No simulated person performs this step"), where=request["clause"])
     action = step[1]
-    for home, current in list(context.clients.used.items()):
+    for home, current in list(context.clients.process.used.items()):
         if action == "drain" and current == server:
-            context.redirect_clients(home, next(other for other in servers if other != server))
+            context.clients.redirect(home, next(other for other in servers if other != server))
         elif action == "resume" and home == server != current:
-            context.redirect_clients(home, server)
+            context.clients.redirect(home, server)
     return "done"
 
 

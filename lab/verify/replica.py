@@ -21,7 +21,7 @@ from lab.core.text import Say, _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.hospital import Hospital, RehearsalBody
-from lab.rehearsal.run.context import MIN_ACKNOWLEDGED
+from lab.rehearsal.run.clients import MIN_ACKNOWLEDGED
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.session import SimulatedClientsManager
 from lab.rehearsal.run.steady_state import STEADY_SECONDS
@@ -204,7 +204,7 @@ def wait_for_enough_answers(hospital: Hospital) -> None:
     context = hospital.context
 
     def has_enough() -> bool:
-        counts = Counter(name for _server, name in context.clients.count_acknowledged(begin).elements())
+        counts = Counter(name for _server, name in context.clients.process.count_acknowledged(begin).elements())
         return all(counts[name] >= MIN_ANSWERS for name in (*context.scenario.limits.operations, *counts))
 
     context.record.say(WITHOUT_FAULT)
@@ -215,7 +215,7 @@ def wait_for_enough_answers(hospital: Hospital) -> None:
         timeout_s = context.scenario.pace.stretch_wait(MAX_MEASURING_S) - MIN_MEASURING_S
         with suppress(TimedOut):  # the comparison names the operations that lack answers
             wait_until(has_enough, timeout_s, _("every kind of operation"), interval=0.5)
-    context.disturbed = False
+    context.clients.mark_served()
 
 
 def _measure_cores_in_use(replica: SiteReplica, seconds: float) -> float:

@@ -495,7 +495,7 @@ def _abort_run_if_waiting_is_useless(hospital: Hospital, action_error: str) -> N
             connect_as_schema_owner(hospital.replica).close()
 
     if error := action_error or _run_and_return_error_message(log_on):
-        hospital.context.scenario = replace(hospital.context.scenario, steady=0)
+        hospital.context.health.skip_final_wait()
         raise StepFailed(error)
 
 

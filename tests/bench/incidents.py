@@ -126,19 +126,19 @@ def _one(lab: SiteReplica, injections: Sequence[FaultAndTarget], delay: float, s
 
     def body(hospital: Hospital) -> None:
         context = hospital.context
-        hosts = [context.resolve_target_hosts(injection.target) for injection in injections]
-        context.inject(*injections[0], hosts[0])
+        hosts = [context.faults.resolve(injection.target) for injection in injections]
+        context.faults.inject(*injections[0], hosts[0])
         for injection, at in zip(injections[1:], hosts[1:], strict=True):
             deliberate_sleep(delay)
             with suppress(BadInput, StepFailed):  # a server that is off already cannot have every incident
-                context.inject(*injection, at)
+                context.faults.inject(*injection, at)
         try:
-            context.wait_for_service(timeout=TIMEOUT_S)
+            context.clients.wait_for_service(timeout=TIMEOUT_S)
         except TimedOut:
             needed.extend(format_problem_lines(run_replica_health_checks(lab).errors) or [""])
-            context.heal_faults_and_power_on()
+            context.faults.heal(power_on=True)
             clear_cluster_failures(lab)
-            context.wait_for_service(timeout=2 * scenario.steady)
+            context.clients.wait_for_service(timeout=2 * scenario.steady)
 
     done = run_and_store_rehearsal(lab, scenario, body, say)
     return Endured(

@@ -12,6 +12,7 @@ from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.steady_state import SETTLING_SECONDS
 from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
+from lab.rehearsal.systems.copies.audit import get_copy_audit
 from lab.rehearsal.systems.copies.mirror import compare_disks
 from lab.replica.docker.array import scrub_and_repair_disks
 from lab.replica.site.hospital import SiteReplica
@@ -61,16 +62,16 @@ def one_after_the_other(context: RunContext, injections: list[FaultAndTarget]) -
     record, topology = context.record, context.replica.topology
     for number, injection in enumerate(injections, 1):
         record.say(f"fault {number} of {len(injections)}")
-        context.inject(*injection)
+        context.faults.inject(*injection)
         deliberate_sleep(SETTLING_SECONDS if injection.target in NODES else HOLD_SECONDS)
-        context.heal_faults()
-        context.power_on_and_wait_steady("between")
+        context.faults.heal()
+        context.health.wait_between()
         if injection.fault == "corrupt-disk":
             begin = record.now()
             scrub = ScrubDetail.from_json(scrub_and_repair_disks(topology))
             record.add_timeline_entry(EntryKind("found", ScrubDetail), begin, scrub, name="rot")
-        context.wait_for_service(settle=0.0)
-    context.copy_audit.run_and_record_comparison("mirror", "LUN", lambda: compare_disks(context.replica))
+        context.clients.wait_for_service(settle=0.0)
+    get_copy_audit(context).run_and_record_comparison("mirror", "LUN", lambda: compare_disks(context.replica))
     record.add_timeline_entry(
         Kind.SCRUB, record.now(), ScrubDetail.from_json(scrub_and_repair_disks(topology)), name="scrub"
     )

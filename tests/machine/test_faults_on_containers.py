@@ -18,7 +18,7 @@ from docker.models.containers import Container
 from lab.core.errors import BadInput, MachineNotReady, StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.wait import wait_until
-from lab.rehearsal.run.sampler import DatabaseProcessScanner, find_nodes_running_database
+from lab.replica.database import DatabaseProcessScanner, find_nodes_running_database
 from lab.replica.docker import execution
 from lab.replica.docker.array import send_disk_request
 from lab.replica.docker.cleanup import remove_lab

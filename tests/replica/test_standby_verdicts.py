@@ -11,9 +11,8 @@ from lab.core.errors import StepFailed
 from lab.core.wait import deliberate_sleep
 from lab.rehearsal.runner import run_and_store_rehearsal
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.rehearsal.systems.standby.sampler import find_dsn_of_site
 from lab.replica import provision
-from lab.replica.database import connect_as_system
+from lab.replica.database import connect_as_system, find_dsn_of_site
 from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Finding, Outcome, Verdict
 from tests.conftest import say
@@ -55,8 +54,8 @@ def test_missing_rows_forgotten_wards_and_a_low_sequence_are_named(lab: SiteRepl
     def body(hospital: Hospital) -> None:
         def damage_and_redirect_only_outpatients() -> str:
             run_sql(lab, "dr", "DELETE FROM his.ward_notes", "ALTER SEQUENCE lis.forgotten_seq RESTART START WITH 33")
-            reply = hospital.context.redirect_clients("appserver-1", "standby-appserver")
-            hospital.context.wait_for_service("standby-appserver")
+            reply = hospital.context.clients.redirect("appserver-1", "standby-appserver")
+            hospital.context.clients.wait_for_service("standby-appserver")
             return reply
 
         lose_main_room(hospital)

@@ -13,14 +13,19 @@ import oracledb
 from lab.core.errors import TimedOut
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
-from lab.rehearsal.run.record import RunTimelineWriter
-from lab.rehearsal.systems.standby.sampler import find_dsn_of_site
-from lab.replica.database import Rows, connect_as_schema_owner, connect_as_system, fail_permanently_if_logon_denied
+from lab.rehearsal.run.context import RunContext, once_per_run
+from lab.rehearsal.run.record import Rows, RunTimelineWriter
+from lab.rehearsal.run.session import DataAndSettingsSnapshot
+from lab.replica.database import (
+    connect_as_schema_owner,
+    connect_as_system,
+    fail_permanently_if_logon_denied,
+    find_primary_database,
+)
 from lab.replica.docker.dictionary import read_data_dictionary
 from lab.replica.docker.facts import list_replica_components, read_settings_of_all_components
-from lab.replica.docker.standby import find_primary_site
 from lab.replica.site.application import mark_new_tables_harmless
-from lab.replica.site.hospital import HospitalDatabase, SiteReplica, make_hospital_database
+from lab.replica.site.hospital import SiteReplica
 from lab.replica.snapshot import Snapshot
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.control import mark_noise_harmless
@@ -28,25 +33,10 @@ from lab.results.history import LOCUST, ClientRequestState, filter_write_request
 from lab.results.records import require
 from lab.results.run_state import RunState, ServerStates
 from lab.results.state_diff import UP, Facts, diff_replica_snapshots, list_unread_views
-from lab.services.standby.state import DR
 
 TIMEOUT_S = 60.0  # seconds for the database to answer, or for a program or a ring that is still coming back
 CLOCK = "SELECT SYSDATE FROM dual"
 EPOCH = datetime(1970, 1, 1)
-
-
-@dataclass(frozen=True)
-class DataAndSettingsSnapshot:
-    """A snapshot of the replica's data and configuration, taken while the clients are paused.
-
-    Attributes:
-        servers: The files and settings of each server or other component that could be read.
-        zone: The offset of the database clock from UTC, in seconds.
-    """
-
-    data: Snapshot
-    servers: Facts
-    zone: int
 
 
 @dataclass
@@ -58,18 +48,13 @@ class BeforeAfterSnapshotRecorder:
     before: DataAndSettingsSnapshot | None = None
     after: DataAndSettingsSnapshot | None = None
 
-    def take_snapshot_before_rehearsal(self, earlier: BeforeAfterSnapshotRecorder | None = None) -> None:
-        """Take the snapshot of the replica before the rehearsal.
+    def take_snapshot_before_rehearsal(self, previous: DataAndSettingsSnapshot | None = None) -> None:
+        """Take the snapshot before the rehearsal, or use the `previous` run's final one if it is complete.
 
-        If the previous rehearsal's recorder `earlier` has a complete final snapshot, reuse that snapshot.
         Raises TimedOut.
         """
-        previous = earlier.after if earlier else None
-        self.before = (
-            previous
-            if previous and len(previous.servers) == len(list_compared_parts(self.replica))
-            else self._take_snapshot({})
-        )
+        is_complete = previous and len(previous.servers) == len(list_compared_parts(self.replica))
+        self.before = previous if is_complete else self._take_snapshot({})
 
     def take_final_snapshot_and_save_diff(self) -> Rows:
         """Take the snapshot after the rehearsal, and write what has changed to state.json.
@@ -143,13 +128,6 @@ class BeforeAfterSnapshotRecorder:
             return primary.snapshot(connection), quarters * 900
 
 
-def find_primary_database(replica: SiteReplica) -> HospitalDatabase:
-    """Return the database that is the primary now. After a procedure that failed, it may be the second site's."""
-    if find_primary_site(replica.topology) == DR:
-        return make_hospital_database(replica, find_dsn_of_site(replica, DR))
-    return replica.database
-
-
 def list_compared_parts(replica: SiteReplica) -> list[str]:
     """List the parts of a complete snapshot: the replica's components, and `database`."""
     return [*list_replica_components(replica.topology), "database"]
@@ -217,3 +195,9 @@ def _diff_server_settings_snapshots(before: Facts, after: Facts) -> ServerStates
         compared=sum(len(facts) for part, facts in before.items() if part in after),
         modified={server: paths for server, paths in files.items() if paths},
     )
+
+
+@once_per_run
+def get_snapshots(context: RunContext) -> BeforeAfterSnapshotRecorder:
+    """Return the run's snapshots."""
+    return BeforeAfterSnapshotRecorder(context.replica, context.record)

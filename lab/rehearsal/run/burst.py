@@ -22,12 +22,10 @@ from lab.core.errors import TimedOut
 from lab.core.settings import PROJECT
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.readings.snapshots import find_primary_database
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import Rows, RunTimelineWriter
 from lab.rehearsal.run.sampler import DatabaseNodeSampler
-from lab.rehearsal.systems.standby.sampler import find_dsn_of_site
 from lab.replica import burst_table
-from lab.replica.database import Rows
+from lab.replica.database import find_dsn_of_site, find_primary_database
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import RushPhase
 from lab.replica.workload.process import WorkloadProcess

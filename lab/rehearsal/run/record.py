@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Iterable, Iterator
+import uuid
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from typing import Any
 
 from lab.core.text import Say
+from lab.results.records import require
 from lab.results.run_data import NodeStateSample
 from lab.results.store import RunFolderWriter
 from lab.results.timeline import Detail, EntryKind, TimelineEntry
+
+Rows = Mapping[str, Sequence[Mapping[str, Any]]]  # tables for final.json, by name
 
 
 @dataclass
@@ -30,6 +35,10 @@ class RunTimelineWriter:
     def now(self) -> float:
         """Return the seconds since the run began."""
         return time.monotonic() - self.epoch
+
+    def new_idempotency_key_prefix(self) -> str:
+        """Return a new, unique prefix for idempotency keys of this run."""
+        return f"{require(self.folder.run.key_prefix, 'run.json: parameters')}-{uuid.uuid4().hex[:4]}"
 
     @contextmanager
     def own_checks(self) -> Iterator[None]:

@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 import gc
-import os
 import threading
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from types import TracebackType
 
 from lab.core.errors import LabError
-from lab.replica.docker.containers import find_container
-from lab.replica.docker.execution import find_container_id_by_pid
-from lab.replica.faults.processes import PROC, database_process_pattern, read_process_command_line
+from lab.replica.database import DatabaseProcessScanner, find_nodes_running_database
 from lab.replica.handle import Replica
 from lab.results.run_data import NodeStateSample
 
@@ -35,37 +32,6 @@ def postpone_full_garbage_collections() -> Iterator[None]:
         yield
     finally:
         gc.set_threshold(young, middle, old)
-
-
-class DatabaseProcessScanner:
-    """A scanner that reads this machine's /proc to find out which nodes run database processes.
-
-    It does not ask Docker, because Docker blocks queries about a container that is starting.
-    """
-
-    def __init__(self, replica: Replica, groups: Iterable[str] = ("dbservers",)) -> None:
-        hosts = (host for group in groups for host in replica.topology.group(group))
-        servers = {host.name: find_container(replica.client, host.container) for host in hosts}
-        self._hosts = {container.id: name for name, container in servers.items() if container is not None}
-        self._pattern = database_process_pattern(replica.settings.engine)
-        self._containers: dict[int, str] = {}  # of every process of the machine at the last sample
-
-    def find_nodes_running_database(self) -> tuple[str, ...]:
-        """Return the nodes that have a database process now, even a stopped or frozen one."""
-        cached = self._containers
-        processes = [int(name) for name in os.listdir(PROC) if name.isdigit()]
-        self._containers = {pid: cached[pid] if pid in cached else find_container_id_by_pid(pid) for pid in processes}
-        running = {
-            container
-            for pid, container in self._containers.items()
-            if container in self._hosts and self._pattern.search(read_process_command_line(pid))
-        }
-        return tuple(name for container, name in self._hosts.items() if container in running)
-
-
-def find_nodes_running_database(replica: Replica) -> tuple[str, ...]:
-    """Return the nodes that have a database process now, even a stopped or frozen one."""
-    return DatabaseProcessScanner(replica).find_nodes_running_database()
 
 
 @dataclass

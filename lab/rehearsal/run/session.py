@@ -1,4 +1,4 @@
-"""Clients that keep running from one rehearsal to the next."""
+"""What one run leaves to the next on the same replica: the running clients, and the final snapshot."""
 
 from __future__ import annotations
 
@@ -6,29 +6,39 @@ from dataclasses import dataclass, replace
 from types import TracebackType
 from typing import Self
 
-from lab.rehearsal.readings.snapshots import BeforeAfterSnapshotRecorder
+from lab.replica.snapshot import Snapshot
 from lab.replica.workload.config import ResumeClientsMessage, WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
+from lab.results.state_diff import Facts
+
+
+@dataclass(frozen=True)
+class DataAndSettingsSnapshot:
+    """A snapshot of the replica's data and configuration, taken while the clients are paused.
+
+    Attributes:
+        servers: The files and settings of each server or other component that could be read.
+        zone: The offset of the database clock from UTC, in seconds.
+    """
+
+    data: Snapshot
+    servers: Facts
+    zone: int
 
 
 @dataclass
 class SimulatedClientsManager:
-    """A manager of the simulated clients, which several rehearsals can share.
-
-    When used as a context manager, it stops the clients if the block raises an error.
+    """The runs that follow each other on one replica. As a context manager, it closes if the block raises an error.
 
     Attributes:
-        reuse_clients: Whether the clients are kept for the next rehearsal, until `close` is called.
+        reuse_clients: Whether the clients are kept for the next run, until `close` is called.
         module: The Python module that runs the clients. If empty, the site's default module is used.
-        settled: Whether the replica was healthy at the last check and has not been disturbed since.
-        states: The snapshots of the replica before and after the last rehearsal.
     """
 
     reuse_clients: bool = False
     module: str = ""
-    settled: bool = False
-    states: BeforeAfterSnapshotRecorder | None = None
     _open: WorkloadProcess | None = None
+    _snapshot: DataAndSettingsSnapshot | None = None
 
     def __enter__(self) -> Self:
         return self
@@ -58,11 +68,22 @@ class SimulatedClientsManager:
         else:
             clients.close()
 
+    def keep_snapshot(self, snapshot: DataAndSettingsSnapshot | None) -> None:
+        """Keep the final snapshot of a run that left the replica healthy."""
+        self._snapshot = snapshot
+
+    def pop_snapshot(self) -> DataAndSettingsSnapshot | None:
+        """Return the kept snapshot, once. With one, the replica is still in the steady state."""
+        snapshot = self._snapshot
+        self._snapshot = None
+        return snapshot
+
     def close(self) -> None:
-        """Stop the clients; a second call does nothing."""
+        """Stop the clients, and forget the snapshot. A second call does nothing."""
         if self._open is not None:
             self._open.close()
-        self._open, self.settled = None, False
+        self._open = None
+        self._snapshot = None
 
     def _try_reuse_clients(self, new_process: WorkloadProcess) -> WorkloadProcess | None:
         running = self._open

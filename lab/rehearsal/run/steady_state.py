@@ -9,10 +9,13 @@ from dataclasses import dataclass, field
 from functools import partial
 from itertools import filterfalse
 
+import oracledb
+
 from lab.core.errors import LabError, StepFailed
 from lab.core.problems import Code, Problem, Severity, format_problem_lines
 from lab.core.text import SEMICOLON, Say, _
 from lab.core.wait import wait_until
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.array import rebuild_failed_disks
 from lab.replica.docker.standby import find_primary_site
 from lab.replica.docker.status import LabStatus
@@ -176,3 +179,18 @@ def clear_cluster_failures(replica: SiteReplica) -> None:
             return
         except LabError:
             continue
+
+
+def wait_for_database(replica: SiteReplica) -> None:
+    """Wait until the main database answers after its nodes were started. Raises TimedOut."""
+
+    def answers() -> bool:
+        try:
+            with connect_as_schema_owner(replica) as connection:
+                connection.ping()
+            return True
+        except oracledb.Error:
+            clear_cluster_failures(replica)  # a node that could not open the database tries again
+            return False
+
+    wait_until(answers, STEADY_SECONDS, _("the main database to answer"), interval=1)

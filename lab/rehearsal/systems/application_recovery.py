@@ -21,7 +21,7 @@ from lab.core.errors import LabError
 from lab.core.ownership import read_file
 from lab.core.text import _
 from lab.core.topology import LAN
-from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.results.details import ConnectionsDetail
 from lab.results.diagnosis.settings import SEARCHED_SUFFIXES, find_pool_names, find_pool_settings
 from lab.results.metadata import ConnectionPools
@@ -65,11 +65,11 @@ class ApplicationRecoveryRecorder:
 
     def restart_application_if_stuck(self) -> None:
         """Restart an application that did not follow its database back, so that the next run can begin."""
-        if not (self._context.service_timed_out and self._has_database_returned and self._down_since is None):
+        if not (self._context.clients.has_timed_out and self._has_database_returned and self._down_since is None):
             return
         self._record.say(_("restarting the application, which did not come back by itself"))
         self._record.add_timeline_entry(Kind.APPLICATION_RESTART, self._record.now(), NO_DETAIL)
-        self._context.cleanups.callback(self._context.workload.close)  # its users have lost their logins
+        self._context.cleanups.callback(self._context.session.close)  # its users have lost their logins
         with ThreadPoolExecutor() as threads:  # the health checks report a restart that fails
             for host in self._replica.topology.group("appservers"):
                 threads.submit(
@@ -82,7 +82,7 @@ class ApplicationRecoveryRecorder:
             now, node = self._record.now(), self._context.sampler.active_node
             if node and node != self._active_node:
                 self._active_node, self._failed_over_at = node, now if self._active_node else -inf
-            if self._down_since is not None or (self._context.active_faults and now >= next_logon_at):
+            if self._down_since is not None or (self._context.faults.active and now >= next_logon_at):
                 self._probe_database()
                 next_logon_at = now + 1
             if self._down_since is None and any(time <= now for time in self._count_times):
@@ -159,3 +159,9 @@ def count_connections(ss_output: str, database_addresses: Collection[str], since
             acknowledged = 0 < ages_ms["rcv"] - ages_ms["ack"] <= DELAYED_ACK_MS
             kinds["waiting" if int(unsent) or ages_ms["snd"] < ages_ms["rcv"] or acknowledged else "idle"] += 1
     return dict(kinds)
+
+
+@once_per_run
+def get_recovery(context: RunContext) -> ApplicationRecoveryRecorder:
+    """Return the run's recorder of the application's recovery."""
+    return ApplicationRecoveryRecorder(context)

@@ -13,11 +13,13 @@ from typing import Any
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.record import Rows
+from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target
 from lab.rehearsal.systems import array_power
+from lab.rehearsal.systems.copies.audit import get_copy_audit
 from lab.rehearsal.systems.copies.mirror import compare_disks
-from lab.replica.database import Rows
 from lab.replica.docker.array import (
     HEALTHY,
     REBUILDING,
@@ -59,12 +61,12 @@ class DiskArray:
             self.record_status("before")
             self.context.after_test_actions.append(self._finish_repair)
         self._target = target
-        self.context.inject(fault, target)
+        self.context.faults.inject(fault, target)
         wait_until(
             lambda: self._list_signs_that_fault_was_detected(fault), NOTICE_SECONDS, _("the array to detect its fault")
         )
         if serves:
-            self.context.wait_for_service()
+            self.context.clients.wait_for_service()
         self.record_status("failed", self._list_signs_that_fault_was_detected(fault))
 
     def replace_disk_and_start_slow_rebuild(self) -> None:
@@ -81,18 +83,18 @@ class DiskArray:
     def wait_then_heal_all_faults(self, seconds: float) -> None:
         """Let the outage continue for `seconds`, then repair all faults and wait until the clients can work."""
         deliberate_sleep(seconds)
-        self.context.heal_faults_and_power_on()
-        self.context.wait_for_service()
+        self.context.faults.heal(power_on=True)
+        self.context.clients.wait_for_service()
 
     def _finish_repair(self) -> None:
         """Repair the disk array if the test has not done so, and have its disks compared with the final reads."""
         steps = select_entries(self.context.record.folder.timeline, Kind.STEP)
         completed = {step.clause for step in steps if step.detail.status == "ok"}
         if "3.1.1-K" not in completed:
-            self.context.heal_faults_and_power_on()
+            self.context.faults.heal(power_on=True)
             self.wait_until_healthy()
         if "3.1.1-L" not in completed:  # with step L, the clients used a fallback system
-            self.context.wait_for_service(settle_in_background=True)
+            self.context.clients.wait_for_service(settle_in_background=True)
         self.record_status("after")
         self.context.reads.append(lambda: self._compare_disks(scrub="3.1.1-L" not in completed))
 
@@ -103,7 +105,7 @@ class DiskArray:
         """
         replica, record = self.context.replica, self.context.record
         at = record.folder.timeline[-1].time
-        self.context.copy_audit.run_and_record_comparison("mirror", "LUN", lambda: compare_disks(replica), at)
+        get_copy_audit(self.context).run_and_record_comparison("mirror", "LUN", lambda: compare_disks(replica), at)
         if scrub:
             record.add_timeline_entry(
                 Kind.SCRUB, at, ScrubDetail.from_json(scrub_and_repair_disks(replica.topology)), name="scrub"
@@ -164,7 +166,7 @@ class DiskArray:
 
         All injected faults are removed. If the part is a disk, it becomes blank and gets a new serial number.
         """
-        self.context.heal_faults()
+        self.context.faults.heal()
         if self._target != Target.DISK:
             return _("the part has been replaced")
         serial = f"D{secrets.token_hex(4).upper()}"

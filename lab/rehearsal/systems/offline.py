@@ -6,7 +6,8 @@ from dataclasses import dataclass
 
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, _
-from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.steady_state import STEADY_SECONDS, wait_for_steady_state
 from lab.results.checkers.procedure import OFFLINE_DECISION
 from lab.results.details import DecisionDetail
@@ -37,11 +38,11 @@ class OfflineWorkSimulation:
 
         `replaced_steps` maps clause ids to functions that replace the default actions of the simulated staff.
         """
-        self.context.run_procedure_playbook(PROCEDURE, {**self.staff_actions_by_clause(), **(replaced_steps or {})})
+        self.context.runbook.run(PROCEDURE, {**self.staff_actions_by_clause(), **(replaced_steps or {})})
         return _("the hospital worked with the cashiers' PCs and on paper until the system was back")
 
     def _record_decision_to_work_offline(self) -> str:
-        record, silence = self.context.record, self.context.seconds_since_last_success()
+        record, silence = self.context.record, self.context.clients.seconds_since_last_success()
         detail = DecisionDetail(who=ANNOUNCER, silent_s=round(silence, 1))
         record.add_timeline_entry(Kind.DECISION, record.now(), detail, name=OFFLINE_DECISION)
         return _("no client has had an answer for {:.1f} s, and the repair will take long").format(silence)
@@ -51,7 +52,7 @@ class OfflineWorkSimulation:
 
         Return a message that confirms the repair. Raises StepFailed if the servers do not become healthy.
         """
-        self.context.heal_faults_and_power_on()
+        self.context.faults.heal(power_on=True)
         if reasons := wait_for_steady_state(self.context.replica, STEADY_SECONDS, power_on=True):
             raise StepFailed(_("The system does not come back"), where=SEMICOLON.join(reasons[:3]))
         return _("repaired, started and steady")

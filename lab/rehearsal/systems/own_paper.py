@@ -13,7 +13,7 @@ from typing import Any
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.plan.paper.forms import generate_form_serial_numbers
-from lab.rehearsal.run.context import Steps
+from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.replica.site.database import SiteDatabase
 from lab.replica.workload.outcome import RequestOutcome
@@ -61,7 +61,7 @@ class PaperFormsSimulation(OfflineWorkSimulation):
         }
 
     def _fill_in_paper_forms(self) -> str:
-        random, run = Random(self.context.scenario.seed), self.context.new_idempotency_key_prefix()
+        random, run = Random(self.context.scenario.seed), self.context.record.new_idempotency_key_prefix()
         for operation, number in self._list_forms_to_fill_in():
             values = {name: random.choice(choices) for name, choices in self.values[operation].items()}
             key = f"{run}-{number}-{operation}"

@@ -14,7 +14,7 @@ from lab.core.errors import LabError
 from lab.core.ownership import read_file
 from lab.core.text import COLON
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.run.sampler import find_nodes_running_database
+from lab.replica.database import find_nodes_running_database
 from lab.replica.docker.status import LabStatus
 from lab.replica.faults.catalogue import fault_title
 from lab.replica.site.hospital import SiteReplica

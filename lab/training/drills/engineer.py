@@ -48,7 +48,7 @@ class SimulatedEngineer:
         replica = self.context.replica
         faults = [
             fault
-            for fault, at in self.context.active_faults
+            for fault, at in self.context.faults.active
             if at == host and (fault, at) not in self.faults_without_damage
         ]
         hardware = [
@@ -89,7 +89,7 @@ class SimulatedEngineer:
         if self.context.replica.container(host).status == "paused":
             cut_power(self.context.replica, host)
         for fault in [fault for fault, needed in self.parts_needed_by_fault(host).items() if needed == part]:
-            self.context.heal_faults(fault, host=host)
+            self.context.faults.heal(fault, host=host)
         self.drill_state.log_event("repaired", host, part)
         if self.drill.repair != "leaves-off":
             self.switch_on(host)
@@ -120,7 +120,7 @@ class SimulatedEngineer:
     def keep_broken_cables_unplugged(self) -> None:
         """Pull a broken cable again after its server's reboot, which gives a container new cables."""
         replica = self.context.replica
-        for fault, host in list(self.context.active_faults):
+        for fault, host in list(self.context.faults.active):
             if self.parts_needed_by_fault(host).get(fault) == "cable":
                 pid = get_container_init_pid(replica, host)
                 with suppress(LabError):  # it is starting or stopping; the next call tries again

@@ -9,6 +9,7 @@ from typing import Any
 from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.systems.standby.losses import get_losses
 from lab.rehearsal.systems.standby.site import StandbySite
 from lab.replica import provision
 from lab.replica.docker.standby import APPSERVER_GROUPS, read_status_of_both_sites
@@ -33,7 +34,7 @@ class SecondSiteFallbackSystem:
 
     def find_unmet_requirements(self) -> dict[str, Any]:
         """Return the hospital areas that the second site does not serve yet, under the key `desks`."""
-        clients = self.site.context.clients
+        clients = self.site.context.clients.process
         not_told = {
             clients.config.client_group(home)
             for home, used in clients.used.items()
@@ -54,13 +55,13 @@ class SecondSiteFallbackSystem:
             raise BadInput(
                 _("The clients of {} have tried {}: its database is not open for them").format(recipient, instruction)
             )
-        context.standby_losses.record_failover(MAIN, DR)
+        get_losses(context).record_failover(MAIN, DR)
         context.record.say(self.site.set_invoice_numbers(context))
         self._are_invoice_numbers_set = True
 
     def restore_main_system(self) -> None:
         """Enter the lost operations again, repair the main site, and reinstate its database as the new standby."""
-        self.site.context.standby_losses.enter_lost_operations(self._second_site_appserver)
+        get_losses(self.site.context).enter_lost_operations(self._second_site_appserver)
         self.site.reinstate()
 
 
@@ -71,7 +72,7 @@ def return_database_and_clients_to_main_site(context: RunContext) -> None:
     """
     provision.restore_site_roles(context.replica, context.record.say)
     second_site = {host.name for host in context.replica.topology.group(APPSERVER_GROUPS[DR])}
-    if redirected := [home for home, used in context.clients.used.items() if used in second_site]:
+    if redirected := [home for home, used in context.clients.process.used.items() if used in second_site]:
         for home in redirected:
-            context.redirect_clients(home, home)
-        context.wait_for_service(settle=0)
+            context.clients.redirect(home, home)
+        context.clients.wait_for_service(settle=0)

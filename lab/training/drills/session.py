@@ -132,14 +132,14 @@ class DrillSession:
             self._remove_faults_and_start_servers()
         if self.replica.settings.standby:
             return_database_and_clients_to_main_site(self.context)
-        self.context.disturbed = False  # the trainee has seen the desks served, or has given up
+        self.context.clients.mark_served()  # the trainee has seen the desks served, or has given up
 
     def inject_initial_faults(self, context: RunContext) -> None:
         """Inject the faults that the drill defines, and record the start time of the trainee's attempt."""
         self.context, self.engineer = context, SimulatedEngineer(context, self.drill, self.drill_state, self.over)
         for number, injection in enumerate(self.drill.faults_with_targets):
             if number:
-                context.wait_for_service(settle=0)
+                context.clients.wait_for_service(settle=0)
             self.trouble += self._inject_fault(*injection)
         self.engineer.faults_without_damage = self.trouble if self.drill.repair == "not-needed" else []
         self.work.began = self.work.ended = time.time()
@@ -161,7 +161,9 @@ class DrillSession:
     def _read_client_groups(self, ledger: LiveClientRequestStats) -> dict[str, ClientGroupStats]:
         """Return the statistics of the main system's clients, by their usual application server."""
         return {
-            home: group for home, group in ledger.refresh_from_ledger().items() if home in self.context.clients.used
+            home: group
+            for home, group in ledger.refresh_from_ledger().items()
+            if home in self.context.clients.process.used
         }
 
     def _monitor_until_drill_ends(self, active_node: str | None) -> None:
@@ -189,7 +191,7 @@ class DrillSession:
         """
         return (
             cpu_meter.cpu_wait_fraction or 0
-        ) >= OVERLOAD_CPU_PRESSURE and self.context.record.now() > self.context.injected_at + 2 * FAULT_VISIBLE_S
+        ) >= OVERLOAD_CPU_PRESSURE and self.context.record.now() > self.context.faults.injected_at + 2 * FAULT_VISIBLE_S
 
     def track_client_outages(self, client_stats: LiveClientRequestStats) -> None:
         """Update the outage and waiting times, and log each hospital area that loses or regains service.
@@ -203,7 +205,7 @@ class DrillSession:
         in_the_ticket = set[str]()
         for home, group in groups.items():
             if group.current_outage_s:
-                area = self.context.clients.config.client_group(home)
+                area = self.context.clients.process.config.client_group(home)
                 idle.add(area)
                 if is_announced and group.now - group.current_outage_s <= self.handed_over_s:
                     in_the_ticket.add(area)
@@ -218,7 +220,7 @@ class DrillSession:
 
     def _track_stops(self, home: str, group: ClientGroupStats) -> None:
         """Record the stops of a client group that have begun since the trainee got the ticket."""
-        clients = self.context.clients
+        clients = self.context.clients.process
         for start, end in group.pauses:
             if start > self.handed_over_s:
                 at = time.time() - self.context.record.now() + start
@@ -232,7 +234,7 @@ class DrillSession:
     def _remove_faults_and_start_servers(self) -> None:
         """Heal all faults and start all servers after an unsolved drill."""
         with suppress(LabError):  # the steady state says what is left
-            self.context.heal_faults_and_power_on()
+            self.context.faults.heal(power_on=True)
             registry.wait_for_boot(
                 self.replica, *(host.name for host in self.replica.topology.hosts_without_cold_spares)
             )
@@ -291,7 +293,7 @@ class DrillSession:
         site = self.replica.settings.site
         return any(
             registry.get_fault_by_name(fault, site).describe_if_present(self.replica, host)
-            for fault, host in self.context.active_faults
+            for fault, host in self.context.faults.active
         )
 
     def _give_hint(self, text: str = "") -> str | None:
@@ -327,11 +329,11 @@ class DrillSession:
             appservers = [
                 host.name for host in self.replica.topology.hosts.values() if host.server_class == "appserver"
             ]
-            if not (homes := [name for name in appservers if name in self.context.clients.used]):
+            if not (homes := [name for name in appservers if name in self.context.clients.process.used]):
                 raise BadInput(_("No call is needed: your clients use the service address"))
             require_known_name(whom, homes, _("application server"))
             require_known_name(message, appservers, _("application server"))
-            self.context.redirect_clients(whom, message)
+            self.context.clients.redirect(whom, message)
         self.drill_state.log_event("told", whom, message)
         return words.EVENTS["told"].format(where=whom, what=message)
 
@@ -365,19 +367,12 @@ class DrillSession:
     def _inject_fault(self, fault: str, target: str, event_kind: str = "fault") -> list[tuple[str, str]]:
         definition, hosts = (
             registry.get_fault_by_name(fault, self.replica.settings.site),
-            self.context.resolve_target_hosts(target),
+            self.context.faults.resolve(target),
         )
         for host in hosts:
             require_known_name(host, definition.applicable_hosts(self.replica.topology), _("target"), where=fault)
-        before = len(self.context.active_faults)
         began = time.time()
-        try:
-            self.context.inject(fault, target, hosts)
-        except LabError:  # undo a failed injection, so that the trainee need not repair it
-            del self.context.active_faults[before:]
-            for host in hosts:
-                registry.heal(self.replica, fault, host)
-            raise
+        self.context.faults.inject_or_undo(fault, target, hosts)  # the trainee need not repair a failed injection
         for host in hosts:
             self.drill_state.log_event(event_kind, host, fault, began)
         return [(fault, host) for host in hosts]
@@ -387,12 +382,12 @@ class DrillSession:
 
         Return the removed faults as (fault, host) pairs.
         """
-        present = dict.fromkeys(self.context.active_faults)
+        present = dict.fromkeys(self.context.faults.active)
         chosen = [pair for pair in present if (pair == (fault, host) if fault else pair not in self.trouble)]
         if self.fallback and set(chosen) & set(self.trouble):
             raise BadInput(words.NO_SPARE_PART.format(host=host))
         for name, at in chosen:
-            self.context.heal_faults(name, host=at)
+            self.context.faults.heal(name, host=at)
             self.engineer.switch_on(at)
             if registry.get_fault_by_name(name, self.replica.settings.site).survives_reboot:
                 registry.wait_for_boot(self.replica, at)  # which heals it, if the server was off

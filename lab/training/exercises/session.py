@@ -17,9 +17,11 @@ from lab.core.text import Say, Text, _
 from lab.core.wait import wait_until
 from lab.plan.areas import HospitalArea
 from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.run.clients import app_server_url
 from lab.rehearsal.run.people import ManualStepResponder
 from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
+from lab.rehearsal.systems.emergency.server import get_emergency_server
 from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.checkers.exercise_timeline import TO_PAPER
@@ -104,16 +106,16 @@ class ExerciseSession(DrillSession):
                 self._store_final_timeline()
             if self.exercise.step is not ExerciseStage.BACK:
                 self._restore_main_system()
-        context.disturbed = False
+        context.clients.mark_served()
 
     def _create_coordinator(self) -> ExerciseCoordinator:
         context, site, name = self.context, self.replica.site, self.replica.settings.name
         places, run = load_department_app_interfaces(site), context.record.folder.run
-        first, url = next(iter(places.values())), context.app_server_url(Target.OUTPATIENT)
+        first, url = next(iter(places.values())), app_server_url(context.replica, Target.OUTPATIENT)
         lists = wait_until(lambda: first.fetch_reference_data(url), 60, _("the desks' lists"), interval=1)
         relay = ParticipantRequestProxy(
             ClientRequestLogWriter(str(context.record.folder.ledger_path), context.record.epoch),
-            context.new_idempotency_key_prefix(),
+            context.record.new_idempotency_key_prefix(),
             self._server_name_and_url,
         )
         coordinator = ExerciseCoordinator(
@@ -140,10 +142,10 @@ class ExerciseSession(DrillSession):
 
         It is the emergency server if `system` is EMERGENCY, or else the area's current application server.
         """
-        clients = self.context.clients
+        clients = self.context.clients.process
         home = next(name for name in clients.used if clients.config.hospital_area_of(name) is area)
-        name = self.context.emergency_server.name if system is SystemInUse.EMERGENCY else clients.used[home]
-        return name, self.context.app_server_url(name)
+        name = get_emergency_server(self.context).name if system is SystemInUse.EMERGENCY else clients.used[home]
+        return name, app_server_url(self.context.replica, name)
 
     # ---- every few seconds
 
@@ -172,7 +174,7 @@ class ExerciseSession(DrillSession):
                 for host in self.replica.topology.hosts_without_cold_spares
                 if host.server_class in ("appserver", "emergency")
             ]
-            context.inject(*BACKBONE_FAULT, reached, kind="loss")
+            context.faults.inject(*BACKBONE_FAULT, reached, kind="loss")
         else:
             self.inject_initial_faults(context)
             self.drill_state.update_drill_json(names=steps.build_host_aliases(self.trouble, self.replica))
@@ -187,14 +189,16 @@ class ExerciseSession(DrillSession):
         context.record.say(_("restoring the main system"))
         with self._switching:
             if self.fallback and self.exercise.system is not SystemInUse.MAIN:
-                context.heal_faults(BACKBONE_FAULT.fault)
-                wait_until(context.emergency_server.is_application_working, 60, _("the emergency server to answer"))
+                context.faults.heal(BACKBONE_FAULT.fault)
+                wait_until(
+                    get_emergency_server(context).is_application_working, 60, _("the emergency server to answer")
+                )
                 self.fallback.restore_main_system()
             elif self.trouble:
                 self._remove_faults_and_start_servers()
                 OfflineWorkSimulation(context).repair_main_system()
             self.fallback = None
-        context.wait_for_service(settle=0)
+        context.clients.wait_for_service(settle=0)
 
     def _store_new_timeline_events(self) -> None:
         if new := self.exercise.marks[self._stored :]:
@@ -231,10 +235,10 @@ class ExerciseSession(DrillSession):
         )
 
     def _request_switch_to_emergency_server(self) -> None:
-        self.drill_state.send_request("tell", whom=Target.OUTPATIENT, message=self.context.emergency_server.name)
+        self.drill_state.send_request("tell", whom=Target.OUTPATIENT, message=get_emergency_server(self.context).name)
 
     def _handle_tell_command(self, whom: str, message: str) -> Text:
-        if message != self.context.emergency_server.name:
+        if message != get_emergency_server(self.context).name:
             return super()._handle_tell_command(whom, message)
         with self._switching:
             self.exercise.require_emergency_switch_declared()

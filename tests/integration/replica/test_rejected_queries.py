@@ -8,7 +8,6 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from functools import partial
-from types import MethodType
 from unittest.mock import Mock
 
 import oracledb
@@ -18,7 +17,7 @@ from lab.core.errors import QueryRejected
 from lab.core.wait import wait_until
 from lab.rehearsal.readings import snapshots as states
 from lab.rehearsal.run import steady_state
-from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.health import Health
 from lab.rehearsal.run.record import RunTimelineWriter
 from lab.replica.docker import dictionary
 from lab.replica.health.checks import capacity, database
@@ -123,7 +122,7 @@ def test_a_rejected_health_check_is_stored_and_is_no_error(check, hide, record, 
     status = Mock(checked=problems, errors=[problem for problem in problems if problem.severity == "error"])
     monkeypatch.setattr(steady_state, "_run_quick_health_checks", lambda _: [])
     monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda _, **options: status)
-    store = MethodType(RunContext._record_status, Mock(record=record))
+    store = Health(Mock(), Mock(), record)._record_status
     assert steady_state.wait_for_steady_state(Mock(), 0, on_status=store) == []
     assert code in record.folder.run.failed_queries["steady-state"][0]
 

@@ -31,7 +31,7 @@ ADDRESS_STAYS = LiveMutant(
 
 
 def disable_redirects(hospital: Hospital) -> None:
-    hospital.context.clients.redirect = lambda message: None  # type: ignore[method-assign]
+    hospital.context.clients.process.redirect = lambda message: None  # type: ignore[method-assign]
 
 
 DESKS_NOT_TOLD = LiveMutant(
@@ -60,7 +60,7 @@ def hold_the_answers(hospital: Hospital) -> None:
     The database hangs only after the commit burst has begun. A burst waits for its first commit, and in that time
     the cluster would move a hung database away from the node that is to lose its power.
     """
-    bursts = hospital.context.bursts
+    bursts = hospital.context.faults.bursts
     around_fault = bursts.around_fault
     active = hospital.active.name
 

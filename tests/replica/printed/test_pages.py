@@ -7,14 +7,18 @@ import subprocess
 import sys
 from collections.abc import Mapping
 from dataclasses import replace
+from functools import partial
+from typing import Any
 
 import pytest
 
 from lab.core.settings import PROJECT
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
+from lab.rehearsal.systems.copies.backup import prepare_backup_audit
 from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.replica.conftest import perform
@@ -57,20 +61,31 @@ def use_pages_for_playbooks(monkeypatch: pytest.MonkeyPatch, pages: Mapping[str,
     """Have every procedure typed from its page. The returned set collects those that were followed to their end."""
     finished = set()
 
-    def follow_page(context: RunContext, name: str, steps: Steps | None = None, repetition: int = 0) -> None:
+    def follow_page(
+        context: RunContext,
+        name: str,
+        steps: Steps | None = None,
+        repetition: int = 0,
+        variables: Mapping[str, str] | None = None,
+    ) -> None:
         procedure = read_emergency_plan().procedure(name)
-        staff = context.list_staff_actions(procedure, steps)
-        on_backup = context._prepare_backup_audit(procedure)
-        context.begin_disturbance()
-        facts = {"failed_server": context._failed_server(), **context.variables}
+        staff = context.runbook.list_staff_actions(procedure, steps)
+        on_backup = prepare_backup_audit(context, procedure)
+        context.clients.begin_disturbance()
+        facts = {"failed_server": context.faults.find_failed_server(), **context.runbook.variables, **(variables or {})}
         typist = Typist(context, procedure, pages[name], staff, facts, on_backup)
         with monkeypatch.context() as patch:
             give_staff_the_page(typist, patch)
             typist.follow_page(repetition)
-        context.disturbed = True
+        context.clients.mark_disturbed()
         finished.add(name)
 
-    monkeypatch.setattr(RunContext, "run_procedure_playbook", follow_page)
+    def make_context(*arguments: Any) -> RunContext:
+        context = RunContext(*arguments)
+        context.runbook.run = partial(follow_page, context)  # type: ignore[method-assign]
+        return context
+
+    monkeypatch.setattr("lab.rehearsal.runner.RunContext", make_context)
     return finished
 
 

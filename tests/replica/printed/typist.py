@@ -21,7 +21,8 @@ from lab.core.wait import wait_until
 from lab.plan import runbook_words as words
 from lab.plan.clause import Clause, Condition
 from lab.plan.procedure import Procedure
-from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.steps import BackupHandler
 from lab.replica.docker.status import can_appserver_commit_transaction
 from lab.results.details import BackupFigures, PlannedStopDetail, StepDetail
@@ -138,7 +139,7 @@ class Typist:
             raise StepFailed("Staff had no use for a command", where=unused[0])
 
     def _ask_staff(self, action: str) -> None:
-        self.context.asked[action] = self.page.partition(f"### {action}:")[0]  # what they have been told so far
+        self.context.runbook.asked[action] = self.page.partition(f"### {action}:")[0]  # what they have been told so far
         self._detail = replace(self._detail, human=True, answered_by="simulated staff", said=self.staff[action]())
 
     def _holds(self, sentence: str) -> bool:
@@ -160,7 +161,7 @@ class Typist:
             self._stop_began = record.now()
             record.add_timeline_entry(Kind.PLANNED_STOP, self._stop_began, PlannedStopDetail(servers=[]))
         if "When the application works" in sentence:
-            for server in re.findall(r"(\S+) \(`http", sentence) or self.context.clients.used.values():
+            for server in re.findall(r"(\S+) \(`http", sentence) or self.context.clients.process.used.values():
                 works = partial(can_appserver_commit_transaction, self.context.replica.topology, server)
                 wait_until(works, TIMEOUT_S, f"the application on {server}", interval=0.5)
         if sentence.startswith(words.PLANNED_STOP["end"]):

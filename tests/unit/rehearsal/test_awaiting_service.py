@@ -10,7 +10,7 @@ from unittest.mock import Mock
 import pytest
 
 from lab.core.errors import TimedOut
-from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.clients import Clients
 from lab.rehearsal.run.scenario import Scenario
 
 ONE, OTHER = "appserver-1", "appserver-2"
@@ -19,17 +19,13 @@ ONE, OTHER = "appserver-1", "appserver-2"
 def awaited(used: dict[str, int], *servers: str) -> None:
     """Wait for service. used: application server -> acknowledged charges of the desks that use it."""
     counts = Counter({(server, "charge"): number for server, number in used.items()})
-    clients: Any = SimpleNamespace(
+    process: Any = SimpleNamespace(
         count_acknowledged=lambda since: counts,
         expected_operations=lambda wanted: {pair for pair in counts if pair[0] in wanted},
     )
-    context = RunContext(
-        Mock(settings=Mock(site=None)),
-        Scenario("", "", recovery=0.1),
-        SimpleNamespace(now=lambda: 0.0, store_node_sample=None),
-    )
-    context.clients = clients
-    context.wait_for_service(*servers, settle=0.0)
+    clients = Clients(Mock(settings=Mock(site=None)), Scenario("", "", recovery=0.1), Mock(now=lambda: 0.0), Mock())
+    clients.process = process
+    clients.wait_for_service(*servers, settle=0.0)
 
 
 def test_service_is_awaited_only_on_servers_in_use() -> None:

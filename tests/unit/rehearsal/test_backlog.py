@@ -6,8 +6,8 @@ from unittest.mock import Mock
 import pytest
 
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.run import backlog
-from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run import clients
+from lab.rehearsal.run.runbook import Runbook
 from lab.results.checkers.attempts import ClientRequestAttempt
 from lab.results.history import ClientRequestState
 
@@ -25,15 +25,18 @@ from lab.results.history import ClientRequestState
 )
 def test_only_a_recent_delay_or_failure_is_a_backlog(invoked: float, ended: float, phase: str, expected: bool) -> None:
     attempt = ClientRequestAttempt("appserver-1", "charge", "key", invoked, ended, ClientRequestState(phase), "")
-    assert backlog.is_served_promptly([attempt], now=10.0) is expected
+    assert clients.is_served_promptly([attempt], now=10.0) is expected
 
 
 @pytest.mark.parametrize(("timeout_s", "readings"), [(60, 2), (0, 1)], ids=["clears", "goes on after the time-out"])
 def test_the_night_step_waits_for_the_backlog(timeout_s: float, readings: int, monkeypatch: pytest.MonkeyPatch) -> None:
     is_served = Mock(side_effect=[False, True])
-    monkeypatch.setattr(backlog, "is_served_promptly", is_served)
-    monkeypatch.setattr(backlog, "TIMEOUT_S", timeout_s)
-    context = Mock(clients=Mock(read_records=list, config=Mock(epoch=0.0)))
-    actions = RunContext.list_staff_actions(context, read_emergency_plan().procedure("3.1-one-node"), None)
+    monkeypatch.setattr(clients, "is_served_promptly", is_served)
+    monkeypatch.setattr(clients, "BACKLOG_TIMEOUT_S", timeout_s)
+    waiting = clients.Clients(Mock(), Mock(), Mock(), Mock())
+    waiting.process = Mock(read_records=list)
+    actions = Runbook(Mock(), Mock(), waiting, Mock()).list_staff_actions(
+        read_emergency_plan().procedure("3.1-one-node"), None
+    )
     assert actions["3.1-one-F"]() == "done"
     assert is_served.call_count == readings

@@ -11,10 +11,10 @@ import pytest
 from lab.core.errors import StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.rehearsal.readings import snapshots as states
 from lab.rehearsal.run.ledger import RETRY_TIMEOUT_S
 from lab.rehearsal.systems.standby import losses, site
 from lab.rehearsal.systems.standby.readings import NewPrimaryReader
+from lab.replica import database
 from lab.replica.comparison import Contents, PossibleRowChanges, TableRowsByPrimaryKey, compare_second_site_with_main
 from lab.results.history import ClientRequestState, LedgerRecord
 
@@ -46,26 +46,26 @@ def test_a_failed_playbook_records_the_losses_of_an_activated_standby(
     monkeypatch: pytest.MonkeyPatch, primary: str, times: int
 ) -> None:
     monkeypatch.setattr(site, "find_primary_site", lambda topology: primary)
-    context = MagicMock(run_procedure_playbook=Mock(side_effect=StepFailed("step D")))
+    monkeypatch.setattr(site, "get_losses", get_losses := Mock())
+    context = MagicMock(runbook=Mock(run=Mock(side_effect=StepFailed("step D"))))
     with pytest.raises(StepFailed, match="step D"):
         site.StandbySite(context, Mock()).fail_over()
-    assert context.standby_losses.record_failover.call_count == times
+    assert get_losses(context).record_failover.call_count == times
 
 
 def test_the_final_reads_follow_the_primary(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(states, "find_primary_site", lambda topology: "dr")
-    monkeypatch.setattr(states, "make_hospital_database", lambda lab, dsn: Mock(dsn=dsn))
+    monkeypatch.setattr(database, "find_primary_site", lambda topology: "dr")
+    monkeypatch.setattr(database, "make_hospital_database", lambda lab, dsn: Mock(dsn=dsn))
     lab = Mock(topology=read_topology(LabSettings(standby=True)), database=Mock(dsn="pair:1521/XEPDB1"))
     address = lab.topology.host("standby-server").addresses["management"]
-    assert states.find_primary_database(lab).dsn == f"{address}:1521/XEPDB1"
+    assert database.find_primary_database(lab).dsn == f"{address}:1521/XEPDB1"
 
 
 def test_staff_go_on_after_a_failed_entry_and_wait_less(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(losses, "make_hospital_database", Mock())
-    context, enter = (
-        MagicMock(app_server_url=lambda name: "http://dr"),
-        Mock(side_effect=[TimedOut("a"), StepFailed("b"), {}]),
-    )
+    monkeypatch.setattr(losses, "app_server_url", lambda replica, name: "http://dr")
+    context = MagicMock()
+    enter = Mock(side_effect=[TimedOut("a"), StepFailed("b"), {}])
     context.staff_ledger.retry_until_outcome_known = enter
     lost = [LedgerRecord(1.0, ClientRequestState.INVOKE, "desk", "charge", key, 1, "appserver-1") for key in "abc"]
     recorder = losses.FailoverDataLossRecorder(context, lost, ("main", "dr"), _ledger=lost)

@@ -8,7 +8,8 @@ from unittest.mock import Mock
 
 import pytest
 
-from lab.rehearsal.readings.snapshots import BeforeAfterSnapshotRecorder, DataAndSettingsSnapshot
+from lab.rehearsal.readings.snapshots import BeforeAfterSnapshotRecorder
+from lab.rehearsal.run.session import DataAndSettingsSnapshot
 from lab.replica.snapshot import TableSnapshot
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
 from lab.results.metadata import RunMetadata, WorkloadParameters

@@ -13,6 +13,7 @@ import oracledb
 from lab.core.errors import LabError, QueryRejected, TimedOut
 from lab.core.text import _
 from lab.core.wait import wait_until
+from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.record import RunTimelineWriter
 from lab.rehearsal.systems.copies.nightly import connect_to_emergency_schema
 from lab.replica.comparison import (
@@ -261,3 +262,9 @@ class DatabaseCopyVerifier:
             return []
         with connect_as_schema_owner(self.replica) as connection:
             return [name.lower() for name in list_transaction_tables(connection)]
+
+
+@once_per_run
+def get_copy_audit(context: RunContext) -> DatabaseCopyVerifier:
+    """Return the run's comparer of backups and other copies with their source."""
+    return DatabaseCopyVerifier(context.replica, context.record)

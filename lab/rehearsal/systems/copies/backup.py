@@ -16,14 +16,19 @@ import yaml
 from lab.core.settings import ANSIBLE
 from lab.core.text import _
 from lab.core.wait import wait_until
+from lab.plan.procedure import Procedure
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.record import Rows
+from lab.rehearsal.run.steps import BackupHandler
 from lab.rehearsal.systems.copies.audit import (
     TIMEOUT_S,
     DatabaseCopyVerifier,
     UnreadableDatabaseCopy,
+    get_copy_audit,
     read_copied_schema,
 )
 from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_schema_copy_with_source
-from lab.replica.database import Rows, connect_as_system
+from lab.replica.database import connect_as_system
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.dump import DATA_PUMP_DIR, DUMP_TIMEOUT_S
 from lab.results.details import BackupFigures
@@ -169,3 +174,25 @@ class BackupRestoreVerifier:
                 yield password
             finally:
                 drop_account(schema, cursor.execute)
+
+
+@contextmanager
+def watch_backups(context: RunContext) -> Iterator[None]:
+    """Have the backups of the run's procedures compared with the main database, among the final reads."""
+    context.runbook.watch_backups(partial(prepare_backup_audit, context))
+    yield
+
+
+def prepare_backup_audit(context: RunContext, procedure: Procedure) -> BackupHandler | None:
+    """Read the main database now, so that the backup that a procedure takes can be compared with it.
+
+    Return a callback to call when the backup has finished. Return None if the
+    procedure has no backup to verify, or if the database was not read.
+    """
+    audit = get_copy_audit(context)
+    takes_backup = any("proved-backup" in checkers for checkers in procedure.checks.values())
+    if not takes_backup or not (before := audit.read_main_database()):
+        return None
+    backup = BackupRestoreVerifier(audit, context.runbook.variables, before)
+    context.reads.append(backup.verify_dump_restore_and_checksums)
+    return backup.record_export_finished

@@ -7,24 +7,24 @@ from dataclasses import dataclass, field
 from types import TracebackType
 from typing import Any, Self
 
-import oracledb
-
 from lab.core.errors import LabError, StepFailed
 from lab.core.text import _
-from lab.core.wait import wait_until
-from lab.rehearsal.run.context import RunContext, Step, Steps
+from lab.rehearsal.readings.snapshots import get_snapshots
+from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.people import NO_DEPARTMENTS
-from lab.rehearsal.run.steady_state import clear_cluster_failures
+from lab.rehearsal.run.record import Rows
+from lab.rehearsal.run.runbook import Step, Steps
+from lab.rehearsal.run.steady_state import wait_for_database
+from lab.rehearsal.systems.copies.audit import get_copy_audit
 from lab.rehearsal.systems.copies.nightly import (
     ActivatedCopySummary,
     connect_to_emergency_schema,
     emergency_connect_string,
     read_copy_sequences_and_row_count,
 )
-from lab.rehearsal.systems.emergency.server import EmergencyServer
-from lab.replica.database import Rows, connect_as_schema_owner
+from lab.rehearsal.systems.emergency.server import EmergencyServer, get_emergency_server
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.database import read_keys_of_stored_requests
-from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.reach import inserts_into_compared_table
 from lab.replica.workload.config import WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
@@ -38,23 +38,7 @@ INCLUDED_PROCEDURES = {PROCEDURE: "3.2.1-nightly-copy"}  # its rehearsal begins 
 DECLARER = "Zhao of the information centre"
 BATCH = "rehearsal"
 DEPARTMENT_STEPS = tuple(f"3.2.1-{letter}" for letter in "JKLNOQ")
-START_SECONDS = 120.0
 SYNC_TIMEOUT_S = 5  # seconds for a pair that has nothing to synchronise with
-
-
-def wait_for_database(replica: SiteReplica) -> None:
-    """Wait until the main database answers after its nodes were started. Raises TimedOut."""
-
-    def answers() -> bool:
-        try:
-            with connect_as_schema_owner(replica) as connection:
-                connection.ping()
-            return True
-        except oracledb.Error:
-            clear_cluster_failures(replica)  # a node that could not open the database tries again
-            return False
-
-    wait_until(answers, START_SECONDS, _("the main database to answer"), interval=1)
 
 
 @dataclass
@@ -80,20 +64,16 @@ class EmergencyServerPeriod:
     @property
     def server(self) -> EmergencyServer:
         """The emergency server."""
-        return self.context.emergency_server
+        return get_emergency_server(self.context)
 
     def __enter__(self) -> Self:
         context = self.context
         context.cleanups.callback(self._undo_emergency_activation)
-        context.variables |= {
-            "declared_by": DECLARER,
-            "merge_batch": BATCH,
-            "synchronise_patience": str(SYNC_TIMEOUT_S),
-        }
+        context.runbook.set_variables(declared_by=DECLARER, merge_batch=BATCH, synchronise_patience=str(SYNC_TIMEOUT_S))
         self.server.deactivate_without_merging_data()
         if failed := self.server.run_nightly_copy(_("the last one"))["failed"]:
             raise StepFailed(_("Last night's copy failed"), where=failed)
-        context.wait_for_service()  # business that the copy does not have
+        context.clients.wait_for_service()  # business that the copy does not have
         self._prepare_before_fault()
         context.reads += [self._collect_checker_data, self._check_rows_merged_into_main]
         return self
@@ -110,7 +90,7 @@ class EmergencyServerPeriod:
 
         `replaced_steps` maps clause ids to functions that replace the default actions of the simulated staff.
         """
-        self.context.run_procedure_playbook(PROCEDURE, {**self.staff_actions_by_clause(), **replaced_steps})
+        self.context.runbook.run(PROCEDURE, {**self.staff_actions_by_clause(), **replaced_steps})
         return _("the emergency server served until its day was merged into the main database")
 
     def staff_actions_by_clause(self) -> Steps:
@@ -145,7 +125,7 @@ class EmergencyServerPeriod:
     def _check_rows_merged_into_main(self) -> Rows:
         opening = self.server.status()["opening"]
         if opening and opening["merged"]:
-            self.context.copy_audit.check_rows_merged_into_main(opening["schema"])
+            get_copy_audit(self.context).check_rows_merged_into_main(opening["schema"])
         return {}
 
     def _undo_emergency_activation(self) -> None:
@@ -163,7 +143,7 @@ class EmergencyServerPeriod:
         record, status, silence = (
             self.context.record,
             self.server.status(),
-            round(self.context.seconds_since_last_success(), 1),
+            round(self.context.clients.seconds_since_last_success(), 1),
         )
         detail = DecisionDetail(who=DECLARER, silent_s=silence, copy_age_s=status["age_s"], concerns=status["concerns"])
         record.add_timeline_entry(Kind.DECISION, record.now(), detail, name=EMERGENCY_DECISION)
@@ -174,7 +154,9 @@ class EmergencyServerPeriod:
         assert self._before_opening is not None
         schema = self.server.status()["opening"]["schema"]
         opened = read_copy_sequences_and_row_count(self.context.replica, schema)
-        self._compare_opened_copy = self.context.copy_audit.begin_check_of_activation(schema, self.context.cleanups)
+        self._compare_opened_copy = get_copy_audit(self.context).begin_check_of_activation(
+            schema, self.context.cleanups
+        )
         raised = opened.sequence_advances_since(self._before_opening)
         counts = {"business": opened.business, "sequences": len(self._before_opening.sequences)}
         self.rows.append({"record": "opened copy", **counts, "raised": raised})
@@ -201,16 +183,16 @@ class EmergencyServerPeriod:
         config = WorkloadConfig(
             epoch=record.epoch,
             history=str(record.folder.ledger_path),
-            run=self.context.new_idempotency_key_prefix(),
+            run=self.context.record.new_idempotency_key_prefix(),
             seed=scenario.seed + 1,
             pace=scenario.pace,
-            probed=self.context.clients.config.probed,
+            probed=self.context.clients.process.config.probed,
             **options,
         )
         self.clients = WorkloadProcess(
             config, record.folder.log_folder / "emergency-desks.log", module=module
         ).__enter__()
-        self.context.wait_for_service(self.server.name, for_clients=self.clients)
+        self.context.clients.wait_for_service(self.server.name, for_clients=self.clients)
         self._finish_check_of_activation()
 
     def _finish_check_of_activation(self) -> None:
@@ -220,13 +202,13 @@ class EmergencyServerPeriod:
 
     def _repair_main_db_and_stop_clients(self) -> str:
         self.context.record.say(_("repairing the main system, and waiting for its database"))
-        self.context.heal_faults()
+        self.context.faults.heal()
         for host in self.context.replica.topology.group("dbservers"):
             self.context.replica.container(host.name).start()
         wait_for_database(self.context.replica)
         self.stop_clients()
-        self.main_rows = list_rows_created_on_main_system(self.context.states.read_current_rows_for_checkers())
-        self.context.copy_audit.snapshot_before_merge_script()
+        self.main_rows = list_rows_created_on_main_system(get_snapshots(self.context).read_current_rows_for_checkers())
+        get_copy_audit(self.context).snapshot_before_merge_script()
         return _("the database servers are repaired and the database answers")
 
     def _repeat_merge_and_record_result(self) -> None:

@@ -14,7 +14,8 @@ from lab.core.errors import LabError, StepFailed
 from lab.core.shell import ShellScript
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
-from lab.rehearsal.systems.copies.audit import DatabaseCopyVerifier
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.systems.copies.audit import DatabaseCopyVerifier, get_copy_audit
 from lab.replica.docker.servers import COPIES
 from lab.replica.docker.servers import EMERGENCY_SETTINGS as SETTINGS
 from lab.replica.site.hospital import SiteReplica
@@ -295,3 +296,9 @@ class EmergencyServer:
 def _format_current_copy_schema_and_time(status: Values) -> str:
     current = status["current"]
     return f"{current['schema']} of {current['moment']}" if current else ""
+
+
+def get_emergency_server(context: RunContext) -> EmergencyServer:
+    """Return the emergency server, whose copies are recorded and compared in this run."""
+    job_s = context.scenario.control.data_pump_allowance_s if context.scenario.control else 0
+    return EmergencyServer(context.replica, context.record, audit=get_copy_audit(context), allowance_s=2 * job_s)

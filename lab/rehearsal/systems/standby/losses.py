@@ -4,15 +4,16 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING
 
 import httpx
 
 from lab.core.errors import BadInput, LabError, StepFailed, TimedOut
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.rehearsal.run.clients import app_server_url
+from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.ledger import RETRY_TIMEOUT_S
-from lab.rehearsal.systems.standby.sampler import find_dsn_of_site
+from lab.replica.database import find_dsn_of_site
 from lab.replica.site.hospital import HospitalDatabase, make_hospital_database
 from lab.replica.workload.outcome import RepeatedOperation
 from lab.results.checkers.checker import WITH_PEOPLE
@@ -26,9 +27,6 @@ from lab.results.history import (
     load_write_request_records,
 )
 from lab.results.timeline import Kind, select_entries
-
-if TYPE_CHECKING:
-    from lab.rehearsal.run.context import RunContext
 
 READ_TIMEOUT_S = 60.0
 SHORT_RETRY_S = 1.0  # once a second entry has failed, the run cannot pass, and hundreds more may fail
@@ -67,7 +65,7 @@ class FailoverDataLossRecorder:
         detail = SiteFailoverDetail(to=new_site, lost=keys)
         record.add_timeline_entry(Kind.SITE_FAILOVER, record.now(), detail, name=f"{old_site} to {new_site}")
         if keys:
-            self.context.clients.abandon_visits(keys)
+            self.context.clients.process.abandon_visits(keys)
         record.say(_("the new primary lacks {} acknowledged operations").format(len(keys)))
         return self.lost
 
@@ -78,7 +76,7 @@ class FailoverDataLossRecorder:
         Return a message. Staff go on after an operation that fails, which the checker `failover-losses` reports.
         A drill has no such checker, so there the first StepFailed or TimedOut is raised at the end.
         """
-        url, repeated = self.context.app_server_url(server_name), list[RepeatedOperation]()
+        url, repeated = app_server_url(self.context.replica, server_name), list[RepeatedOperation]()
         database = self._database_of_site(self._get_old_and_new_primary()[1], {server_name: url})
         requests = {sent.key: sent.request for sent in self._ledger if sent.phase is ClientRequestState.INVOKE}
         errors: list[LabError] = []
@@ -129,3 +127,9 @@ class FailoverDataLossRecorder:
     def _database_of_site(self, site: str, appservers: dict[str, str] | None = None) -> HospitalDatabase:
         replica = self.context.replica
         return make_hospital_database(replica, find_dsn_of_site(replica, site), appservers)
+
+
+@once_per_run
+def get_losses(context: RunContext) -> FailoverDataLossRecorder:
+    """Return the run's record of the operations that a failover to the other site has lost."""
+    return FailoverDataLossRecorder(context)

@@ -17,15 +17,16 @@ from lab.core.errors import QueryRejected, TimedOut
 from lab.core.text import _
 from lab.core.topology import LAN
 from lab.core.wait import wait_until
+from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.systems.copies.audit import (
     TIMEOUT_S,
     DatabaseCopyVerifier,
     UnreadableDatabaseCopy,
+    get_copy_audit,
     read_copied_schema,
 )
-from lab.rehearsal.systems.standby.sampler import find_dsn_of_site
 from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_second_site_with_main
-from lab.replica.database import LOGON_DENIED, connect_as_schema_owner, connect_as_system
+from lab.replica.database import LOGON_DENIED, connect_as_schema_owner, connect_as_system, find_dsn_of_site
 from lab.replica.docker.dictionary import USERS
 from lab.replica.queries import fetch_dictionary_rows
 from lab.results.details import NewPrimaryDetail, SequencesDetail
@@ -137,3 +138,9 @@ class NewPrimaryReader:
         with suppress(TimedOut):
             wait_until(log_on, LOGON_TIMEOUT_S, _("the database to answer"), interval=1)
         return errors
+
+
+@once_per_run
+def get_new_primary(context: RunContext) -> NewPrimaryReader:
+    """Return the run's reader of each site that becomes the primary."""
+    return NewPrimaryReader(get_copy_audit(context))

@@ -15,8 +15,9 @@ from lab.core.errors import LabError, TimedOut
 from lab.core.text import _
 from lab.core.topology import Host
 from lab.core.wait import wait_until
-from lab.rehearsal.run.sampler import DatabaseProcessScanner, find_nodes_running_database
-from lab.replica.database import Rows
+from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.record import Rows
+from lab.replica.database import DatabaseProcessScanner, dsn_on_management_network
 from lab.replica.docker.standby import DATABASE_GROUPS, make_broker_client
 from lab.replica.faults.processes import is_running
 from lab.replica.site.hospital import SiteReplica
@@ -28,21 +29,6 @@ PERIOD_S, LAG_PERIOD_S, TIMEOUT_S = 0.4, 1.0, 3.0
 OPEN_MODE = "SELECT open_mode FROM v$database"
 # No listener, no such service, or an instance that is mounted, starting or stopping. Other errors prove nothing.
 NOT_OPEN = re.compile(r"Connection refused|DPY-6001|ORA-(01033|01034|01089|01090|01109|12514|12528)")
-
-
-def dsn_on_management_network(replica: SiteReplica, host: Host) -> str:
-    """Return the connect string of a server's database on the management network.
-
-    It also works while the database is in restricted mode, which keeps the clients out.
-    """
-    return f"{host.addresses['management']}:{replica.database.dsn.partition(':')[2]}"
-
-
-def find_dsn_of_site(replica: SiteReplica, site: str) -> str:
-    """Return the connect string, on the management network, of the server that runs a site's database now."""
-    hosts = replica.topology.group(DATABASE_GROUPS[site])
-    running = find_nodes_running_database(replica) if site == MAIN else ()
-    return dsn_on_management_network(replica, next((host for host in hosts if host.name in running), hosts[0]))
 
 
 def wait_until_standby_has_earlier_work(replica: SiteReplica, now: Callable[[], float]) -> None:
@@ -151,3 +137,15 @@ class OpenModeAndLagSampler:
                 self._new_answers[host.name] = False
         finally:
             self._waiting_since.pop(host.name, None)
+
+
+@contextmanager
+def sample_sites(context: RunContext) -> Iterator[None]:
+    """Sample each database's open mode and the standby's lag, if there is a standby."""
+    if not context.record.folder.run.standby:
+        yield
+        return
+    sampler = OpenModeAndLagSampler(context.replica, context.record.now)
+    context.reads.insert(0, sampler.stop_and_list_samples)
+    with sampler.sampling():
+        yield

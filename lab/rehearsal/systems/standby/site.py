@@ -10,9 +10,12 @@ from functools import cache, partial
 
 from lab.core.errors import LabError
 from lab.core.text import SEMICOLON, _
-from lab.rehearsal.run.context import RunContext, Steps
+from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.people import REPAIRED, SEQUENCES_NOT_RAISED
+from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target
+from lab.rehearsal.systems.standby.losses import get_losses
+from lab.rehearsal.systems.standby.readings import get_new_primary
 from lab.replica.docker.standby import find_primary_site, make_broker_client
 from lab.replica.site.site import DATABASE
 from lab.results.details import DecisionDetail
@@ -44,7 +47,7 @@ class StandbySite:
     @property
     def lost_operations(self) -> list[LedgerRecord]:
         """The acknowledged operations that the last failover lost, oldest first. Each has a `key` and a `time`."""
-        return self.context.standby_losses.lost
+        return get_losses(self.context).lost
 
     @property
     def can_find_losses(self) -> bool:
@@ -55,7 +58,7 @@ class StandbySite:
     def switch_over(self, to: str) -> None:
         """Make the site `main` or `dr` the primary without loss, and redirect the clients to it."""
         self._run_playbook("dr-switchover", {"dr-switchover-C": partial(self._redirect_clients, to)}, switch_to=to)
-        self.context.new_primary.record_new_primary(to)
+        get_new_primary(self.context).record_new_primary(to)
 
     def fail_over(self, steps: Steps | None = None, **variables: str) -> None:
         """Run the failover playbook, which makes the standby database the primary and redirects the clients to it.
@@ -63,7 +66,7 @@ class StandbySite:
         It also resets sequences and invoice numbers. Staff enter the lost operations again. `steps` replaces what
         they do, by clause id. `variables` are described in the playbook.
         """
-        losses = self.context.standby_losses
+        losses = get_losses(self.context)
         record_losses_once = cache(partial(losses.record_failover, MAIN, DR))
 
         def set_invoice_numbers() -> str:
@@ -89,8 +92,8 @@ class StandbySite:
                 if find_primary_site(self.context.replica.topology) == DR:
                     record_losses_once()
             raise
-        self.context.new_primary.record_raised_sequences(self.context.asked.pop("dr-failover-D", ""))
-        self.context.new_primary.record_new_primary(DR)
+        get_new_primary(self.context).record_raised_sequences(self.context.runbook.asked.pop("dr-failover-D", ""))
+        get_new_primary(self.context).record_new_primary(DR)
 
     def reinstate(self) -> None:
         """Turn the old primary database into the standby after a failover.
@@ -99,44 +102,39 @@ class StandbySite:
         """
 
         def repair() -> str:
-            self.context.heal_faults_and_power_on()
+            self.context.faults.heal(power_on=True)
             return REPAIRED
 
         def compare() -> str:
-            reply = self.context.standby_losses.compare_with_old_primary()
-            self.context.new_primary.read_old_primary()
+            reply = get_losses(self.context).compare_with_old_primary()
+            get_new_primary(self.context).read_old_primary()
             return reply
 
         self._run_playbook("dr-reinstate", {"dr-reinstate-A": repair, "dr-reinstate-C": compare})
 
     def _run_playbook(self, procedure: str, steps: Steps, **variables: str) -> None:
-        context, earlier_variables = self.context, self.context.variables
-        context.variables = earlier_variables | variables
-        try:
-            context.run_procedure_playbook(procedure, steps, repetition=self._times_run[procedure])
-        finally:
-            context.variables = earlier_variables
+        self.context.runbook.run(procedure, steps, repetition=self._times_run[procedure], variables=variables)
         self._times_run[procedure] += 1
 
     def _record_failover_decision(self) -> str:
-        record, silent_s = self.context.record, round(self.context.seconds_since_last_success(), 1)
+        record, silent_s = self.context.record, round(self.context.clients.seconds_since_last_success(), 1)
         detail = DecisionDetail(who="information-centre", silent_s=silent_s)
         record.add_timeline_entry(Kind.DECISION, record.now(), detail, name=FAILOVER_DECISION)
         return "done"
 
     def _power_off_main_db_nodes(self) -> str:
-        pair = self.context.resolve_target_hosts(Target.PAIR)
+        pair = self.context.faults.resolve(Target.PAIR)
         if powered := [name for name in pair if self.context.replica.container(name).status in ("running", "paused")]:
-            self.context.inject("power-loss", Target.PAIR, powered, kind="loss")
+            self.context.faults.inject("power-loss", Target.PAIR, powered, kind="loss")
         return _("both database servers are without power")
 
     def _redirect_clients(self, site: str) -> str:
         """Redirect all clients to the site `main` or `dr`, wait until their requests succeed, and return a message."""
         replies = []
-        for home in list(self.context.clients.used):
+        for home in list(self.context.clients.process.used):
             in_second_site = self._first_host_name_in_group("standby" if home == DATABASE else "standby_appservers")
-            replies.append(self.context.redirect_clients(home, home if site == MAIN else in_second_site))
-        self.context.wait_for_service(settle_in_background=True)
+            replies.append(self.context.clients.redirect(home, home if site == MAIN else in_second_site))
+        self.context.clients.wait_for_service(settle_in_background=True)
         return SEMICOLON.join(replies)
 
     def _first_host_name_in_group(self, group: str) -> str:

@@ -37,14 +37,16 @@ def _no_servers_to_check(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 class FakeLab:
-    """A fake lab that is also its own run context. The database is on dbserver-a, and never moves."""
+    """A fake lab that is also its own run context and faults. The database is on dbserver-a, and never moves."""
 
     sampler = SimpleNamespace(active_node="dbserver-a")
 
     def __init__(self) -> None:
         self.replica, self.settings, self.site = self, LabSettings(), SAMPLE
-        self.topology, self.active_faults, self.off = read_topology(self.settings), [], {"appserver-3"}
-        self.clients = SimpleNamespace(used=AREAS, config=SimpleNamespace(client_group=AREAS.get))
+        self.topology, self.active, self.off = read_topology(self.settings), [], {"appserver-3"}
+        process = SimpleNamespace(used=AREAS, config=SimpleNamespace(client_group=AREAS.get))
+        self.clients = SimpleNamespace(process=process, wait_for_service=self.exec)
+        self.faults = self
 
     def container(self, host):
         return SimpleNamespace(status="exited" if host in self.off else "running", start=lambda: self.off.remove(host))
@@ -56,26 +58,26 @@ class FakeLab:
         ]
         active = None if "dbserver-a" in self.off else "dbserver-a"
         serving = [name for name in AREAS if active and name not in self.off]
-        causes = [Code.PORT_TAKEN("python3", host=host) for fault, host in self.active_faults if fault == "port-taken"]
+        causes = [Code.PORT_TAKEN("python3", host=host) for fault, host in self.active if fault == "port-taken"]
         return LabStatus("hospital", "standin", ARRAY, hosts, active, serving, tuple(AREAS), causes)
 
     def emergency_status(self):
         return EmergencyServerStatus(3600, (), in_use=False)
 
-    def resolve_target_hosts(self, target):
+    def resolve(self, target):
         return resolve_target_to_host_names(self.topology, target, "dbserver-a")
 
-    def inject(self, fault, target, hosts):
-        self.active_faults += [(fault, host) for host in hosts]
+    def inject_or_undo(self, fault, target, hosts):
+        self.active += [(fault, host) for host in hosts]
         self.off |= set(hosts if fault == "power-loss" else ())
 
-    def heal_faults(self, fault, host):
-        self.active_faults.remove((fault, host))
+    def heal(self, fault, host):
+        self.active.remove((fault, host))
 
     def exec(self, *_, **__):
         """Ignore the command."""
 
-    wait_for_service = reload_standby_setting = exec
+    reload_standby_setting = exec
 
 
 @pytest.fixture

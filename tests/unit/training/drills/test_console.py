@@ -68,7 +68,7 @@ def test_the_instructor_injects_heals_and_hints_during_a_drill(browser: TestClie
     assert "蓝屏" in press("reveal")
     press("heal_added")
     press("hint", text="<b>look</b>")
-    assert session.context.active_faults == session.trouble
+    assert session.context.faults.active == session.trouble
     assert [event.kind for event in session.drill_state.events()] == ["fault", "added", "looked", "healed", "hint"]
     assert "../x" in press("seat", lab="../x") and press("seat", lab="second")
     assert browser.get("/desk").text.count("Start the drill") == 2
