@@ -6,25 +6,40 @@ import asyncio
 import logging
 import time
 from collections.abc import Awaitable, Callable
-from typing import TypeVar
+from functools import wraps
+from typing import ParamSpec, TypeVar
 
 from lab.core.errors import ServiceFailedPermanently, StepFailed, TimedOut
 from lab.core.interruption import sleep_unless_cancelled
 from lab.core.text import SEMICOLON, _, labelled
 
 logger = logging.getLogger(__name__)
+P = ParamSpec("P")
 T = TypeVar("T")
 Context = Callable[[], str]
 
 
+def _accept_deadline(wait: Callable[P, T]) -> Callable[P, T]:
+    """Keep the sites' calls working that were written when `timeout_s` was called `deadline`."""
+
+    @wraps(wait)
+    def call(*args: P.args, **kwargs: P.kwargs) -> T:
+        if "deadline" in kwargs and "timeout_s" not in kwargs:
+            kwargs["timeout_s"] = kwargs.pop("deadline")
+        return wait(*args, **kwargs)
+
+    return call
+
+
+@_accept_deadline
 def wait_until(
-    probe: Callable[[], T], deadline: float, what: str, *, interval: float = 0.1, context: Context | None = None
+    probe: Callable[[], T], timeout_s: float, what: str, *, interval: float = 0.1, context: Context | None = None
 ) -> T:
     """Call `probe` until it returns a true value, and return that value.
 
     Args:
         probe: The condition. An exception counts as false, except ServiceFailedPermanently, which ends the wait.
-        deadline: Timeout in seconds.
+        timeout_s: The time-out. Its earlier name, `deadline`, still works as a keyword.
         what: Description of the condition, for the error message.
         context: Called once on a timeout; its text is added to the message.
 
@@ -32,27 +47,27 @@ def wait_until(
         TimedOut: The time is over. The message shows the probe's last value or exception.
         StepFailed: Ctrl-C cancelled this thread.
     """
-    logger.debug("waiting up to %g s for %s", deadline, what)
-    end = time.monotonic() + deadline
+    logger.debug("waiting up to %g s for %s", timeout_s, what)
+    end = time.monotonic() + timeout_s
     while True:
         value, last_result = _call_probe_catching_errors(probe)
         if value:
             return value
         if time.monotonic() >= end:
-            raise _build_timeout_error(what, deadline, last_result, context)
+            raise _build_timeout_error(what, timeout_s, last_result, context)
         _sleep_or_raise_on_cancel(min(interval, max(0.0, end - time.monotonic())), what)
 
 
 async def wait_until_async(
     probe: Callable[[], Awaitable[T]],
-    deadline: float,
+    timeout_s: float,
     what: str,
     *,
     interval: float = 0.1,
     context: Context | None = None,
 ) -> T:
     """Await `probe` until it returns a true value, like `wait_until`. Cancellation passes through."""
-    end = time.monotonic() + deadline
+    end = time.monotonic() + timeout_s
     while True:
         try:
             value = await probe()
@@ -64,7 +79,7 @@ async def wait_until_async(
         if value:
             return value
         if time.monotonic() >= end:
-            raise _build_timeout_error(what, deadline, last_result, context)
+            raise _build_timeout_error(what, timeout_s, last_result, context)
         await asyncio.sleep(min(interval, max(0.0, end - time.monotonic())))
 
 
@@ -93,7 +108,7 @@ def _call_probe_catching_errors(probe: Callable[[], T]) -> tuple[T | None, objec
         return None, error
 
 
-def _build_timeout_error(what: str, deadline: float, last_result: object, context: Context | None) -> TimedOut:
+def _build_timeout_error(what: str, timeout_s: float, last_result: object, context: Context | None) -> TimedOut:
     last = (
         labelled(type(last_result).__name__, last_result)
         if isinstance(last_result, BaseException)
@@ -101,6 +116,6 @@ def _build_timeout_error(what: str, deadline: float, last_result: object, contex
     )
     details = [] if last_result is False else [_("last seen: {}").format(last)]
     return TimedOut(
-        _("Waited {:g} s for {}").format(deadline, what),
+        _("Waited {:g} s for {}").format(timeout_s, what),
         where=SEMICOLON.join([*details, *([context()] if context else [])]),
     )

@@ -23,7 +23,7 @@ from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.people import NO_INVOICES, make_reply
 from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.steady_state import wait_for_database
-from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.run.targets import Target, resolve_target
 from lab.rehearsal.systems.disk_array import DiskArray
 from lab.rehearsal.systems.emergency.day import EmergencyServerPeriod
 from lab.rehearsal.systems.emergency.server import EmergencyServer, get_emergency_server
@@ -63,7 +63,7 @@ class StaffSimulationPlugin(Plugin):
     scripted_days: Mapping[str, Callable[[RunContext], AbstractContextManager[Steps]]] = field(default_factory=dict)
 
 
-class StopTestBeforeRunbook(Exception):
+class RunbookSkipped(Exception):
     """An exception that ends a test just before its runbook, if the scenario sets `skip_runbook`."""
 
 
@@ -204,10 +204,7 @@ class Hospital:
             if needs_active
             else ""
         )
-        return [
-            Server(self, name, target)
-            for name in resolve_target_to_host_names(self.replica.topology, target, active or "")
-        ]
+        return [Server(self, name, target) for name in resolve_target(self.replica.topology, target, active or "")]
 
     @cached_property
     def array(self) -> DiskArray:
@@ -328,7 +325,7 @@ class Hospital:
         if on is None:
             self.context.clients.wait_for_service(settle_in_background=True)
         else:
-            self.context.clients.wait_for_service(on.name, settle=0)
+            self.context.clients.wait_for_service(on.name, settle_s=0)
 
     def wait_for_database(self) -> None:
         """Wait until the main database answers. Clear the cluster's failures meanwhile, so that it tries again."""
@@ -364,7 +361,7 @@ class Hospital:
         """
         context, before = self.context, self.context.sampler.active_node
         deliberate_sleep(seconds + context.scenario.timing.misscount_s)
-        context.clients.wait_for_service(settle=0)
+        context.clients.wait_for_service(settle_s=0)
         record_cluster_events(self.replica, context.record, self.active.name, context.faults.injected_at, before)
 
     # ---- manual actions
@@ -378,7 +375,7 @@ class Hospital:
                 It replaces what the simulated staff would do.
         """
         if self.context.scenario.skip_runbook:
-            raise StopTestBeforeRunbook
+            raise RunbookSkipped
         self.context.runbook.set_variables(**variables)
         self.context.runbook.run(procedure, steps)
 

@@ -15,7 +15,7 @@ import pytest
 
 from lab.core.errors import LabError, TimedOut
 from lab.core.text import SEMICOLON, _
-from lab.rehearsal.hospital import StopTestBeforeRunbook
+from lab.rehearsal.hospital import RunbookSkipped
 from lab.rehearsal.observers import Span, observe
 from lab.rehearsal.readings.cluster_state import store_cluster_state
 from lab.rehearsal.readings.snapshots import get_snapshots
@@ -23,7 +23,7 @@ from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.systems.application_recovery import get_recovery
 from lab.rehearsal.systems.emergency.server import get_emergency_server
 from lab.rehearsal.systems.standby.readings import get_new_primary
-from lab.rehearsal.systems.standby.sampler import wait_until_standby_has_earlier_work
+from lab.rehearsal.systems.standby.sampler import wait_for_standby
 from lab.replica.cluster_timing import apply_timing_profile, confirm_timing_profile, restore_default_timing
 from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.containers import RUNNING
@@ -58,14 +58,14 @@ def _reach_steady_state(context: RunContext) -> None:
     else:
         context.health.wait_before(on_restored=forget_failed_copies)
     with context.record.own_checks():
-        snapshots.take_snapshot_before_rehearsal(previous)
+        snapshots.begin(previous)
     bursts.prepare_table()
-    context.reads += [snapshots.take_final_snapshot_and_save_diff, bursts.look_for_rows]
+    context.reads += [snapshots.finish, bursts.look_for_rows]
     apply_timing_profile(context.replica, context.scenario.timing)
     emergency_server.pause_nightly_copies()
     if context.replica.settings.standby and context.scenario.standby:
-        wait_until_standby_has_earlier_work(context.replica, context.record.now)
-        get_new_primary(context).read_main_site_at_start()
+        wait_for_standby(context.replica, context.record.now)
+        get_new_primary(context).read_baseline()
 
 
 def _start_workload(context: RunContext) -> None:
@@ -79,7 +79,7 @@ def _run_test_body(context: RunContext, test_body: Callable[[], object], errors:
     __tracebackhide__ = True
     try:
         with _record_time_out(context):
-            with suppress(StopTestBeforeRunbook):
+            with suppress(RunbookSkipped):
                 test_body()
             for action in context.after_test_actions:
                 action()
@@ -102,7 +102,7 @@ def _heal(context: RunContext, errors: ExitStack) -> list[str]:
     context.faults.heal()
     started = registry.start_stopped_servers(context.replica) if context.test_cleanups else []
     _call_test_cleanups(context, errors)
-    get_recovery(context).restart_application_if_stuck()
+    get_recovery(context).restart_if_stuck()
     _power_off_spare_servers(context)
     return started
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from lab.rehearsal.hospital import Hospital, Server
     from lab.rehearsal.suites.suite import RehearsalSuitePlugin
 
-SUITE_PLUGIN = "lab-day"  # the name under which a session's `RehearsalSuitePlugin` is registered
+SUITE_PLUGIN = "lab-suite"  # the name under which a session's `RehearsalSuitePlugin` is registered
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -43,9 +43,9 @@ def pytest_read_marks(config: pytest.Config, items: list[pytest.Function]) -> No
     """
     if marked := [item for item in items if item.get_closest_marker("rehearses")]:
         try:
-            (
-                config.pluginmanager.get_plugin(SUITE_PLUGIN) or _create_and_register_suite_plugin(config, marked)
-            ).read_rehearsal_marks(marked)
+            (config.pluginmanager.get_plugin(SUITE_PLUGIN) or _register_suite(config, marked)).read_rehearsal_marks(
+                marked
+            )
         except LabError as error:
             raise pytest.UsageError(error.format_one_line()) from None
 
@@ -60,7 +60,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         suite.select_and_sort_tests(config, items)
 
 
-def _create_and_register_suite_plugin(config: pytest.Config, items: list[pytest.Function]) -> RehearsalSuitePlugin:
+def _register_suite(config: pytest.Config, items: list[pytest.Function]) -> RehearsalSuitePlugin:
     from lab.rehearsal.suites.suite import RehearsalSuitePlugin
     from lab.replica.site.hospital import SiteReplica
     from lab.replica.site.loader import SITE, load_updated_settings

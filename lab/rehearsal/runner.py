@@ -23,17 +23,17 @@ from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.readings.cluster_state import store_cluster_state
 from lab.rehearsal.readings.control import ensure_control_experiment, read_control_result
 from lab.rehearsal.readings.departures import add_plan_record
-from lab.rehearsal.readings.proof import find_unproved_clauses_with_reasons
+from lab.rehearsal.readings.proof import find_unproved_clauses
 from lab.rehearsal.readings.versions import (
-    describe_cpu_count_and_memory,
+    describe_machine,
     package_versions,
-    read_git_commit_and_dirty_flag,
+    read_git_state,
 )
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.headroom import fit_load_to_machine
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import SimulatedClientsManager
+from lab.rehearsal.run.session import Session
 from lab.replica import provision
 from lab.replica.configuration import hash_configuration_parts
 from lab.replica.docker.lock import lab_lock
@@ -61,43 +61,27 @@ class RunResult:
     run: RunMetadata = field(default_factory=RunMetadata)
 
 
-def run_and_store_rehearsal(
-    replica: SiteReplica,
-    scenario: Scenario,
-    test_body: RehearsalBody,
-    say: Say,
-    workload: SimulatedClientsManager | None = None,
+def rehearse(
+    hospital: Hospital, scenario: Scenario, test_body: RehearsalBody, say: Say, session: Session | None = None
 ) -> RunResult:
-    """Run a test function on a running replica, decide whether it passed, and save the results.
+    """Run a test body on the hospital's running replica, judge the run, and store it with its report.
 
-    Pass `workload` to share a workload between rehearsals. A failed assertion gives `fail`; a crash gives `unknown`,
+    Runs with the same `session` share their clients. A failed assertion gives `fail`; a crash gives `unknown`,
     with a traceback in the run's logs. Raises LabBusy while another rehearsal runs.
-    """
-    return run_and_evaluate_rehearsal(Hospital(replica), scenario, test_body, say, workload)
-
-
-def run_and_evaluate_rehearsal(
-    hospital: Hospital, scenario: Scenario, test_body: RehearsalBody, say: Say, workload: SimulatedClientsManager | None
-) -> RunResult:
-    """Run the test function `test_body` on an existing `Hospital` object, and evaluate the recorded data.
-
-    Save the verdict and a report in a new run folder, and return the result.
     """
     __tracebackhide__ = True
     replica, problem = hospital.replica, None
     with lab_lock(replica.settings):
-        _add_or_remove_second_site(replica, scenario, say, workload)
+        _prepare_second_site(replica, scenario, say, session)
         scenario = fit_load_to_machine(_add_control_result(replica, scenario, say))
         folder = _create_run_folder(replica, scenario)
         folder.write_json("plan.json", read_emergency_plan().clause_texts_by_id(), indent=None)
-        hospital.context = RunContext(
-            replica, scenario, RunTimelineWriter(folder, say), workload or SimulatedClientsManager()
-        )
+        hospital.context = RunContext(replica, scenario, RunRecord(folder, say), session or Session())
         try:
             lifecycle.run(hospital.context, partial(test_body, hospital))
         except (Exception, pytest.fail.Exception) as error:
             problem = error
-            _save_test_error_in_run_folder(folder, error, say)
+            _store_error(folder, error, say)
     _store_comparison_with_plan(replica, scenario, folder)
     open(folder.ledger_path, "ab", opener=without_links).close()
     verdict = compute_run_verdict(load_run_data(folder.path))
@@ -121,14 +105,12 @@ def _store_comparison_with_plan(replica: SiteReplica, scenario: Scenario, folder
     folder.update_run_json(lambda _run: replace(compared, unproved=unproved))  # also adds the timeline's Chinese
 
 
-def _add_or_remove_second_site(
-    replica: SiteReplica, scenario: Scenario, say: Say, workload: SimulatedClientsManager | None
-) -> None:
+def _prepare_second_site(replica: SiteReplica, scenario: Scenario, say: Say, session: Session | None) -> None:
     """Add or remove the disaster-recovery servers as the rehearsal needs, and make the main site the primary."""
     needed = scenario.standby or replica.settings.keep_standby
     if needed != replica.settings.standby:
-        if workload:
-            workload.close()
+        if session:
+            session.close()
         (provision.add_second_site if needed else provision.remove_second_site)(replica, say)
     elif needed:
         provision.restore_site_roles(replica, say)
@@ -167,12 +149,12 @@ def _explain_unproved_clauses(replica: SiteReplica, run_data: RunData) -> list[t
     Return pairs of a reason and the ids of the clauses to which that reason applies. Steps that the test
     performs without claiming them, such as the switchover that ends a failover, are left out.
     """
-    reasons = find_unproved_clauses_with_reasons(read_emergency_plan(), replica.site, run_data)
+    reasons = find_unproved_clauses(read_emergency_plan(), replica.site, run_data)
     reasons = {clause: reason for clause, reason in reasons.items() if clause in run_data.run.clauses}
     return [(why, [name for name in reasons if reasons[name] == why]) for why in dict.fromkeys(reasons.values())]
 
 
-def list_waiting_servers_by_fallback(plan: EmergencyPlan, topology: Topology) -> dict[str, list[str]]:
+def list_waiting_servers(plan: EmergencyPlan, topology: Topology) -> dict[str, list[str]]:
     """Return, for the fallbacks `emergency` and `offline`, the application servers whose clients may not use them."""
     servers = [host.name for host in topology.group("appservers") if host.vars.get("serves") == HospitalArea.INPATIENT]
     fallbacks = [plan.traits(clause.id).inpatients_wait for clause in plan.clauses.values() if not clause.struck]
@@ -195,15 +177,15 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
         owed=required_runbook_steps(scenario),
         versions=package_versions(),
         image=read_image_digest(database, replica.client),
-        git=GitState.from_json(read_git_commit_and_dirty_flag()),
-        machine=describe_cpu_count_and_memory(),
+        git=GitState.from_json(read_git_state()),
+        machine=describe_machine(),
         plan_hash=read_emergency_plan().hash,
         configuration=hash_configuration_parts(replica.settings),
         seed=scenario.seed,
         purpose=scenario.purpose,
         wanted=scenario.wanted,
         standby=replica.settings.standby,
-        must_wait=list_waiting_servers_by_fallback(read_emergency_plan(), replica.topology),
+        must_wait=list_waiting_servers(read_emergency_plan(), replica.topology),
         control=scenario.control,
     )
     if replica.settings.site:
@@ -216,7 +198,7 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
     return create_run_folder(run, scenario.runs)
 
 
-def _save_test_error_in_run_folder(folder: RunFolderWriter, error: BaseException, say: Say) -> None:
+def _store_error(folder: RunFolderWriter, error: BaseException, say: Say) -> None:
     """Store the error that aborted the test body in run.json."""
     if isinstance(error, LabError):
         folder.update_run_json(lambda run: replace(run, problem=error.format_one_line()))

@@ -44,7 +44,7 @@ DEFINITIONS = {
 
 
 @dataclass(frozen=True)
-class TableRowsByPrimaryKey:
+class KeyedRows:
     """The rows of a table, indexed by primary key.
 
     `columns` and `key` hold column names in lower case. If the table has no primary key, the whole row
@@ -56,9 +56,7 @@ class TableRowsByPrimaryKey:
     rows: Mapping[Any, Values]
 
     @classmethod
-    def from_rows(
-        cls, columns: Sequence[str], key_columns: Sequence[str], rows: Iterable[Values]
-    ) -> TableRowsByPrimaryKey:
+    def from_rows(cls, columns: Sequence[str], key_columns: Sequence[str], rows: Iterable[Values]) -> KeyedRows:
         """Build a table whose rows are indexed by `key_columns`.
 
         A counter is appended to each duplicate key, so that no row is lost.
@@ -83,7 +81,7 @@ class TableRowsByPrimaryKey:
         return map(self.row, self.rows)
 
 
-Contents = Mapping[str, TableRowsByPrimaryKey]
+Contents = Mapping[str, KeyedRows]
 
 
 @dataclass(frozen=True)
@@ -117,7 +115,7 @@ class PossibleRowChanges:
 
 
 @dataclass
-class CopyVersusSourceResult:
+class CopyComparison:
     """The result of comparing a copy with its source, which was read before and after copying.
 
     Attributes:
@@ -132,9 +130,7 @@ class CopyVersusSourceResult:
     in_flux: int = 0
     differences: list[dict[str, Any]] = field(default_factory=list)
 
-    def add_difference(
-        self, part: str, problem: str, count: int = 1, columns: Iterable[str] = ()
-    ) -> CopyVersusSourceResult:
+    def add_difference(self, part: str, problem: str, count: int = 1, columns: Iterable[str] = ()) -> CopyComparison:
         """Add one difference between the copy and its source to `differences`, and return `self`.
 
         `part` names the table or other object that differs. Nothing is added if `count` is zero.
@@ -181,21 +177,21 @@ def begin_reading(
             name = table.lower()
             if name in groups:
                 sums = read_group_sums(cursor, table, columns[table], groups[name])
-                contents[name] = TableRowsByPrimaryKey(SUMMED, (), sums)
+                contents[name] = KeyedRows(SUMMED, (), sums)
             else:
-                contents[name] = _read_table_rows_by_primary_key(cursor, table, keys.get(name, ()), earlier.get(name))
+                contents[name] = _read_rows(cursor, table, keys.get(name, ()), earlier.get(name))
         connection.rollback()
         return contents
 
     return finish
 
 
-def _read_definitions(cursor: oracledb.Cursor) -> dict[str, TableRowsByPrimaryKey]:
+def _read_definitions(cursor: oracledb.Cursor) -> dict[str, KeyedRows]:
     numbers = fetch_dictionary_rows(cursor, LAST_NUMBERS)
-    contents = {SEQUENCES: TableRowsByPrimaryKey.from_rows(("name", "number"), ("name",), numbers)}
+    contents = {SEQUENCES: KeyedRows.from_rows(("name", "number"), ("name",), numbers)}
     for name, query in DEFINITIONS.items():
         texts = [tuple(str(value or "").strip() for value in row) for row in fetch_dictionary_rows(cursor, query)]
-        contents[name] = TableRowsByPrimaryKey.from_rows(("definition",), (), [(row,) for row in texts if row[-1]])
+        contents[name] = KeyedRows.from_rows(("definition",), (), [(row,) for row in texts if row[-1]])
     return contents
 
 
@@ -208,36 +204,36 @@ def _read_primary_keys(cursor: oracledb.Cursor) -> dict[str, tuple[str, ...]]:
     return keys
 
 
-def _read_table_rows_by_primary_key(
-    cursor: oracledb.Cursor, name: str, key_columns: tuple[str, ...], keys_from: TableRowsByPrimaryKey | None
-) -> TableRowsByPrimaryKey:
+def _read_rows(
+    cursor: oracledb.Cursor, name: str, key_columns: tuple[str, ...], keys_from: KeyedRows | None
+) -> KeyedRows:
     columns = list_table_columns(cursor, name)
     names, rows = [column.name.lower() for column in columns], read_rows(cursor, name, columns, decimals=True)
     first = list(islice(rows, MAX_ROWS + 1))
     large = len(first) > MAX_ROWS
     every = chain(first, rows if large else ())
     if not (keys_from.columns == GROUPED if keys_from else large):
-        return TableRowsByPrimaryKey.from_rows(names, key_columns, every)
+        return KeyedRows.from_rows(names, key_columns, every)
     places = [place for place, column in enumerate(names) if column in key_columns]
     sums: Counter[int] = Counter()
     for row in every:
         sums[hash(repr([row[place] for place in places] or row)) % MAX_ROWS] += hash(repr(row))
-    return TableRowsByPrimaryKey(GROUPED, key_columns, {group: (total,) for group, total in sums.items()})
+    return KeyedRows(GROUPED, key_columns, {group: (total,) for group, total in sums.items()})
 
 
-def compare_schema_copy_with_source(
+def compare_copy(
     source_before: Contents,
     copy: Contents,
     source_after: Contents,
     allowed: PossibleRowChanges,
     skipped_tables: Collection[str] = (),
-) -> CopyVersusSourceResult:
+) -> CopyComparison:
     """Compare a copy of a schema with snapshots of the source taken before and after copying.
 
     Differences that the clients' `allowed` row changes can explain are accepted. `skipped_tables` are ignored.
     """
-    result, tables = CopyVersusSourceResult(), []
-    allowed = allowed if allowed.statements_known else _guess_tables_changed_by_clients(source_before, source_after)
+    result, tables = CopyComparison(), []
+    allowed = allowed if allowed.statements_known else _guess_busy_tables(source_before, source_after)
     for name in sorted(copy.keys() - source_before.keys() - source_after.keys() - set(skipped_tables)):
         result.add_difference(name, "extra-table")
     for name in sorted((source_before.keys() & source_after.keys()) - set(skipped_tables)):
@@ -253,7 +249,7 @@ def compare_schema_copy_with_source(
             behind = [row[0] for key, row in least.items() if copy[name].rows.get(key, ()) < row]
             result.add_difference(name, "behind", len(behind), behind)
         else:
-            _record_row_differences_of_table(result, name, old, copy[name], source_after, allowed)
+            _compare_rows(result, name, old, copy[name], source_after, allowed)
             tables.append(name)
     arrived: dict[Any, set[bool]] = defaultdict(set)
     for name in (name for name in tables if allowed.transaction_column in source_after[name].columns):
@@ -264,13 +260,13 @@ def compare_schema_copy_with_source(
     )
 
 
-def compare_second_site_with_main(
+def compare_second_site(
     at_start: Contents,
     second_site: Contents,
     after_return: Contents,
     allowed: PossibleRowChanges,
     old_primary: Contents,
-) -> CopyVersusSourceResult:
+) -> CopyComparison:
     """Compare the second site's data, read while it was the primary, with the main site's before and afterwards.
 
     Minutes pass between the readings, so any number of rows may come and go where clients can delete. Sequences are
@@ -294,13 +290,13 @@ def compare_second_site_with_main(
             rows = {key: row for key, row in copy[name].rows.items() if key in first.rows or key in after[name].rows}
             passing += len(copy[name].rows) - len(rows)
             copy[name] = replace(copy[name], rows=rows)
-    result = compare_schema_copy_with_source(at_start, copy, after, allowed, [SEQUENCES])
+    result = compare_copy(at_start, copy, after, allowed, [SEQUENCES])
     return replace(result, in_flux=result.in_flux + passing)
 
 
-def count_emergency_rows_not_merged(
+def count_unmerged_rows(
     copy_at_activation: Contents, copy: Contents, main: Contents, columns: Mapping[str, Collection[str]]
-) -> CopyVersusSourceResult:
+) -> CopyComparison:
     """Check that every row added to the emergency copy was merged into the main database.
 
     Args:
@@ -309,7 +305,7 @@ def count_emergency_rows_not_merged(
         main: The contents of the main database after the merge.
         columns: For each table, the columns that a merge does not change. Only they are compared.
     """
-    result = CopyVersusSourceResult()
+    result = CopyComparison()
     for name in sorted(columns.keys() & copy_at_activation.keys() & copy.keys()):
         kept = [column for column in copy[name].columns if column in columns[name]]
         if name not in main:
@@ -346,7 +342,7 @@ def _guess_altered_columns(
     return altered if len(altered) <= len(equal) else []
 
 
-def count_rows_damaged_by_merge(
+def count_damaged_rows(
     main_before: Contents, copy: Contents, main: Contents, columns: Mapping[str, Collection[str]], keys: Collection[str]
 ) -> Iterator[tuple[str, str, int]]:
     """Yield (table, problem, rows) for the main database's rows that a merge has removed, and for those it has doubled.
@@ -367,7 +363,7 @@ def count_rows_damaged_by_merge(
         )
 
 
-def _guess_tables_changed_by_clients(source_before: Contents, source_after: Contents) -> PossibleRowChanges:
+def _guess_busy_tables(source_before: Contents, source_after: Contents) -> PossibleRowChanges:
     """Guess from two snapshots in which tables the clients can update or delete rows.
 
     Every table that has changed is included. Empty tables are included too, because they may be queues.
@@ -380,11 +376,11 @@ def _guess_tables_changed_by_clients(source_before: Contents, source_after: Cont
     return PossibleRowChanges(tables, tables.keys())
 
 
-def _record_row_differences_of_table(
-    result: CopyVersusSourceResult,
+def _compare_rows(
+    result: CopyComparison,
     name: str,
-    before: TableRowsByPrimaryKey,
-    copy: TableRowsByPrimaryKey,
+    before: KeyedRows,
+    copy: KeyedRows,
     source_after: Contents,
     allowed: PossibleRowChanges,
 ) -> None:

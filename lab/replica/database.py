@@ -37,7 +37,7 @@ def connect_as_system(replica: SiteReplica, dsn: str = "") -> oracledb.Connectio
 
 
 @contextmanager
-def fail_permanently_if_logon_denied() -> Iterator[None]:
+def stop_on_denied_logon() -> Iterator[None]:
     """Raise ServiceFailedPermanently, which ends any wait, if the database rejects an account in this block."""
     try:
         yield

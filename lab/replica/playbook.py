@@ -77,7 +77,7 @@ def run_playbook(
     tags: Sequence[str] = (),
     check: bool = True,
     log_name: str = "",
-    timeout: int | None = None,
+    timeout_s: int | None = None,
     environment: Mapping[str, str] | None = None,
 ) -> PlaybookResult:
     """Run an Ansible playbook against the lab, and return the result when it has finished.
@@ -113,7 +113,7 @@ def run_playbook(
                 cancel_callback=stop,
                 quiet=True,
                 settings={"suppress_env_files": True, "pexpect_timeout": 1},  # how soon it looks for Ctrl-C
-                timeout=timeout,
+                timeout=timeout_s,
                 project_dir=str(ANSIBLE),
             )
         finally:
@@ -149,7 +149,7 @@ class PlannedTask:
     is_optional: bool = False
 
 
-def list_tasks_and_find_problem(
+def inspect_playbook(
     path: Path, inventory: Path, environment: Mapping[str, str] | None = None
 ) -> tuple[list[PlannedTask], list[str], str]:
     """Read a playbook without running it.
@@ -167,7 +167,7 @@ def list_tasks_and_find_problem(
 def _read_playbook_in_subprocess(
     option: str, *paths: Path, environment: Mapping[str, str] | None = None
 ) -> subprocess.CompletedProcess[str]:
-    command, configuration = [sys.executable, *GUARDED, option, *map(str, paths)], _clear_ansible_env_and_get_lab_env()
+    command, configuration = [sys.executable, *GUARDED, option, *map(str, paths)], _prepare_environment()
     configuration.update(environment or {})
     return subprocess.run(command, env=os.environ | configuration, input="", capture_output=True, text=True)
 
@@ -184,7 +184,7 @@ class _TaskEventCollector:
         if kind.startswith("runner_on_"):
             logger.debug("%s: %s: %s", data.get("host"), kind.removeprefix("runner_on_"), data.get("task"))
         if kind.startswith("runner_on_") and kind not in ("runner_on_start",):
-            self._tasks.append(_task_result_from_ansible_event(kind, data))
+            self._tasks.append(_parse_task_result(kind, data))
         if self._on_event is not None:
             self._on_event(event)
         return False
@@ -194,7 +194,7 @@ class _TaskEventCollector:
         return PlaybookResult(status, tuple(self._tasks), failed, log)
 
 
-def _task_result_from_ansible_event(kind: str, data: dict[str, Any]) -> AnsibleTaskResult:
+def _parse_task_result(kind: str, data: dict[str, Any]) -> AnsibleTaskResult:
     answer = data.get("res") or {}
     status = {"runner_on_failed": "failed", "runner_on_unreachable": "unreachable", "runner_on_skipped": "skipped"}.get(
         kind, "changed" if answer.get("changed") else "ok"
@@ -245,12 +245,12 @@ def _make_ansible_environment(settings: LabSettings) -> dict[str, str]:
     return {
         mark: lab,
         "PATH": f"{binaries}:{os.environ.get('PATH', '/usr/bin:/bin')}",
-        **_clear_ansible_env_and_get_lab_env(),
+        **_prepare_environment(),
         **ansible_mitogen_env_variables(),
     }
 
 
-def _clear_ansible_env_and_get_lab_env() -> dict[str, str]:
+def _prepare_environment() -> dict[str, str]:
     """Return the environment variables that select the lab's ansible.cfg.
 
     Also delete all ANSIBLE_* variables from this process, because they may hold production settings.

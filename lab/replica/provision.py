@@ -103,11 +103,11 @@ def up(replica: SiteReplica, progress: Say = ignore_progress_message, *, new_dat
         with _timed(seconds, "start"):
             progress(_("starting the servers"))
             ensure_networks(replica.client, replica.topology)
-            _ensure_volumes_and_initial_data(replica, images.golden, progress, new_data)
+            _ensure_volumes(replica, images.golden, progress, new_data)
             started = _start_servers(replica, images.hosts)
-            _save_tags_and_delete_old_images(replica, images)
+            _save_image_tags(replica, images)
         with _timed(seconds, "serve"):
-            _finish_startup_and_prepare_schema(replica, watch, started, new_data=new_data)
+            _wait_until_serving(replica, watch, started, new_data=new_data)
     return LabStartReport(started, seconds)
 
 
@@ -122,9 +122,9 @@ def reset(
     with lab_lock(replica.settings), convert_docker_errors():
         if after_failure:
             keep_server_logs(replica.topology, get_engine(replica.settings.engine).command_by_database_action["log"])
-            _forget_data_and_temporary_standby(replica)
-        images, golden = _read_saved_docker_image_tags(replica)
-        discarded = _describe_changes_since_build(replica)
+            _forget_data(replica)
+        images, golden = _read_image_tags(replica)
+        discarded = _describe_changes(replica)
         for line in discarded:
             progress(_("warning: {}").format(_("the reset discards the changes of {}").format(line)))
         if _follow_size_of_data(replica, progress):
@@ -134,12 +134,12 @@ def reset(
             progress(_("restoring all servers and the initial data"))
             remove_containers(replica.client, cleanup.list_lab_containers(replica.client, replica.settings, "server"))
             mark_disks_for_reset(replica.settings)
-            _ensure_volumes_and_initial_data(replica, golden, progress)
+            _ensure_volumes(replica, golden, progress)
         watch = ReplicaStartupMonitor(replica.topology, progress)
         with _timed(seconds, "start"):
             started = _start_servers(replica, images)
         with _timed(seconds, "serve"):
-            _finish_startup_and_prepare_schema(replica, watch, started)
+            _wait_until_serving(replica, watch, started)
     return LabStartReport(started, seconds, discarded)
 
 
@@ -153,7 +153,7 @@ def down(replica: SiteReplica, *, purge: bool = False, progress: Say = ignore_pr
         removed = cleanup.remove_lab(replica.client, replica.settings, progress)
         _tags_file(replica).unlink(missing_ok=True)
         replica.settings.control_file.unlink(missing_ok=True)
-        _forget_data_and_temporary_standby(replica)
+        _forget_data(replica)
         if purge:
             if others := list_other_locked_labs(replica.settings):
                 progress(_("leaving the images that {} may be about to use").format(", ".join(others)))
@@ -183,7 +183,7 @@ def remove_second_site(replica: SiteReplica, progress: Say = ignore_progress_mes
     with lab_lock(replica.settings), convert_docker_errors():
         restore_site_roles(replica, progress)
         progress(_("removing the second site and its copy of the database"))
-        _remove_second_site_servers(replica)
+        _remove_standby_servers(replica)
         with standby.convert_broker_errors():
             standby.make_broker_client(replica.topology).release_main_site()
         replica.change_settings(standby=False, keep_standby=False)
@@ -255,7 +255,7 @@ def _prepare_machine(replica: SiteReplica, progress: Say) -> None:
     preflight.install_tools_and_raise_inotify_limit(progress)
     if missing := len(replica.topology.hosts_without_cold_spares) - running:
         read_site(replica.settings.site).validate_playbooks()
-        _clean_up_and_require_machine_ready(replica, progress, missing)
+        _check_machine(replica, progress, missing)
     cleanup.remove_leftover_containers(replica.client, replica.settings)
     lab_settings.save_lab_settings(replica.settings)
     for warning in replica.topology.warnings:
@@ -267,7 +267,7 @@ def _prepare_machine(replica: SiteReplica, progress: Say) -> None:
         progress(_("healed {}, which a killed command left behind").format(fault))
 
 
-def _clean_up_and_require_machine_ready(replica: SiteReplica, progress: Say, servers_to_start: int) -> None:
+def _check_machine(replica: SiteReplica, progress: Say, servers_to_start: int) -> None:
     """Remove orphaned Docker objects, then verify that this machine can start `servers_to_start` more servers.
 
     The lab's name and subnet must also be unused by other labs.
@@ -286,7 +286,7 @@ def _clean_up_and_require_machine_ready(replica: SiteReplica, progress: Say, ser
     )
 
 
-def _save_tags_and_delete_old_images(replica: SiteReplica, images: LabDockerImageTags) -> None:
+def _save_image_tags(replica: SiteReplica, images: LabDockerImageTags) -> None:
     """Save the current Docker image tags in images.json. If they have changed, delete outdated images."""
     record = json.dumps({"hosts": images.hosts, "golden": images.golden})
     if not _tags_file(replica).exists() or _tags_file(replica).read_text() != record:
@@ -294,7 +294,7 @@ def _save_tags_and_delete_old_images(replica: SiteReplica, images: LabDockerImag
         remove_obsolete_images(replica.client, replica.settings, images.all_tags())
 
 
-def _read_saved_docker_image_tags(replica: SiteReplica) -> tuple[dict[str, str], str]:
+def _read_image_tags(replica: SiteReplica) -> tuple[dict[str, str], str]:
     try:
         record = json.loads(_tags_file(replica).read_text())
         return {name: record["hosts"][name] for name in replica.topology.hosts}, record["golden"]
@@ -302,9 +302,7 @@ def _read_saved_docker_image_tags(replica: SiteReplica) -> tuple[dict[str, str],
         raise LabNotRunning(_("Lab {!r} is not up").format(replica.settings.name), todo=_("Run `lab up`")) from None
 
 
-def _ensure_volumes_and_initial_data(
-    replica: SiteReplica, initial_db_image: str, progress: Say, new_data: bool = True
-) -> None:
+def _ensure_volumes(replica: SiteReplica, initial_db_image: str, progress: Say, new_data: bool = True) -> None:
     """Copy the initial database from the image `initial_db_image` to the disk array, if the array has no data.
 
     If `new_data` is true, also replace data that came from a different image. The standby and the
@@ -314,7 +312,7 @@ def _ensure_volumes_and_initial_data(
     current_image = find_image_that_initialised_disks(replica.client, replica.settings, disks)
     if current_image is None or (new_data and current_image != initial_db_image):
         progress(_("filling the disk array with the hospital's initial data"))
-        _remove_database_servers_and_copies(replica)
+        _remove_data_servers(replica)
         ensure_disk_volumes_initialised(replica.client, replica.settings, disks, initial_db_image)
     elif current_image != initial_db_image:
         progress(_("keeping the hospital's data, which an earlier build made; `lab reset` replaces them"))
@@ -333,7 +331,7 @@ def _start_servers(replica: SiteReplica, images: Mapping[str, str]) -> list[str]
     return create_and_start_containers_as_needed(replica.client, rack.specs())
 
 
-def _remove_database_servers_and_copies(replica: SiteReplica) -> None:
+def _remove_data_servers(replica: SiteReplica) -> None:
     classes = ("dbserver", "controller", "disk", "emergency")
     names = {host.container for host in replica.topology.hosts.values() if host.server_class in classes}
     servers = cleanup.list_lab_containers(replica.client, replica.settings, "server")
@@ -341,10 +339,10 @@ def _remove_database_servers_and_copies(replica: SiteReplica) -> None:
     # This volume is encrypted. A new checkout in the same folder would find it, but not have its key.
     for volume in list_volume_names_for_server_type(replica.topology, "emergency"):
         remove_volume_if_present(replica.client, volume)
-    _remove_second_site_servers(replica)
+    _remove_standby_servers(replica)
 
 
-def _finish_startup_and_prepare_schema(
+def _wait_until_serving(
     replica: SiteReplica, monitor: ReplicaStartupMonitor, started_containers: Sequence[str], *, new_data: bool = True
 ) -> None:
     progress = monitor.say
@@ -394,21 +392,21 @@ def _wait_for_database(replica: SiteReplica, monitor: ReplicaStartupMonitor) -> 
         standby.complete_standby_setup(replica.topology, progress)
 
 
-def _remove_second_site_servers(replica: SiteReplica) -> None:
+def _remove_standby_servers(replica: SiteReplica) -> None:
     hosts = (host for host in replica.topology.all_hosts.values() if host.is_in_second_site)
     remove_containers(replica.client, filter(None, (find_container(replica.client, host.container) for host in hosts)))
     for volume in list_volume_names_for_server_type(replica.topology.with_second_site, "standby"):
         remove_volume_if_present(replica.client, volume)
 
 
-def _describe_changes_since_build(replica: SiteReplica) -> list[str]:
+def _describe_changes(replica: SiteReplica) -> list[str]:
     changes: Facts = find_changes_since_build(replica.client, replica.topology)
     if application := read_site(replica.settings.site).application_settings:
         changes = application.without_writable_files(changes, replica.topology)
     return [labelled(part, join_first(list(names))) for part, names in changes.items() if names]
 
 
-def _forget_data_and_temporary_standby(replica: SiteReplica) -> None:
+def _forget_data(replica: SiteReplica) -> None:
     mark_disks_for_reset(replica.settings)
     if replica.settings.standby and not replica.settings.keep_standby:
         replica.change_settings(standby=False)

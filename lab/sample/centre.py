@@ -15,7 +15,7 @@ from lab.core.errors import BadInput, StepFailed
 from lab.core.installation import require_sample_extra
 from lab.core.text import SEMICOLON, _, labelled
 from lab.core.wait import wait_until
-from lab.rehearsal.run.ledger import StaffOperationRecorder
+from lab.rehearsal.run.ledger import StaffLedger
 from lab.rehearsal.systems.offline import ANNOUNCER
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica
@@ -84,7 +84,7 @@ class SimulatedItDepartment:
             raise StepFailed(_("The nightly export failed"), where=str(error)) from None
         return parse_signed_reference_file(self.reference_data_file.read_bytes(), key.public_key())
 
-    def set_up_pcs(self, count: int, reference_data: OfflineReferenceData, ledger: StaffOperationRecorder) -> None:
+    def set_up_pcs(self, count: int, reference_data: OfflineReferenceData, ledger: StaffLedger) -> None:
         """Set up `count` cashier PCs and log on to them. Use PC numbers that are new to the main database."""
         key = public_key_to_text(parse_private_key(read_key_text(self.directory / "centre.key")).public_key())
         cashiers = sorted({roll.cashier_id for roll in reference_data.rolls})[:count]

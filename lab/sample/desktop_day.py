@@ -107,7 +107,7 @@ class CashierPcSimulation(OfflineWorkSimulation):
     def _approve_and_verify_pc_data(self) -> str:
         answer = self.centre.approve_reference_data_on_pcs()
         for pc in self.centre.pcs:
-            get_copy_audit(self.context).run_and_record_comparison(
+            get_copy_audit(self.context).record_comparison(
                 "base-data", pc.name, partial(compare_pc_data_with_database, self._before, pc, self._after)
             )
         return answer

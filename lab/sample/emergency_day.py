@@ -56,7 +56,7 @@ class OutpatientSimulation(EmergencyServerPeriod):
         main = str(Target.OUTPATIENT)
         places = (main, app_server_url(context.replica, main)), (self.server.name, self.server.url)
         self.people = SimulatedStaffAndOutpatients(
-            *places, context.record.new_idempotency_key_prefix(), context.staff_ledger, patients, context.record.now
+            *places, context.record.new_key_prefix(), context.staff_ledger, patients, context.record.now
         )
         context.record.say(self.people.create_visits_before_outage())
 
@@ -100,7 +100,7 @@ class OutpatientSimulation(EmergencyServerPeriod):
         return SEMICOLON.join(summaries)
 
     def _reconcile_manual_dispensing(self) -> str:
-        self._repeat_merge_and_record_result()
+        self._repeat_merge()
         before, settled = self._compare_manual_dispensing(), self.people.enter_manual_dispensing()
         signed = self._compare_manual_dispensing("--signed-by", PHARMACIST)
         self.rows.append({"record": "reconciliation", "open_before": len(before["differences"]), **signed})

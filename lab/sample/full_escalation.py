@@ -87,7 +87,7 @@ class FullEscalation:
     def find_the_disks_blank(self) -> str:
         """Perform step H: start the array, which then loses the data of both disks."""
         topology = self.context.replica.topology
-        array_power.start_disk_array_and_wait(self.context.replica)
+        array_power.start_array(self.context.replica)
         disks = [host.name for host in topology.group("disks")]
         self._since["lost"] = self.context.faults.inject(*LOST, disks, kind="loss")
         wait_until(
@@ -248,4 +248,4 @@ class FullEscalation:
         self.context.record.add_timeline_entry(Kind.PHASE, begin, detail, name=name, until=end)
 
     def _run_time(self, iso: str) -> float:
-        return self.context.record.unix_time_to_run_seconds(datetime.fromisoformat(iso).timestamp())
+        return self.context.record.from_unix_time(datetime.fromisoformat(iso).timestamp())

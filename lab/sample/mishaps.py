@@ -27,7 +27,7 @@ from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.systems.copies.nightly import (
     ActivatedCopySummary,
     connect_to_emergency_schema,
-    read_copy_sequences_and_row_count,
+    read_copy_summary,
 )
 from lab.rehearsal.systems.emergency.day import BATCH, DECLARER, PROCEDURE
 from lab.replica.database import connect_as_schema_owner
@@ -199,7 +199,7 @@ class Mishaps:
     def _opened(self) -> tuple[dict[str, Any], ActivatedCopySummary]:
         """Return the activation's record, and the copy's sequences and row count."""
         opening = self.day.server.status()["opening"]
-        return opening, read_copy_sequences_and_row_count(self.context.replica, opening["schema"])
+        return opening, read_copy_summary(self.context.replica, opening["schema"])
 
     # ---- the merge
 

@@ -9,7 +9,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from lab.rehearsal.run.ledger import StaffOperationRecorder
+from lab.rehearsal.run.ledger import StaffLedger
 from lab.replica.workload.outcome import RequestOutcome
 from lab.results.history import ClientRequestState
 from lab.sample.cashier.audit import invoice_check_code
@@ -39,7 +39,7 @@ class SimulatedCashierPc:
     directory: Path
     identity: PcIdentity
     cashier_id: int
-    ledger: StaffOperationRecorder
+    ledger: StaffLedger
     data: OfflineReferenceData
     pharmacist: str = ""
     versions: dict[str, int] = field(default_factory=dict)

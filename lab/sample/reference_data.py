@@ -9,9 +9,9 @@ import oracledb
 from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
 from lab.replica.comparison import (
     Contents,
-    CopyVersusSourceResult,
-    TableRowsByPrimaryKey,
-    compare_schema_copy_with_source,
+    CopyComparison,
+    KeyedRows,
+    compare_copy,
 )
 from lab.sample.cashier.download import read_reference_data_version
 from lab.sample.pc import SimulatedCashierPc
@@ -51,13 +51,13 @@ def read_expected_reference_data(connection: oracledb.Connection) -> Contents:
             cursor.execute(query, fetch_decimals=True)
             columns = [column.name.lower() for column in cursor.description or ()]
             rows = [tuple("" if value is None else value for value in row) for row in cursor]
-            contents[name] = TableRowsByPrimaryKey.from_rows(columns, key, rows)
+            contents[name] = KeyedRows.from_rows(columns, key, rows)
     return contents
 
 
 def compare_pc_data_with_database(
     database_before: Contents, pc: SimulatedCashierPc, database_after: Contents
-) -> CopyVersusSourceResult:
+) -> CopyComparison:
     """Compare the approved reference data (prices, employees etc.) on a cashier's PC with the main database.
 
     `database_before` and `database_after` are the database's contents before and after the data was exported to the PC.
@@ -73,9 +73,7 @@ def compare_pc_data_with_database(
     used_up = (dict(roll) for roll in database_after["rolls"].rows_as_dicts() if roll["next_no"] > roll["last_no"])
     parts["rolls"] += [roll for roll in used_up if roll["id"] not in exported]  # a PC does not need these
     copy = {
-        name: TableRowsByPrimaryKey.from_rows(
-            table.columns, table.key, (tuple(map(row.get, table.columns)) for row in parts[name])
-        )
+        name: KeyedRows.from_rows(table.columns, table.key, (tuple(map(row.get, table.columns)) for row in parts[name]))
         for name, table in database_after.items()
     }
-    return compare_schema_copy_with_source(database_before, copy, database_after, SampleRowChangeRules())
+    return compare_copy(database_before, copy, database_after, SampleRowChangeRules())

@@ -137,7 +137,7 @@ class StepComparison:
         is_too_long = OUTAGE in run.failures and run.is_complete and (after_s or 0) > (run.outage_limit_s or inf)
         if is_too_long and before_s is not None:
             message = _("the outage is too long: {:.1f} s before, {:.1f} s after, limit {:g} s")
-            return self.prefix_with_new_oracle_error(message.format(before_s, after_s, run.outage_limit_s))
+            return self.add_oracle_error(message.format(before_s, after_s, run.outage_limit_s))
         if run.failures or not self.baseline:
             return self._describe(run, next(iter(run.failures))) if run.failures else run.reason
         if self._is_fenced_later(run):
@@ -176,7 +176,7 @@ class StepComparison:
                 return (run.never_recovered and run.diagnosis) or run.reason
         return ""
 
-    def prefix_with_new_oracle_error(self, reason: str) -> str:
+    def add_oracle_error(self, reason: str) -> str:
         """Put an Oracle error before `reason`, if the clients got it repeatedly, and only with the change."""
         usual = {error for run in self.without_change for error in run.oracle_errors}
         errors = [e for run in self.after for e, times in run.oracle_errors.items() if times > 2 and e not in usual]
@@ -248,7 +248,7 @@ class StepComparison:
         return ""
 
     def _describe(self, run: Measurement, check: str) -> str:
-        text = self.prefix_with_new_oracle_error(run.failures[check][1])
+        text = self.add_oracle_error(run.failures[check][1])
         return _("step {} fails: {}").format(run.failed_step, text) if run.failed_step else text
 
     def _describe_control(self) -> str:

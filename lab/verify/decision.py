@@ -19,7 +19,7 @@ from lab.results.checkers.judge import LEFT_OUT
 from lab.results.checkers.overload import MIN_ADDED_CORES
 from lab.verify.caveat import Caveat
 from lab.verify.change.planned import NO_WAY_BACK, PlannedProductionChange
-from lab.verify.checks.foreign_keys import GENERATED_NAME, ForeignKey, find_keys_that_lost_their_index, find_new_keys
+from lab.verify.checks.foreign_keys import GENERATED_NAME, ForeignKey, find_lost_indexes, find_new_keys
 from lab.verify.checks.schema_versions import COLUMN_TOO_NARROW_ERRORS
 from lab.verify.comparison import (
     CAUSE_AND_PLACE,
@@ -43,7 +43,7 @@ LATENCY_SKIPPED = _("the response times with the change, because the playbook le
 
 
 @dataclass(frozen=True)
-class BeforeAfterRehearsalPlan:
+class RehearsalPlan:
     """The rehearsals to run without the change and with it.
 
     Attributes:
@@ -76,7 +76,7 @@ class ChangeVerificationReport:
         folder: The folder in which the runs are stored.
         refused: The error message if the change could not be applied.
         rollback_error: The error message if the rollback failed.
-        applied: The run during which the change was applied. `taken_back` is that of the rollback.
+        applied: The run during which the change was applied. `rollback_run` is that of the rollback.
         compared: The runs of each rehearsal of `programme`. `latency` has those without a fault.
         fallbacks: The runs of each rehearsal of a fallback system.
         objections: Problems found outside the runs, such as a foreign key that loses its index.
@@ -88,8 +88,8 @@ class ChangeVerificationReport:
         not_offered: Messages about the fallback systems that the site lacks.
         schema_notes: Messages about missing tables and guessed encodings.
         left_out: The titles of what the engine rejected in the site's schema.
-        left: What the rollback did not restore: its name, and how it differs.
-        looked_at: The number of settings and database objects compared after the rollback.
+        leftovers: What the rollback did not restore: its name, and how it differs.
+        compared_count: The number of settings and database objects compared after the rollback.
         servers_left_down: Messages about servers that the change switched off, or rebooted without their units.
         rebooted: For applying and for rolling back, the servers that the lab rebooted afterwards.
         seconds_without_redundancy: For the same two steps, the seconds by group of servers.
@@ -97,12 +97,12 @@ class ChangeVerificationReport:
 
     change: PlannedProductionChange
     settings: LabSettings
-    programme: BeforeAfterRehearsalPlan
+    programme: RehearsalPlan
     folder: Path
     refused: str = ""
     rollback_error: str = ""
     applied: Measurement | None = None
-    taken_back: Measurement | None = None
+    rollback_run: Measurement | None = None
     compared: list[StepComparison] = field(init=False)
     fallbacks: list[StepComparison] = field(init=False)
     latency: LatencyComparison = field(default_factory=lambda: LatencyComparison(WITHOUT_FAULT))
@@ -116,8 +116,8 @@ class ChangeVerificationReport:
     not_offered: list[str] = field(default_factory=list)
     schema_notes: list[str] = field(default_factory=list)
     left_out: list[str] = field(default_factory=list)
-    left: dict[str, str] = field(default_factory=dict)
-    looked_at: int = 0
+    leftovers: dict[str, str] = field(default_factory=dict)
+    compared_count: int = 0
     servers_left_down: list[str] = field(default_factory=list)
     rebooted: dict[str, list[str]] = field(default_factory=dict)
     seconds_without_redundancy: dict[str, dict[str, float]] = field(default_factory=dict)
@@ -150,7 +150,7 @@ class ChangeVerificationReport:
     def compare_foreign_keys(self, before: Set[ForeignKey], after: Set[ForeignKey]) -> None:
         """Object to each key that loses its index, and note the new keys."""
         self.new_keys = find_new_keys(before, after)
-        lost = map(str, find_keys_that_lost_their_index(before, after))
+        lost = map(str, find_lost_indexes(before, after))
         self.objections += map(_("the foreign key {} loses its index: Oracle locks the whole table").format, lost)
 
     @property
@@ -203,7 +203,7 @@ class ChangeVerificationReport:
         """Applying and rolling back, as far as they were run, each compared with serving without a fault."""
         return [
             StepComparison(name, self.latency.before, [run], can_repeat=False, times_decide=self.latency.times_decide)
-            for name, run in ((APPLYING, self.applied), (ROLLING_BACK, self.taken_back))
+            for name, run in ((APPLYING, self.applied), (ROLLING_BACK, self.rollback_run))
             if run
         ]
 
@@ -219,7 +219,7 @@ class ChangeVerificationReport:
         """Whether further steps with the change are useless. A control may still be needed."""
         if self.is_machine_too_busy:
             return True
-        broke_off = any(run and ABORT in run.failures for run in (self.applied, self.taken_back))
+        broke_off = any(run and ABORT in run.failures for run in (self.applied, self.rollback_run))
         has_ended = any(step.ends_trial for step in (self.latency, *self.compared))
         problems = (self.refused, self.rollback_error, self.servers_left_down, self.doubts, broke_off, has_ended)
         return any((*problems, *self._list_objections(), *(step.reason_to_reject for step in self._steps)))
@@ -239,7 +239,7 @@ class ChangeVerificationReport:
             APPLYING: not has_steps or (self.applied and self.applied.has_begun),
             self.latency.name: self.latency.before and (self.latency.after or self.latency.is_skipped),
             **{step.name: step.after and (step.before or not step.is_first) for step in self.compared},
-            ROLLING_BACK: not has_rollback or (self.taken_back and self.taken_back.has_begun),
+            ROLLING_BACK: not has_rollback or (self.rollback_run and self.rollback_run.has_begun),
         }
         return [name for name, done in was_run.items() if not done]
 
@@ -296,10 +296,10 @@ class ChangeVerificationReport:
             "latency": {operation.name: operation.as_dict() for operation in self.latency.operations},
             "not_tried": self.skipped_steps,
             "applied_s": self.applied and self.applied.outage_s,
-            "taken_back_s": self.taken_back and self.taken_back.outage_s,
+            "taken_back_s": self.rollback_run and self.rollback_run.outage_s,
             "rebooted": self.rebooted.get(APPLYING, []),
             "without_redundancy_s": self.seconds_without_redundancy,
-            "left": list(self.left),
+            "left": list(self.leftovers),
             "folder": str(self.folder),
         }
 
@@ -351,10 +351,10 @@ class ChangeVerificationReport:
 
     def _list_objections(self) -> Iterator[str]:
         yield from self.objections
-        for name, how in list(self.left.items())[:MAX_LEFTOVERS_SHOWN]:
+        for name, how in list(self.leftovers.items())[:MAX_LEFTOVERS_SHOWN]:
             yield _("rolling it back leaves {} ({})").format(name, how)
-        if len(self.left) > MAX_LEFTOVERS_SHOWN:
-            yield _("and {} more").format(len(self.left) - MAX_LEFTOVERS_SHOWN)
+        if len(self.leftovers) > MAX_LEFTOVERS_SHOWN:
+            yield _("and {} more").format(len(self.leftovers) - MAX_LEFTOVERS_SHOWN)
 
 
 def _has_outage(run: Measurement) -> bool:

@@ -15,11 +15,11 @@ from lab.core.yamlfile import read_and_validate_yaml
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals, first_rehearsal_of_procedure
-from lab.replica.playbook import list_tasks_and_find_problem
+from lab.replica.playbook import inspect_playbook
 from lab.replica.site.site import Site
 from lab.verify.change.inventory import temporary_inventory
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.decision import BeforeAfterRehearsalPlan
+from lab.verify.decision import RehearsalPlan
 
 TABLE = Path(__file__).with_name("impact.yml")
 DATABASE, STANDBY = "dbservers", "standby"
@@ -32,7 +32,7 @@ def plan_rehearsals(
     trigger: str | None = None,
     *,
     standby: bool = False,
-) -> BeforeAfterRehearsalPlan:
+) -> RehearsalPlan:
     """Plan the rehearsals of the fallback systems, and those that are compared.
 
     The filters and the errors are those of `select_rehearsals_for_change`.
@@ -46,7 +46,7 @@ def plan_rehearsals(
     scenarios = [rehearsal for rehearsal in selected if rehearsal.procedure not in covered]
     if change.is_only_sql and not procedures:
         scenarios = scenarios[:1]
-    return BeforeAfterRehearsalPlan(scenarios, fallbacks=fallbacks)
+    return RehearsalPlan(scenarios, fallbacks=fallbacks)
 
 
 def describe_missing_fallbacks(change: PlannedProductionChange, site: Site) -> list[str]:
@@ -69,7 +69,7 @@ def _find_fallback_rehearsals(change: PlannedProductionChange) -> dict[str, Rehe
         return {}
     offered = collect_rehearsals()
     rehearsals = {}
-    for procedure, *label in _read_rehearsals_by_changed_item()["fallbacks"]:
+    for procedure, *label in _read_impacts()["fallbacks"]:
         rehearsals[procedure] = next((item for item in offered if item.matches_filters([procedure], *label)), None)
     return rehearsals
 
@@ -82,7 +82,7 @@ def rehearsals_for_untested_procedures(rehearsals: Sequence[Rehearsal]) -> list[
     covered, first = {scenario.procedure for scenario in rehearsals}, dict[str, Rehearsal]()
     for candidate in collect_rehearsals():
         first.setdefault(candidate.procedure, candidate)
-    return [candidate.copy_skipping_optional_runbook() for name, candidate in first.items() if name not in covered]
+    return [candidate.without_optional_runbook() for name, candidate in first.items() if name not in covered]
 
 
 def select_rehearsals_for_change(
@@ -100,7 +100,7 @@ def select_rehearsals_for_change(
     procedure is not in the selection, its first rehearsal is added. Raise BadInput if nothing matches.
     """
     possible = collect_rehearsals()
-    table = _read_rehearsals_by_changed_item()
+    table = _read_impacts()
     groups = _list_changed_groups(change, standby)
     keys = [*(name for name in _changed_setting_names(change) if name in table), *groups]
     if change_affects_standby(change):
@@ -119,15 +119,13 @@ def select_rehearsals_for_change(
         ]
         if trigger and all(scenario.trigger != trigger for scenario in scenarios):
             scenarios += [entry for entry in possible if entry.matches_filters(procedures, trigger)][:1]
-    chosen = [
-        scenario.copy_skipping_optional_runbook() for scenario in scenarios if trigger in (None, scenario.trigger)
-    ]
+    chosen = [scenario.without_optional_runbook() for scenario in scenarios if trigger in (None, scenario.trigger)]
     if not chosen:
         triggers = [scenario.trigger for scenario in scenarios]
         what = _("No rehearsal affected by this change matches")
         todo = suggest_names(trigger, triggers) if triggers else _("Name one with --rehearse")
         raise BadInput(what, where=trigger or "", todo=todo)
-    return _drop_timing_profile_if_it_hides_change(change, chosen)
+    return _choose_timing(change, chosen)
 
 
 def _list_changed_groups(change: PlannedProductionChange, standby: bool) -> list[str]:
@@ -135,12 +133,12 @@ def _list_changed_groups(change: PlannedProductionChange, standby: bool) -> list
         *change.variables,
         *([DATABASE] if change.sql or change.migration else []),
         *(["appservers"] if change.release else []),
-        *_list_groups_that_playbooks_reach(change, standby),
+        *_list_reached_groups(change, standby),
     ]
     return groups or list(USUAL_GROUPS)
 
 
-def _list_groups_that_playbooks_reach(change: PlannedProductionChange, standby: bool) -> list[str]:
+def _list_reached_groups(change: PlannedProductionChange, standby: bool) -> list[str]:
     """Ask Ansible on which servers the playbook and its rollback may run, and return their groups.
 
     If a playbook names servers that the main site lacks, ask again with the second site. Its errors are reported later.
@@ -149,20 +147,18 @@ def _list_groups_that_playbooks_reach(change: PlannedProductionChange, standby: 
     names: set[str] = set()
     for playbook in filter(None, (change.playbook, change.back_playbook)):
         with temporary_inventory(topology, change) as inventory:
-            tasks, unmatched, _problem = list_tasks_and_find_problem(playbook, inventory, change.ansible_environment)
+            tasks, unmatched, _problem = inspect_playbook(playbook, inventory, change.ansible_environment)
         names.update(change.hosts.get(task.host, task.host) for task in tasks)
         is_elsewhere = unmatched or names & (topology.all_hosts.keys() - topology.hosts.keys())
         if is_elsewhere and not standby:
-            return _list_groups_that_playbooks_reach(change, standby=True)
+            return _list_reached_groups(change, standby=True)
     groups = [host.groups[0] for host in topology.hosts.values() if host.name in names]
     if any(not name or "{" in name for name in names):
         groups += USUAL_GROUPS
     return groups
 
 
-def _drop_timing_profile_if_it_hides_change(
-    change: PlannedProductionChange, rehearsals: list[Rehearsal]
-) -> list[Rehearsal]:
+def _choose_timing(change: PlannedProductionChange, rehearsals: list[Rehearsal]) -> list[Rehearsal]:
     """Return the rehearsals with the default timing if the change may set the token, which a profile overrides."""
     names = [name for values in change.variables.values() for name in values]
     if change.playbook or any(name.startswith("db_cluster_timing") for name in names):
@@ -177,7 +173,7 @@ def change_affects_standby(change: PlannedProductionChange) -> bool:
     return any(name.startswith((STANDBY, "db_standby_")) for name in names)
 
 
-def add_second_site_if_needed(
+def with_needed_standby(
     settings: LabSettings, change: PlannedProductionChange, rehearsals: Sequence[Rehearsal]
 ) -> LabSettings:
     """Return the lab's settings, with the disaster-recovery site enabled if the change or a rehearsal needs it.
@@ -186,18 +182,14 @@ def add_second_site_if_needed(
     """
     needed = change_affects_standby(change) or any(scenario.standby for scenario in rehearsals)
     if not needed:  # the options may have left out the standby's rehearsals
-        needed = any(group.startswith(STANDBY) for group in _list_groups_that_playbooks_reach(change, standby=False))
+        needed = any(group.startswith(STANDBY) for group in _list_reached_groups(change, standby=False))
     return replace(settings, standby=True, keep_standby=True) if needed else settings
 
 
 def describe_untested_settings(change: PlannedProductionChange) -> list[str]:
     """Return a warning for each changed Ansible variable that no rehearsal tests, according to impact.yml."""
     message = _("no rehearsal here depends on {}; a site can add one in rehearsals/")
-    return [
-        message.format(name)
-        for name in _changed_setting_names(change)
-        if _read_rehearsals_by_changed_item().get(name) == []
-    ]
+    return [message.format(name) for name in _changed_setting_names(change) if _read_impacts().get(name) == []]
 
 
 def _changed_setting_names(change: PlannedProductionChange) -> list[str]:
@@ -206,5 +198,5 @@ def _changed_setting_names(change: PlannedProductionChange) -> list[str]:
     return [key for name, value in values for key in (value if isinstance(value, dict) else [name])]
 
 
-def _read_rehearsals_by_changed_item() -> dict[str, list[list[str]]]:
+def _read_impacts() -> dict[str, list[list[str]]]:
     return read_and_validate_yaml(TABLE, dict[str, list[list[str]]])

@@ -172,7 +172,7 @@ class LatencyComparison(StepComparison):
         """A failed check, or else an operation that also fails or is too slow compared with the control, or else ""."""
         harm = self._find_harm(self.before)
         confirmed = [harm[name] for name in self._find_harm(self.control) if name in harm]
-        return super().reason_to_reject or next(map(self.prefix_with_new_oracle_error, confirmed), "")
+        return super().reason_to_reject or next(map(self.add_oracle_error, confirmed), "")
 
     @property
     def suspicion(self) -> str:

@@ -28,7 +28,7 @@ CLIENT_STEP = re.compile(r"(drain|resume)-(.+)")
 
 
 @contextmanager
-def simulate_staff_who_move_clients(context: RunContext, renamed: Mapping[str, str]) -> Iterator[dict[str, str]]:
+def simulate_staff(context: RunContext, renamed: Mapping[str, str]) -> Iterator[dict[str, str]]:
     """Perform a playbook's manual steps `drain-SERVER` and `resume-SERVER`. Yield the variables for that playbook.
 
     `renamed` maps the playbook's own names for servers to the replica's.

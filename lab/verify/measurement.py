@@ -160,7 +160,7 @@ def read_measurement(run: RunResult) -> Measurement:
     if outage_s is not None and get_run_purpose(data) == CHANGE:
         outage_s = round(max(outage_s, wait_s), 2)
     elif outage_s is not None:
-        outage_s = max([outage_s, *_list_waits_for_broken_program(data)])
+        outage_s = max([outage_s, *_list_program_waits(data)])
     timed, phases = Miss(0, data.end), {}
     with suppress(RunDataIncomplete):
         fault, phases = data.faults[0], seconds_from_fault_to_each_event(data)
@@ -196,7 +196,7 @@ def _list_excesses(verdict: Verdict) -> Iterator[tuple[str, float]]:
             yield finding.checker, round(max(excesses), 2)
 
 
-def _list_waits_for_broken_program(data: RunData) -> list[float]:
+def _list_program_waits(data: RunData) -> list[float]:
     """List the seconds that each probe waited, if it was sent just after a fault of one application program.
 
     The other program goes on answering, which cuts the outage into pieces of random length.

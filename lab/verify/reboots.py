@@ -51,7 +51,7 @@ class ServerStateTracker:
         self._waiting_units: set[tuple[str, str]] = set()
         self._original = self._changed = self._read_all_servers()
 
-    def is_due_at_next_boot(self, problem: Problem) -> bool:
+    def is_awaiting_boot(self, problem: Problem) -> bool:
         """Tell whether a health problem is only a new unit that is enabled but not started, or the reverse."""
         is_new = UNIT + problem.subject not in self._original.get(problem.host, ())
         if problem.code in (Code.UNIT_STOPPED, Code.UNIT_DISABLED) and is_new and problem.host not in self.rebooted:
@@ -60,7 +60,7 @@ class ServerStateTracker:
             return True
         return False
 
-    def describe_units_that_systemd_skips(self) -> Iterator[str]:
+    def describe_skipped_units(self) -> Iterator[str]:
         """Describe each new unit that no reboot would start, because its server is a container."""
         message = _("{} cannot be tried on {}: systemd does not start it in a container. Use a virtual machine")
         for host, unit in sorted(self._waiting_units):
@@ -114,7 +114,7 @@ class ServerStateTracker:
             clear_cluster_failures(self.replica)
         # The array drops a disk that was away, and `power_on` rebuilds it.
         return wait_for_steady_state(
-            self.replica, self._timeout_s, power_on="disk" in classes, ignore=self.is_due_at_next_boot
+            self.replica, self._timeout_s, power_on="disk" in classes, ignore=self.is_awaiting_boot
         ) or [
             problem
             for host in hosts

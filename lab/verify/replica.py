@@ -23,9 +23,9 @@ from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.run.clients import MIN_ACKNOWLEDGED
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import SimulatedClientsManager
+from lab.rehearsal.run.session import Session
 from lab.rehearsal.run.steady_state import STEADY_SECONDS
-from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
+from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica import provision
 from lab.replica.docker.cleanup import list_lab_containers
@@ -73,7 +73,7 @@ class TrialReplica(SiteReplica):
     say: Say
     is_unchanged: bool = True
     may_start_unhealthy: bool = False
-    workload: SimulatedClientsManager = field(default_factory=partial(SimulatedClientsManager, reuse_clients=True))
+    session: Session = field(default_factory=partial(Session, reuse_clients=True))
 
     def __post_init__(self) -> None:
         self._built_with = self.settings
@@ -87,31 +87,31 @@ class TrialReplica(SiteReplica):
 
     def remove(self) -> None:
         """Stop the simulated clients and delete the replica, whether or not the replica is running."""
-        self.workload.close()
+        self.session.close()
         provision.down(SiteReplica(self._built_with))
 
     def rehearse(self, rehearsal: Rehearsal, active_node: str = "") -> RunResult:
         """Run a rehearsal once, with the database on `active_node` if one is named. Raise LabError if it cannot run."""
-        move_database(self, active_node, self.workload, self.say)
-        return self.run_rehearsal_function(rehearsal.call_test_function, rehearsal)
+        move_database(self, active_node, self.session, self.say)
+        return self.run_body(rehearsal.call_test_function, rehearsal)
 
     def serve_without_fault(self, scenario: Scenario) -> RunResult:
         """Serve the scenario's clients long enough to measure response times. Raise LabBusy if it is in use."""
         scenario = replace(scenario, quick_final_check=True)
-        run = self.run_rehearsal_function(wait_for_enough_answers, scenario)
+        run = self.run_body(wait_for_enough_answers, scenario)
         start = load_run_data(run.path).timeline_entries(Kind.STEADY)
         if self.is_unchanged and not self.may_start_unhealthy and start and not start[0].detail.healthy:
             self.may_start_unhealthy = True  # the change may be the repair
             return self.serve_without_fault(scenario)
         return run
 
-    def run_rehearsal_function(self, body: RehearsalBody, scenario: Scenario) -> RunResult:
+    def run_body(self, body: RehearsalBody, scenario: Scenario) -> RunResult:
         """Run the test function `body` once on this replica, with the scenario's workload and limits.
 
         Raise LabBusy if the replica is already in use.
         """
         scenario = replace(scenario, runs=self.runs, may_start_unhealthy=self.may_start_unhealthy)
-        return run_and_store_rehearsal(self, scenario, body, self.say, self.workload)
+        return rehearse(Hospital(self), scenario, body, self.say, self.session)
 
 
 @contextmanager
@@ -119,12 +119,12 @@ def temporary_replica(settings: LabSettings, runs: Path, say: Say, *, keep: bool
     """Build a replica whose runs are stored in `runs`, and yield it. Remove it afterwards, unless `keep` is true."""
     replica = TrialReplica(settings, runs, say)
     with ExitStack() as stack:
-        stack.callback(replica.workload.close if keep else replica.remove)
+        stack.callback(replica.session.close if keep else replica.remove)
         replica.build()
         yield replica
 
 
-def move_database(replica: SiteReplica, node: str, workload: SimulatedClientsManager, say: Say) -> None:
+def move_database(replica: SiteReplica, node: str, session: Session, say: Say) -> None:
     """Switch the database over to a node, unless it is there or no node is named. Raise LabError.
 
     A failover leaves it on the other node, where a repetition would miss a harm that only one direction has.
@@ -133,7 +133,7 @@ def move_database(replica: SiteReplica, node: str, workload: SimulatedClientsMan
     if active is None or active == node:  # without an active node, the run's own health check says what is wrong
         return
     say(_("moving the database back to {}").format(node))
-    workload.close()  # the next run needs new connections and a new snapshot
+    session.close()  # the next run needs new connections and a new snapshot
     switchover = load_fault_definitions()["switchover"]
     switchover.inject(replica, active)
     try:
@@ -179,7 +179,7 @@ def run_at_low_priority(action: Callable[[], None]) -> None:
         pool.submit(action).result()
 
 
-def reduce_scenario_load_for_comparison(scenario: S, seed: int) -> S:
+def reduce_load(scenario: S, seed: int) -> S:
     """Return a copy of the scenario with less load, so that its failover does not overload two cores.
 
     Each type of operation has to succeed only once. A scenario that forbids failover keeps its full

@@ -151,8 +151,8 @@ def _describe_modification(report: ChangeVerificationReport, step: str) -> Itera
         yield _("no redundancy: {}").format(COMMA.join(groups)) if groups else _("redundancy kept")
     if servers := report.rebooted.get(step):
         yield _("then rebooted: {}").format(COMMA.join(sorted(servers)))
-    if step == ROLLING_BACK and report.looked_at and not report.left:
-        yield _("{} settings and objects as before").format(report.looked_at)
+    if step == ROLLING_BACK and report.compared_count and not report.leftovers:
+        yield _("{} settings and objects as before").format(report.compared_count)
 
 
 def _describe_comparison_outcome(step: StepComparison) -> str:

@@ -24,7 +24,7 @@ from lab.rehearsal.readings.control import read_control_result
 from lab.rehearsal.readings.snapshots import without_changes_by_application
 from lab.rehearsal.runner import RunResult
 from lab.replica import provision
-from lab.replica.database import connect_as_schema_owner, fail_permanently_if_logon_denied
+from lab.replica.database import connect_as_schema_owner, stop_on_denied_logon
 from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
@@ -35,10 +35,10 @@ from lab.results.control import mark_noise_harmless
 from lab.results.state_diff import Facts
 from lab.results.store import create_dated_folder, ensure_private_runs_folder
 from lab.verify.change.deployment import (
-    apply_change_to_replica,
-    check_change_and_fetch_packages,
-    install_release_on_emergency_server,
+    apply_change,
+    install_emergency_release,
     offer_packages_of_change,
+    prepare_change,
     roll_back,
 )
 from lab.verify.change.planned import PlannedProductionChange
@@ -49,7 +49,7 @@ from lab.verify.checks.schema_versions import (
     COLUMN_TOO_NARROW_ERRORS,
     find_unmet_need,
 )
-from lab.verify.checks.timeouts import describe_timeouts_above_rto
+from lab.verify.checks.timeouts import describe_long_timeouts
 from lab.verify.comparison import (
     ALSO_WITHOUT_CHANGE,
     CAUSE_AND_PLACE,
@@ -61,31 +61,31 @@ from lab.verify.comparison import (
 from lab.verify.decision import (
     APPLYING,
     ROLLING_BACK,
-    BeforeAfterRehearsalPlan,
     ChangeVerificationReport,
+    RehearsalPlan,
 )
 from lab.verify.leftovers import (
     DATABASE_SETTINGS,
     GONE,
     ROWS,
     ConfigSnapshot,
-    DbObjectOrSettingId,
+    ItemId,
     ReplicaSnapshot,
     diff_schemas,
     diff_servers,
     find_empty_tables,
-    find_tables_that_lost_rows,
+    find_shrunk_tables,
     read_schema,
     snapshot_replica,
 )
-from lab.verify.maintenance import measure_time_without_redundancy, simulate_staff_who_move_clients
+from lab.verify.maintenance import measure_time_without_redundancy, simulate_staff
 from lab.verify.measurement import ORACLE_ERROR, WITHOUT_FAULT, Measurement, measure
 from lab.verify.reboots import ServerStateTracker
 from lab.verify.replica import (
     ComparedReplica,
     TrialReplica,
     make_scenario_without_fault,
-    reduce_scenario_load_for_comparison,
+    reduce_load,
     run_at_low_priority,
     temporary_replica,
 )
@@ -96,9 +96,9 @@ ONLY_A_REPAIR = _("{}. A GO is possible only if the change repairs that. Otherwi
 DURATION_NOTE = _("this usually takes {} minutes on two cores, and some more if the images have to be built")
 
 
-def verify_change_and_rollback(
+def verify_change(
     change: PlannedProductionChange,
-    rehearsal_plan: BeforeAfterRehearsalPlan,
+    rehearsal_plan: RehearsalPlan,
     settings: LabSettings,
     say: Say,
     *,
@@ -106,10 +106,10 @@ def verify_change_and_rollback(
 ) -> ChangeVerificationReport:
     """Test a change and its rollback on a new replica with these settings. Raise LabError if it does not start."""
     report = ChangeVerificationReport(change, settings, rehearsal_plan, create_comparison_folder())
-    if refused := _run_and_return_error_message(partial(check_change_and_fetch_packages, change, settings, say)):
+    if refused := _catch_failure(partial(prepare_change, change, settings, say)):
         return replace(report, refused=refused)
     report.engine_differences = describe_engine_differences(change, read_site(settings.site), settings.engine)
-    report.objections += describe_timeouts_above_rto(change, read_site(settings.site))
+    report.objections += describe_long_timeouts(change, read_site(settings.site))
     if report.objections:
         return report
     with lab_lock(settings.settings_for_second_lab("verify")):
@@ -135,7 +135,7 @@ def try_fallbacks(report: ChangeVerificationReport, replica: TrialReplica, say: 
     say(_("== the fallback systems come first, with the change"))
     replica.runs = report.folder / "after"
     keys = query_foreign_keys(replica)
-    error = _run_and_return_error_message(partial(_apply_without_measuring, report.change, replica, say))
+    error = _catch_failure(partial(_apply_without_measuring, report.change, replica, say))
     if any(code in error for code in COLUMN_TOO_NARROW_ERRORS):
         report.refused = error
     elif error:
@@ -162,7 +162,7 @@ def _replica_without_change(
     report: ChangeVerificationReport, changed: TrialReplica, *, keep: bool
 ) -> AbstractContextManager[TrialReplica]:
     """Provide a new replica as a control. It replaces the changed one, unless that is to be kept."""
-    changed.workload.close()
+    changed.session.close()
     settings = report.settings.settings_for_second_lab("before" if keep else "after")
     return temporary_replica(settings, report.folder / "control", changed.say)
 
@@ -175,19 +175,19 @@ def _announce_harm(harm: str, step: str, say: Say) -> None:
 
 def _apply_without_measuring(change: PlannedProductionChange, replica: TrialReplica, say: Say) -> None:
     def apply_with_staff(hospital: Hospital) -> None:
-        with simulate_staff_who_move_clients(hospital.context, change.hosts) as variables:
-            apply_change_to_replica(replica, change, variables)
+        with simulate_staff(hospital.context, change.hosts) as variables:
+            apply_change(replica, change, variables)
 
     if change.playbook:  # it may have manual steps
         offer_packages_of_change(replica, change, say)
-        scenario = replace(make_scenario_without_fault(replica.site, APPLYING), steady=0)
-        run = replica.run_rehearsal_function(apply_with_staff, scenario)
-        replica.workload.close()  # the next run needs a new snapshot
+        scenario = replace(make_scenario_without_fault(replica.site, APPLYING), healthy_timeout_s=0)
+        run = replica.run_body(apply_with_staff, scenario)
+        replica.session.close()  # the next run needs a new snapshot
         if run.error:
             raise StepFailed(str(run.error))
     else:
-        apply_change_to_replica(replica, change)
-    install_release_on_emergency_server(replica, change)
+        apply_change(replica, change)
+    install_emergency_release(replica, change)
 
 
 def measure_steps(
@@ -228,7 +228,7 @@ def _perform(report: ChangeVerificationReport, replica: ComparedReplica, step: S
     pairs = zip((*report.fallbacks, *report.compared), (*plan.fallbacks, *plan.rehearsals), strict=True)
     rehearsal = next(item for its_step, item in pairs if its_step is step)
     if not step.is_fallback:
-        rehearsal = reduce_scenario_load_for_comparison(rehearsal, seed)
+        rehearsal = reduce_load(rehearsal, seed)
     earlier = [*step.before, *step.after]
     return replica.rehearse(rehearsal, earlier[0].active_node if earlier else "")
 
@@ -267,7 +267,7 @@ class ChangeTrial:
     _original: ReplicaSnapshot = field(init=False)
     _changed_by_workload: set[tuple[str, str]] = field(default_factory=set)
     _schema_after_work: ConfigSnapshot = field(default_factory=dict)
-    _changed_at_once: set[DbObjectOrSettingId] = field(default_factory=set)
+    _changed_at_once: set[ItemId] = field(default_factory=set)
 
     def run(self) -> None:
         """Perform the steps until the answer is certain. Raise LabError if a run is not possible."""
@@ -307,15 +307,15 @@ class ChangeTrial:
         if not report.latency.before[-1].has_begun or report.is_machine_too_busy:
             return False
         self._changed_by_workload |= self._tracker.read_differences()
-        self._note_tables_that_workload_writes()
+        self._note_written_tables()
         measure_steps(report, self.replica, "before", report.compared, self.say)
         if any(run.has_damage for step in report.compared for run in step.before):
             self.replica.build()  # what these runs have damaged would be blamed on the change
         else:
-            self._note_tables_that_workload_writes()
+            self._note_written_tables()
         return True
 
-    def _note_tables_that_workload_writes(self) -> None:
+    def _note_written_tables(self) -> None:
         self._schema_after_work = read_schema(self.replica)
         self._changed_by_workload.update(diff_schemas(self._schema_as_built, self._schema_after_work))
 
@@ -332,14 +332,14 @@ class ChangeTrial:
         def apply(variables: Mapping[str, str]) -> None:
             """Look for servers that did not come back now, because the end of the run repairs them."""
             try:
-                report.unexercised += apply_change_to_replica(replica, report.change, variables)
+                report.unexercised += apply_change(replica, report.change, variables)
             except StepFailed:
                 down.extend(self._tracker.describe_servers_left_down(check_units=True))
                 raise
             down.extend(self._tracker.describe_servers_left_down(check_units=False))
 
         report.applied, report.refused = self._modify_under_load(APPLYING, apply)
-        report.servers_left_down += self._excuse_if_machine_is_busy(down, APPLYING)
+        report.servers_left_down += self._excuse_overload(down, APPLYING)
         if not report.must_stop:
             report.compare_foreign_keys(keys, query_foreign_keys(replica))
             now = snapshot_replica(replica, {})
@@ -371,9 +371,9 @@ class ChangeTrial:
         return bool(traces)
 
     def _list_removed_data(self, now: ConfigSnapshot) -> list[str]:
-        removed = find_tables_that_lost_rows(self._schema_as_built, self._schema_after_work, now)
+        removed = find_shrunk_tables(self._schema_as_built, self._schema_after_work, now)
         for item in sorted(self._original.schema.keys() - now.keys()):
-            table = DbObjectOrSettingId("TABLE", item.name.partition(".")[0])
+            table = ItemId("TABLE", item.name.partition(".")[0])
             if item == table or (item.kind == "COLUMN" and table in now):
                 removed.append(item)
         return [item.display_name for item in removed]
@@ -381,7 +381,7 @@ class ChangeTrial:
     def _reboot(self) -> None:
         """Reboot each touched server. If that fails, try the same reboots on a replica without the change."""
         report, tracker = self.report, self._tracker
-        report.doubts += tracker.describe_units_that_systemd_skips()
+        report.doubts += tracker.describe_skipped_units()
         if report.doubts:
             return
         touched = {host for host, _name in tracker.read_differences() - self._changed_by_workload}
@@ -402,40 +402,38 @@ class ChangeTrial:
 
     def _reboot_after(self, action_name: str, hosts: set[str]) -> tuple[str, list[str]]:
         if hosts:
-            self.replica.workload.close()  # the next run needs new connections and a new snapshot
+            self.replica.session.close()  # the next run needs new connections and a new snapshot
         self.report.rebooted[action_name] = self._tracker.rebooted
         return self._tracker.reboot_in_rounds(hosts, self.say)
 
     def _roll_back(self) -> None:
         report = self.report
         self._tracker.forget_change()
-        rollback = partial(_roll_back_and_require_servers_on, report, self._tracker)
-        report.taken_back, report.rollback_error = self._modify_under_load(ROLLING_BACK, rollback)
+        rollback = partial(_roll_back_checked, report, self._tracker)
+        report.rollback_run, report.rollback_error = self._modify_under_load(ROLLING_BACK, rollback)
         may_be_late = report.rollback_error and not ORACLE_ERROR.search(report.rollback_error)
-        self._excuse_if_machine_is_busy([report.rollback_error] if may_be_late else [], ROLLING_BACK)
+        self._excuse_overload([report.rollback_error] if may_be_late else [], ROLLING_BACK)
 
     def _find_leftovers(self) -> None:
         """Compare the replica with its original state. What came only with a reboot may also go only with one."""
         report, replica = self.report, self.replica
-        left = self._compare_with_original(snapshot_replica(replica, self._original.servers))
-        late = {item.kind for item in left.keys() - self._changed_at_once} & set(report.rebooted[APPLYING])
+        leftovers = self._compare_with_original(snapshot_replica(replica, self._original.servers))
+        late = {item.kind for item in leftovers.keys() - self._changed_at_once} & set(report.rebooted[APPLYING])
         if hosts := late | self._tracker.awaiting_boot:
             step, problems = self._reboot_after(ROLLING_BACK, hosts)
             step = COLON.join((ROLLING_BACK, step))
-            report.objections += (
-                CAUSE_AND_PLACE.format(p, step) for p in self._excuse_if_machine_is_busy(problems, step)
-            )
+            report.objections += (CAUSE_AND_PLACE.format(p, step) for p in self._excuse_overload(problems, step))
             if problems:
                 return
-            left = self._compare_with_original(snapshot_replica(replica, self._original.servers))
+            leftovers = self._compare_with_original(snapshot_replica(replica, self._original.servers))
         # The dictionary has every object, but excuses new ones if the application creates its own schema.
         application = replica.site.application_settings
         objects = self._changed_at_once if application and application.creates_schema else set()
-        listed = (item for item in left if item.kind == ROWS or item.kind.islower() or item in objects)
-        report.left = {item.display_name: left[item] for item in listed}
-        report.looked_at = sum(map(len, self._original.servers.values()))
+        listed = (item for item in leftovers if item.kind == ROWS or item.kind.islower() or item in objects)
+        report.leftovers = {item.display_name: leftovers[item] for item in listed}
+        report.compared_count = sum(map(len, self._original.servers.values()))
 
-    def _compare_with_original(self, now: ReplicaSnapshot) -> dict[DbObjectOrSettingId, Text]:
+    def _compare_with_original(self, now: ReplicaSnapshot) -> dict[ItemId, Text]:
         """Return what differs, except a migration tool's history and the rows that the workload writes."""
         change, schema = self.report.change, diff_schemas(self._original.schema, now.schema)
         servers = without_changes_by_application(self.replica, self._original.servers, now.servers)
@@ -444,12 +442,12 @@ class ChangeTrial:
         application = self.replica.settings.variables.get("appservers", {}).get("app_server_own", {})
         differences = diff_servers(*servers, application.get("version", ""))
         differences |= {item: how for item, how in schema.items() if item not in self._changed_by_workload}
-        shrunk = find_tables_that_lost_rows(self._schema_as_built, self._schema_after_work, now.schema)
+        shrunk = find_shrunk_tables(self._schema_as_built, self._schema_after_work, now.schema)
         differences = dict.fromkeys(shrunk, GONE) | differences
         history = [table.upper() for table in change.migration.history_tables] if change.migration else []
         return {item: how for item, how in differences.items() if not any(t in item.name.upper() for t in history)}
 
-    def _excuse_if_machine_is_busy(self, problems: list[str], step: str) -> list[str]:
+    def _excuse_overload(self, problems: list[str], step: str) -> list[str]:
         """Return the problems that count against the change. On a busy machine they only become doubts."""
         if problems and not self.report.added_load and is_machine_busy(self.replica.settings.name):
             self.report.doubts += (CAUSE_AND_PLACE.format(COLON.join((OVERLOADED, text)), step) for text in problems)
@@ -466,19 +464,19 @@ class ChangeTrial:
             # Until the run ends, because a playbook may end before its servers have rejoined.
             hospital.context.cleanups.enter_context(measure_time_without_redundancy(replica, seconds))
             with (
-                simulate_staff_who_move_clients(hospital.context, report.change.hosts) as variables,
+                simulate_staff(hospital.context, report.change.hosts) as variables,
                 hospital.disturbance(name),
             ):
-                error = _run_and_return_error_message(partial(run_at_low_priority, partial(action, variables)))
-            _abort_run_if_waiting_is_useless(hospital, error)
+                error = _catch_failure(partial(run_at_low_priority, partial(action, variables)))
+            _abort_if_hopeless(hospital, error)
 
         self.say("== " + name)
         scenario = make_scenario_without_fault(replica.site, name)
-        scenario = replace(scenario, is_expected=self._tracker.is_due_at_next_boot)
-        return measure(partial(self.replica.run_rehearsal_function, body, scenario)), error
+        scenario = replace(scenario, is_expected=self._tracker.is_awaiting_boot)
+        return measure(partial(self.replica.run_body, body, scenario)), error
 
 
-def _roll_back_and_require_servers_on(
+def _roll_back_checked(
     report: ChangeVerificationReport, tracker: ServerStateTracker, playbook_variables: Mapping[str, str]
 ) -> None:
     """Roll the change back. Raise StepFailed if a server is then off, because the end of the run would hide that."""
@@ -487,19 +485,19 @@ def _roll_back_and_require_servers_on(
         raise StepFailed(problem)
 
 
-def _abort_run_if_waiting_is_useless(hospital: Hospital, action_error: str) -> None:
+def _abort_if_hopeless(hospital: Hospital, action_error: str) -> None:
     """Raise StepFailed, and skip the wait for the steady state, after a failed action or a denied logon."""
 
     def log_on() -> None:
-        with suppress(oracledb.Error, OSError), fail_permanently_if_logon_denied():
+        with suppress(oracledb.Error, OSError), stop_on_denied_logon():
             connect_as_schema_owner(hospital.replica).close()
 
-    if error := action_error or _run_and_return_error_message(log_on):
+    if error := action_error or _catch_failure(log_on):
         hospital.context.health.skip_final_wait()
         raise StepFailed(error)
 
 
-def _run_and_return_error_message(action: Callable[[], None]) -> str:
+def _catch_failure(action: Callable[[], None]) -> str:
     try:
         action()
     except StepFailed as error:

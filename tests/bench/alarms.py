@@ -16,7 +16,7 @@ from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.readings.cluster_log import parse_cluster_log
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import RateAndTimeouts
 
@@ -63,9 +63,7 @@ def watch(lab: SiteReplica, minutes: float, busy: int, say: Say) -> Watch:
             deliberate_sleep(minutes % 1 * 60)
         alarms.extend(alarms_since(lab, since))
 
-    done = run_and_store_rehearsal(
-        lab, Scenario("3.1-one-node", "nothing happens", limits=limits, pace=VISITS), body, say
-    )
+    done = rehearse(Hospital(lab), Scenario("3.1-one-node", "nothing happens", limits=limits, pace=VISITS), body, say)
     problems = [f"{finding.checker}: {finding.summary}" for finding in done.verdict.findings if finding.prevents_pass]
     return Watch(minutes, busy, tuple(alarms), done.verdict.figures.get("outage_s"), tuple(problems), str(done.path))
 

@@ -8,7 +8,8 @@ from statistics import median
 from typing import Any
 
 from lab.core.text import Say
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.replica.site.hospital import SiteReplica
 from tests.bench.figures import two_digits
@@ -58,7 +59,7 @@ def measure(lab: SiteReplica, runs: int, say: Say) -> Openings:
     verdicts, paths = [], []
     for number in range(1, runs + 1):
         say(f"day {number} of {runs}")
-        done = run_and_store_rehearsal(lab, scenario, scenario.call_test_function, say)
+        done = rehearse(Hospital(lab), scenario, scenario.call_test_function, say)
         figures = next((finding.figures for finding in done.verdict.findings if finding.checker == RULES), {})
         openings.append(figures.get("opening_s"))
         ages.append(figures.get("copy_age_s"))

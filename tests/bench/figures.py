@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.settings import LabSettings, runs_root_folder
-from lab.rehearsal.readings.versions import read_git_commit_and_dirty_flag
+from lab.rehearsal.readings.versions import read_git_state
 from lab.results.store import write_atomically
 
 
@@ -22,7 +22,7 @@ def store(kind: str, figures: Mapping[str, Any], settings: LabSettings) -> Path:
     circumstances = {
         "engine": settings.engine,
         "size": settings.size,
-        "git": read_git_commit_and_dirty_flag(),
+        "git": read_git_state(),
         "machine": machine,
     }
     write_atomically(path, json.dumps({**circumstances, **figures}, indent=1) + "\n")

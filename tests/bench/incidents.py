@@ -22,7 +22,7 @@ from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.steady_state import clear_cluster_failures
 from lab.rehearsal.run.targets import FaultAndTarget, Target
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica import provision
 from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.site.hospital import SiteReplica
@@ -133,14 +133,14 @@ def _one(lab: SiteReplica, injections: Sequence[FaultAndTarget], delay: float, s
             with suppress(BadInput, StepFailed):  # a server that is off already cannot have every incident
                 context.faults.inject(*injection, at)
         try:
-            context.clients.wait_for_service(timeout=TIMEOUT_S)
+            context.clients.wait_for_service(timeout_s=TIMEOUT_S)
         except TimedOut:
             needed.extend(format_problem_lines(run_replica_health_checks(lab).errors) or [""])
             context.faults.heal(power_on=True)
             clear_cluster_failures(lab)
-            context.clients.wait_for_service(timeout=2 * scenario.steady)
+            context.clients.wait_for_service(timeout_s=2 * scenario.healthy_timeout_s)
 
-    done = run_and_store_rehearsal(lab, scenario, body, say)
+    done = rehearse(Hospital(lab), scenario, body, say)
     return Endured(
         named(injections),
         done.verdict.figures["outage_s"],

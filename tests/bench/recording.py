@@ -15,9 +15,9 @@ import click
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
 from lab.rehearsal.readings.versions import (
-    describe_cpu_count_and_memory,
+    describe_machine,
     package_versions,
-    read_git_commit_and_dirty_flag,
+    read_git_state,
 )
 from lab.results.store import write_atomically
 
@@ -40,9 +40,9 @@ def record_markdown(figures: str, engine: str) -> None:
     kernel = platform.release().split("-")[0]  # the suffix can name the machine's owner
     conditions = format_conditions(
         dates=[f"{datetime.now(UTC):%Y-%m-%d}"],
-        versions=[format_version(package_versions(), read_git_commit_and_dirty_flag())],
+        versions=[format_version(package_versions(), read_git_state())],
         engines=[engine],
-        machines=[f"{describe_cpu_count_and_memory()}, Linux {kernel}, load {os.getloadavg()[1]:.1f}"],
+        machines=[f"{describe_machine()}, Linux {kernel}, load {os.getloadavg()[1]:.1f}"],
     )
     replace_section(str(context.command.name), f"- Command: `{_format_command(context)}`\n{conditions}\n\n{figures}")
 

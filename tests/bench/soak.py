@@ -7,11 +7,12 @@ import random
 from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
 from lab.plan.limits import Limits
+from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.steady_state import SETTLING_SECONDS
 from lab.rehearsal.run.targets import FaultAndTarget, Target
-from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
+from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.systems.copies.audit import get_copy_audit
 from lab.rehearsal.systems.copies.mirror import compare_disks
 from lab.replica.docker.array import scrub_and_repair_disks
@@ -52,8 +53,8 @@ def soak(lab: SiteReplica, faults: int, seed: int, say: Say) -> RunResult:
     """Run and judge the soak test."""
     limits = lab.site.limits_with_site_overrides(Limits(rto_s=OUTAGE_SECONDS))
     scenario = Scenario(PROCEDURE, f"{faults} random faults, seed {seed}", limits=limits, seed=seed, purpose=SOAK)
-    return run_and_store_rehearsal(
-        lab, scenario, lambda hospital: one_after_the_other(hospital.context, drawn(faults, seed)), say
+    return rehearse(
+        Hospital(lab), scenario, lambda hospital: one_after_the_other(hospital.context, drawn(faults, seed)), say
     )
 
 
@@ -70,8 +71,8 @@ def one_after_the_other(context: RunContext, injections: list[FaultAndTarget]) -
             begin = record.now()
             scrub = ScrubDetail.from_json(scrub_and_repair_disks(topology))
             record.add_timeline_entry(EntryKind("found", ScrubDetail), begin, scrub, name="rot")
-        context.clients.wait_for_service(settle=0.0)
-    get_copy_audit(context).run_and_record_comparison("mirror", "LUN", lambda: compare_disks(context.replica))
+        context.clients.wait_for_service(settle_s=0.0)
+    get_copy_audit(context).record_comparison("mirror", "LUN", lambda: compare_disks(context.replica))
     record.add_timeline_entry(
         Kind.SCRUB, record.now(), ScrubDetail.from_json(scrub_and_repair_disks(topology)), name="scrub"
     )

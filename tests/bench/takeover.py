@@ -17,7 +17,7 @@ from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.steady_state import STEADY_SECONDS
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults import registry
@@ -77,7 +77,7 @@ def takeover_scenarios(trigger: str | None) -> list[Rehearsal]:
         and " then " not in scenario.trigger
     )
     if chosen := [
-        scenario.copy_skipping_optional_runbook()
+        scenario.without_optional_runbook()
         for scenario in moving
         if scenario.matches_filters(["3.1-one-node"], trigger, "active")
     ]:
@@ -113,7 +113,7 @@ def measure(lab: SiteReplica, scenario: Rehearsal, runs: int, say: Say) -> Takeo
     for number in range(1, runs + 1):
         say(f"{scenario.trigger}, run {number} of {runs}")
         seat_coordinator(lab, on_standby=number % 2 == 0)
-        done = run_and_store_rehearsal(lab, scenario, partial(body, PROBE_S * (number - 1) / runs), say)
+        done = rehearse(Hospital(lab), scenario, partial(body, PROBE_S * (number - 1) / runs), say)
         outages.append(done.verdict.figures.get("outage_s"))
         verdicts.append(str(done.verdict.verdict))
         paths.append(str(done.path))

@@ -9,7 +9,7 @@ import pytest
 
 from lab.core.settings import PROJECT, runs_root_folder
 from lab.core.text import VARIABLE, Language
-from lab.rehearsal.suites.overview import write_overview_of_newest_runs
+from lab.rehearsal.suites.overview import write_newest_overview
 from lab.results.report.page import write_report
 from lab.results.store import stored_runs
 
@@ -23,7 +23,7 @@ def write_samples(language: Language) -> None:
     os.environ[VARIABLE] = language
     folder = SAMPLES / language
     folder.mkdir(parents=True, exist_ok=True)
-    overview = write_overview_of_newest_runs().path.read_text(encoding="utf-8")
+    overview = write_newest_overview().path.read_text(encoding="utf-8")
     for procedure in PROCEDURES:
         report = write_report(stored_runs(procedure)[-1].path)
         (folder / f"{procedure}.html").write_bytes(report.read_bytes())

@@ -18,7 +18,7 @@ from lab.replica.docker.networks import ensure_networks
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.left_out import SchemaLoad
 from lab.replica.site.loader import read_site
-from lab.verify.change.deployment import apply_change_to_replica, roll_back
+from lab.verify.change.deployment import apply_change, roll_back
 from lab.verify.change.migrations import Migration, apply_migration
 from lab.verify.change.planned import read_planned_change_file
 from standin.config import Settings
@@ -72,7 +72,7 @@ def small_lab(postgres_dsn: str) -> Iterator[SiteReplica]:
 def test_only_new_migrations_are_applied_and_rolled_back(small_lab: SiteReplica, changes: Path, tool: str) -> None:
     change = read_planned_change_file(changes / f"{tool}.yml")
     with connect_as_schema_owner(small_lab) as connection:
-        apply_change_to_replica(small_lab, change)
+        apply_change(small_lab, change)
         assert connection.cursor().execute(COLUMNS).fetchall() == [("TOTAL", 0), ("REMINDER", 40)]
         roll_back(small_lab, change, {})
         assert connection.cursor().execute(COLUMNS).fetchall() == [("TOTAL", 0)]

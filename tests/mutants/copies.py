@@ -29,12 +29,12 @@ END"""
 
 def nightly_copy() -> Rehearsal:
     """Return the short rehearsal of the nightly copy."""
-    return replace(first_rehearsal_of_procedure("3.2.1-nightly-copy", "cut-lan"), settle=1.0)
+    return replace(first_rehearsal_of_procedure("3.2.1-nightly-copy", "cut-lan"), settle_s=1.0)
 
 
 def with_backup() -> Rehearsal:
     """Return a failover with its lettered steps, the first of which is the backup."""
-    return replace(first_rehearsal_of_procedure("3.1-one-node", "power-loss", "active"), settle=1.0)
+    return replace(first_rehearsal_of_procedure("3.1-one-node", "power-loss", "active"), settle_s=1.0)
 
 
 def wrap(group: str, program: str, script: str) -> Harm:

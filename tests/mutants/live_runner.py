@@ -6,8 +6,8 @@ from collections.abc import Iterator, Sequence
 
 from lab.core.text import Say
 from lab.rehearsal.hospital import Hospital
-from lab.rehearsal.run.session import SimulatedClientsManager
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.run.session import Session
+from lab.rehearsal.runner import rehearse
 from lab.replica import provision
 from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
@@ -35,7 +35,7 @@ def rehearse_mutant(lab: SiteReplica, mutant: LiveMutant, say: Say) -> Result:
 
     try:
         mutant.harm(lab)
-        run = run_and_store_rehearsal(lab, scenario, body, say, SimulatedClientsManager(module=mutant.desks))
+        run = rehearse(Hospital(lab), scenario, body, say, Session(module=mutant.desks))
     finally:
         mutant.heal(lab)
     red = tuple(finding.checker for finding in run.verdict.findings if finding.verdict is Outcome.FAIL)

@@ -19,24 +19,24 @@ MIRROR = "/opt/array/lab/services/array/mirror.py"
 def one_node(trigger: str = "power-loss") -> Rehearsal:
     """Return a short rehearsal of a node failure, without the lettered steps."""
     chosen = first_rehearsal_of_procedure("3.1-one-node", trigger, "active")
-    return replace(chosen.copy_skipping_optional_runbook(), settle=1.0)
+    return replace(chosen.without_optional_runbook(), settle_s=1.0)
 
 
 def unrecoverable_node_failure(trigger: str = "power-loss") -> Rehearsal:
     """Return a node failure with short time-outs, for a replica that will not recover."""
-    return replace(one_node(trigger), recovery=15.0, steady=3.0)
+    return replace(one_node(trigger), recovery_timeout_s=15.0, healthy_timeout_s=3.0)
 
 
 def array_part(trigger: str, target: str) -> Rehearsal:
     """Return a short rehearsal in which a part of the disk array fails."""
     chosen = first_rehearsal_of_procedure("3.1.1-array", trigger, target)
-    return replace(chosen.copy_skipping_optional_runbook(), settle=1.0, recovery=60.0, steady=3.0)
+    return replace(chosen.without_optional_runbook(), settle_s=1.0, recovery_timeout_s=60.0, healthy_timeout_s=3.0)
 
 
-def app_server(trigger: str, settle: float = 1.0) -> Rehearsal:
+def app_server(trigger: str, settle_s: float = 1.0) -> Rehearsal:
     """Return a short rehearsal in which an application server fails."""
     chosen = first_rehearsal_of_procedure("3.1.2-appservers", trigger, "appserver-1")
-    return replace(chosen, settle=settle, recovery=15.0, steady=5.0)
+    return replace(chosen, settle_s=settle_s, recovery_timeout_s=15.0, healthy_timeout_s=5.0)
 
 
 def passive(lab: SiteReplica) -> str:

@@ -33,7 +33,7 @@ FACTOR = 3  # the gate must pass on a slow machine too
 def adjust_for_gate(rehearsal: Rehearsal) -> Rehearsal:
     """Lengthen the time limits, and omit the runbook after an automatic failover, which `make test-all` runs."""
     longer = {name: getattr(rehearsal.limits, name) * FACTOR for name in (*RELAXED_LIMITS, "sample_gap_s")}
-    return replace(rehearsal.copy_skipping_optional_runbook(), limits=rehearsal.limits.with_overrides(longer))
+    return replace(rehearsal.without_optional_runbook(), limits=rehearsal.limits.with_overrides(longer))
 
 
 @pytest.fixture(scope="module")

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from lab import Hospital
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica.faults import registry
 from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
@@ -37,7 +37,7 @@ def stumble(hospital: Hospital) -> None:
 
 @pytest.mark.catalogue
 def test_an_internal_error_gives_unknown_and_leaves_no_fault(lab: SiteReplica) -> None:
-    done = run_and_store_rehearsal(lab, one_node(), stumble, say)
+    done = rehearse(Hospital(lab), one_node(), stumble, say)
     assert done.verdict.verdict is Outcome.UNKNOWN
     assert "ZeroDivisionError" in (done.path / "logs" / "traceback.txt").read_text()
     assert registry.describe_detected_faults(lab) == [] and lab.status().has_containers
@@ -46,8 +46,8 @@ def test_an_internal_error_gives_unknown_and_leaves_no_fault(lab: SiteReplica) -
 @pytest.mark.catalogue
 def test_a_rehearsal_without_workload_fails(lab: SiteReplica) -> None:
     idle = one_node("kill-database")
-    done = run_and_store_rehearsal(
-        lab,
+    done = rehearse(
+        Hospital(lab),
         replace(idle, home_servers=(), limits=idle.limits.with_overrides({"servers": ()})),
         idle.call_test_function,
         say,

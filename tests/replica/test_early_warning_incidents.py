@@ -12,7 +12,7 @@ from threading import Event
 import pytest
 
 from lab import Hospital, wait_until
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from lab.verify.replica import make_scenario_without_fault
@@ -107,7 +107,7 @@ def test_a_runaway_report_is_named_and_its_load_is_no_excuse(steady_lab: SiteRep
 
     scenario = make_scenario_without_fault(steady_lab.site, "runaway report")
     scenario = replace(scenario, limits=replace(scenario.limits, rto_s=10))
-    verdict = run_and_store_rehearsal(steady_lab, scenario, run_reports, say).verdict
+    verdict = rehearse(Hospital(steady_lab), scenario, run_reports, say).verdict
     say(f"{verdict.verdict}: {verdict.figures}")
     assert finished.is_set(), verdict.findings
     assert verdict.verdict is not Outcome.UNKNOWN, verdict.findings[0]  # with many processors, there is no outage

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from lab import Hospital
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica.faults.application_programs import HangApplicationFault
 from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
@@ -39,7 +39,7 @@ def test_a_start_that_burns_the_processors_fails_and_its_cleanup_is_in_time(stea
         failed.inject("kill-database")
         hospital.wait_for_failover(from_=failed)
 
-    verdict = run_and_store_rehearsal(steady_lab, one_node("kill-database"), fail_over, say).verdict
+    verdict = rehearse(Hospital(steady_lab), one_node("kill-database"), fail_over, say).verdict
     assert [finding.checker for finding in verdict.findings if finding.prevents_pass] == ["outage"]
     assert verdict.verdict is Outcome.FAIL
 
@@ -62,7 +62,7 @@ def test_a_missing_failover_is_explained(steady_lab: SiteReplica, plant: str, un
         failed.inject("power-loss")
         hospital.wait_for_failover(from_=failed)
 
-    run = run_and_store_rehearsal(steady_lab, replace(one_node(), recovery=25), fail_over, say)
+    run = rehearse(Hospital(steady_lab), replace(one_node(), recovery_timeout_s=25), fail_over, say)
     assert run.verdict.verdict is Outcome.FAIL
     assert reason in str(run.run.problem)
     assert any("pacemaker-controld" in log.read_text() for log in run.path.glob("logs/cluster-*-before-repair.log"))
@@ -77,7 +77,7 @@ def test_a_blocked_database_is_named_as_the_reason(lab: SiteReplica) -> None:
         failed.inject("kill-database")
         hospital.wait_for_failover(from_=failed)
 
-    run = run_and_store_rehearsal(lab, unrecoverable_node_failure("kill-database"), crash, say)
+    run = rehearse(Hospital(lab), unrecoverable_node_failure("kill-database"), crash, say)
     assert run.verdict.verdict is Outcome.FAIL
     assert "database has failed and is blocked" in str(run.run.problem)
 
@@ -112,8 +112,8 @@ def test_a_program_that_hangs_with_locks_passes_with_a_finding(
         return hang(fault, lab, host)
 
     monkeypatch.setattr(HangApplicationFault, "inject", hang_in_a_transaction)
-    scenario = app_server("hang-ce01", settle=12.0)  # longer than the RTO
-    verdict = run_and_store_rehearsal(lab, scenario, scenario.call_test_function, say).verdict
+    scenario = app_server("hang-ce01", settle_s=12.0)  # longer than the RTO
+    verdict = rehearse(Hospital(lab), scenario, scenario.call_test_function, say).verdict
     print(*verdict.caveats, sep="\n")
     assert [finding for finding in verdict.findings if finding.prevents_pass] == []
     assert any("kept its locks on HIS.OPERATIONS" in caveat for caveat in verdict.caveats)

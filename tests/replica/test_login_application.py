@@ -10,7 +10,7 @@ import pytest
 
 from lab.core.settings import make_settings
 from lab.rehearsal.hospital import Hospital
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica import provision
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica
@@ -52,7 +52,7 @@ def test_a_planted_loss_is_found(lab: SiteReplica, runs: Path) -> None:
             connection.cursor().execute("DELETE FROM postings WHERE file_no = :1", [key])
             connection.commit()
 
-    run = run_and_store_rehearsal(lab, make_scenario_without_fault(lab.site, "loss"), delete_one_note, say)
+    run = rehearse(Hospital(lab), make_scenario_without_fault(lab.site, "loss"), delete_one_note, say)
     assert (run.verdict.verdict, run.verdict.figures["lost"]) == ("fail", 1)
     assert "POST /notes" in run.verdict.finding_of_checker("lost-operations").details[0]
 

@@ -14,7 +14,7 @@ import pytest
 
 from lab.core.wait import deliberate_sleep
 from lab.rehearsal.run.steady_state import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
-from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.run.targets import Target, resolve_target
 from lab.replica import provision
 from lab.replica.docker.standby import find_primary_site
 from lab.replica.faults import registry
@@ -128,7 +128,7 @@ def test_a_switchover_loses_nothing(lab: SiteReplica, command: Command) -> None:
 
 def test_a_failover_with_lag_loses_what_a_select_misses(lab: SiteReplica, command: Command) -> None:
     """This is the last test, because it is not undone."""
-    room = resolve_target_to_host_names(lab.topology, Target.MAIN_ROOM)
+    room = resolve_target(lab.topology, Target.MAIN_ROOM)
     with compared_with_plain_loops(command, connect_string(lab), *OPTIONS) as figures:
         registry.inject(lab, "standby-transport-stopped", STANDBY)
         deliberate_sleep(5)

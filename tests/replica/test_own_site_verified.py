@@ -15,8 +15,8 @@ from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.decision import GO, NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
-from lab.verify.verification import verify_change_and_rollback
+from lab.verify.decision import GO, NO_GO, ChangeVerificationReport, RehearsalPlan
+from lab.verify.verification import verify_change
 from tests.conftest import say
 from tests.machine.test_migrations import copy_changes_with_tools
 from tests.replica.test_own_site import WORKLOAD
@@ -44,18 +44,18 @@ def verified(folder: Path, there: str, back: str, runs: Path) -> ChangeVerificat
     (folder / "back.sql").write_text(back)
     site, change = read_site(folder), read_planned_change_file(folder / "change.yml")
     scenarios = [
-        scenario.copy_skipping_optional_runbook()
+        scenario.without_optional_runbook()
         for scenario in collect_rehearsals(folder)
         if scenario.matches_filters((), "power-loss", "active")
     ]
-    return verify_change_and_rollback(
-        change, BeforeAfterRehearsalPlan(scenarios), site.apply_to_settings(make_settings(NAME, size="tiny")), say
+    return verify_change(
+        change, RehearsalPlan(scenarios), site.apply_to_settings(make_settings(NAME, size="tiny")), say
     )
 
 
 def test_a_harmless_migration_is_not_refused(folder: Path, runs: Path) -> None:
     report = verified(folder, "CREATE INDEX by_name ON employees (name);", "DROP INDEX by_name;", runs)
-    assert report.reasons_to_reject_change == [] and report.looked_at > 100
+    assert report.reasons_to_reject_change == [] and report.compared_count > 100
     assert report.decision == GO, report.reasons
     made = (run for series in report.compared[0].series.values() for run in series)
     assert all('"own-checks"' in Path(run.folder, "verdict.json").read_text() for run in made)
@@ -84,8 +84,8 @@ def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, ru
     site = read_site(own)
     change = read_planned_change_file(own / "change.yml", site)
     scenarios = [scenario for scenario in collect_rehearsals(own) if scenario.matches_filters((), "kill-ce00")]
-    report = verify_change_and_rollback(
-        change, BeforeAfterRehearsalPlan(scenarios), site.apply_to_settings(make_settings(NAME, size="tiny")), say
+    report = verify_change(
+        change, RehearsalPlan(scenarios), site.apply_to_settings(make_settings(NAME, size="tiny")), say
     )
     assert report.decision == NO_GO and "posting" in report.reasons_to_reject_change[0], report.reasons_to_reject_change
 

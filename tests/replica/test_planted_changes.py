@@ -14,9 +14,9 @@ from lab.core.settings import PROJECT, make_settings
 from lab.replica.site.production import production_timeout_variables
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.checks.coverage import NO_TRACE
-from lab.verify.decision import GO, NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import GO, NO_GO, UNDECIDED, ChangeVerificationReport, RehearsalPlan
 from lab.verify.impact import select_rehearsals_for_change
-from lab.verify.verification import verify_change_and_rollback
+from lab.verify.verification import verify_change
 from tests.conftest import say
 from tests.docs.examples import save_examples
 from tests.machine.test_migrations import copy_changes_with_tools
@@ -39,10 +39,10 @@ def verified(
     """Verify a change with one rehearsal."""
     settings = replace(make_settings(NAME), variables=production_timeout_variables(None))
     rehearsals = select_rehearsals_for_change(change, [procedure], trigger)
-    plan = BeforeAfterRehearsalPlan(rehearsals)
+    plan = RehearsalPlan(rehearsals)
     if not time_limits:
-        plan = BeforeAfterRehearsalPlan([], once=[rehearsal.without_time_limits() for rehearsal in rehearsals])
-    return verify_change_and_rollback(change, plan, settings, say)
+        plan = RehearsalPlan([], once=[rehearsal.without_time_limits() for rehearsal in rehearsals])
+    return verify_change(change, plan, settings, say)
 
 
 def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: str) -> None:
@@ -75,7 +75,7 @@ def test_a_harmless_migration_is_go(tool: str, tmp_path: Path, capfd) -> None:
 def test_a_new_table_and_index_are_not_refused() -> None:
     report = verified(read_planned_change_file(CHANGES / "new-table.yml"), "3.1-one-node", "power-loss")
     assert "TABLE RECALLS" in report.unexercised[0]
-    assert report.reasons_to_reject_change == [] and report.looked_at > 100
+    assert report.reasons_to_reject_change == [] and report.compared_count > 100
     assert report.decision == GO, report.reasons
 
 
@@ -99,7 +99,7 @@ def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> No
     report = verified(
         read_planned_change_file(tmp_path / f"{name}.yml"), "3.1-one-node", "power-loss", time_limits=False
     )
-    assert report.looked_at and not report.left and NO_TRACE not in report.unexercised, report.reasons
+    assert report.compared_count and not report.leftovers and NO_TRACE not in report.unexercised, report.reasons
 
 
 @pytest.mark.parametrize(

@@ -6,7 +6,7 @@ import pytest
 
 from lab import Hospital
 from lab.rehearsal.hospital import RehearsalBody
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import MIN_LOAD_SHARE
@@ -22,7 +22,7 @@ def list_failures(lab: SiteReplica, slowness: float, load_share: float, body: Re
     """Run the body under the plan's limits, require the verdict "fail", and return the checkers that failed."""
     scenario = replace(first_rehearsal_of_procedure("3.1-one-node", "kill-database", "active"), load_share=load_share)
     with slow_processors(slowness, say):
-        verdict = run_and_store_rehearsal(lab, scenario, body, say).verdict
+        verdict = rehearse(Hospital(lab), scenario, body, say).verdict
     say(str(verdict.figures))
     assert verdict.verdict is Outcome.FAIL, verdict.findings[0]
     return [finding.checker for finding in verdict.findings if finding.verdict is Outcome.FAIL]

@@ -9,7 +9,7 @@ import pytest
 from lab import Hospital
 from lab.core.errors import StepFailed
 from lab.core.wait import deliberate_sleep
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.replica import provision
 from lab.replica.database import connect_as_system, find_dsn_of_site
@@ -68,7 +68,7 @@ def test_missing_rows_forgotten_wards_and_a_low_sequence_are_named(lab: SiteRepl
     run_sql(lab, "main", *OBJECTS)
     deliberate_sleep(15)  # by then every engine has shipped them
     lab.exec("standby-server", ["touch", "/etc/planted.conf"])
-    run = run_and_store_rehearsal(lab, first_rehearsal_of_procedure("dr-failover").without_time_limits(), body, say)
+    run = rehearse(Hospital(lab), first_rehearsal_of_procedure("dr-failover").without_time_limits(), body, say)
     assert run.error is None and run.verdict.verdict is Outcome.FAIL
     (rows,) = require_finding(run.verdict, "copy-contents", Outcome.FAIL).details
     assert "ward_notes: 20 rows of the source are missing" in rows
@@ -87,8 +87,8 @@ def test_a_failover_that_fails_half_way_has_a_data_verdict(lab: SiteReplica) -> 
 
     provision.add_second_site(lab, say)
     wrap("standby", "lab-failover", '[ "$1" = raise-sequences ] || exec "$real" "$@"; exit 2')(lab)
-    scenario = replace(first_rehearsal_of_procedure("dr-failover").without_time_limits(), steady=60.0)
-    run = run_and_store_rehearsal(lab, scenario, body, say)
+    scenario = replace(first_rehearsal_of_procedure("dr-failover").without_time_limits(), healthy_timeout_s=60.0)
+    run = rehearse(Hospital(lab), scenario, body, say)
     assert isinstance(run.error, StepFailed) and run.verdict.verdict is Outcome.FAIL
     assert require_finding(run.verdict, "lost-operations", Outcome.PASS).figures["lost"] > 0
     require_finding(run.verdict, "right-data", Outcome.PASS)

@@ -10,7 +10,7 @@ import pytest
 
 from lab import Hospital
 from lab.core.wait import wait_until
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica import provision
 from lab.replica.database import connect_as_schema_owner, connect_as_system
 from lab.replica.docker.changes import find_files_differing_from_image
@@ -79,7 +79,7 @@ def plant(lab: SiteReplica, where: str, command: str) -> None:
 
 def rehearse_with(lab: SiteReplica, changes: dict[str, tuple[str, str]]) -> tuple[Verdict, Finding]:
     """Rehearse a failover, and make the changes once both nodes are back."""
-    scenario = replace(one_node().without_time_limits(), steady=20.0)
+    scenario = replace(one_node().without_time_limits(), healthy_timeout_s=20.0)
     statements = [change for change in changes.values() if change[0] in ("sql", "each")]
 
     def change_dictionary(lab: SiteReplica) -> None:
@@ -95,7 +95,7 @@ def rehearse_with(lab: SiteReplica, changes: dict[str, tuple[str, str]]) -> tupl
             if change not in statements:
                 plant(lab, *change)
 
-    verdict = run_and_store_rehearsal(lab, scenario, body, print).verdict
+    verdict = rehearse(Hospital(lab), scenario, body, print).verdict
     assert (finding := verdict.finding_of_checker("as-before")) and not verdict.finding_of_checker("completed")
     print(finding.summary, *finding.details, sep="\n")
     assert [name for name in changes if name not in "\n".join(finding.details)] == []

@@ -9,7 +9,7 @@ from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME
 from lab.core.text import Text, _
-from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.run.targets import Target, resolve_target
 from lab.replica.docker.lock import lab_lock
 from lab.replica.faults import registry
 from lab.replica.site.hospital import SiteReplica
@@ -49,4 +49,4 @@ def _resolve_fault_target_hosts(replica: SiteReplica, target: Target) -> list[st
         raise BadInput(
             _("No node is {}").format(target), where=_("neither has the service address"), todo=_("See `lab status`")
         )
-    return resolve_target_to_host_names(replica.topology, target, active)
+    return resolve_target(replica.topology, target, active)

@@ -197,7 +197,7 @@ def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json
                 summary = NEWLINE.join(reporter.summary(_format_repeat_command()))
                 echo(wrap_prose(summary), err=as_json)
                 with progress(_("writing the overview"), quiet=as_json):
-                    overview = reporter.write_overview_and_name_it()
+                    overview = reporter.publish_overview()
                 echo(wrap_prose(overview), err=as_json)
                 with suppress(OSError):  # the overview's line has reported a folder that cannot be written
                     write_suite_file("summary.txt", summary + "\n")

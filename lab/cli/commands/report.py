@@ -88,12 +88,12 @@ def command(
 
 def _rebuild_overview(runs: Sequence[str], as_json: bool) -> int:
     require_linux("report --index")
-    from lab.rehearsal.suites.overview import write_overview_of_newest_runs
+    from lab.rehearsal.suites.overview import write_newest_overview
 
     if runs:
         raise BadInput(_("--index takes no RUN"), where=" ".join(runs), todo=_("Run `lab report --index`"))
     with progress(_("writing the overview"), quiet=as_json):
-        page, outcome, _over_limit = write_overview_of_newest_runs()
+        page, outcome, _over_limit = write_newest_overview()
     line = labelled(translate_status_word(outcome), page)
     echo(json.dumps({"index": str(page), "verdict": outcome}) if as_json else line)
     return EXIT_STATUS[outcome]

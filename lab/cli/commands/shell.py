@@ -12,7 +12,7 @@ import click
 from lab.cli.options import Options, add_common_options
 from lab.core.errors import BadInput, LabNotRunning
 from lab.core.text import _
-from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.run.targets import Target, resolve_target
 from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.shells import HISTORY
 from lab.training.drills.state import DrillState
@@ -49,7 +49,7 @@ def command(options: Options, host: str, words: tuple[str, ...]) -> int:
         words = words[1:]
     replica = SiteReplica(options.load_saved_lab_settings())
     if host in (Target.ACTIVE, Target.PASSIVE):
-        (host,) = resolve_target_to_host_names(replica.topology, host, _require_active_node(replica))
+        (host,) = resolve_target(replica.topology, host, _require_active_node(replica))
     container = replica.container(host)
     if container.status != "running":
         raise LabNotRunning(_("{} does not answer").format(host), todo=_("Check that it is switched on"))

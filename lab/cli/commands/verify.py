@@ -34,20 +34,20 @@ from lab.verify.against.site_versions import (
     temporarily_select_site,
     temporary_site_at_commit,
 )
-from lab.verify.against.versions import compare_site_versions, compare_working_tree_with_commit
+from lab.verify.against.versions import compare_site_versions, compare_with_commit
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
-from lab.verify.decision import GO, NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import GO, NO_GO, ChangeVerificationReport, RehearsalPlan
 from lab.verify.impact import (
-    add_second_site_if_needed,
     describe_missing_fallbacks,
     describe_untested_settings,
     plan_rehearsals,
     rehearsals_for_untested_procedures,
+    with_needed_standby,
 )
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 from lab.verify.verification import (
     create_comparison_folder,
-    verify_change_and_rollback,
+    verify_change,
 )
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.
@@ -143,7 +143,7 @@ class Verifier:
         change = read_planned_change_file(path, read_site(selected_site_folder()))
         plan, settings = self._plan_rehearsals(change, self._make_settings(selected_site_folder()))
         with progress(quiet=self.options.json) as say:
-            report = verify_change_and_rollback(change, plan, settings, say, keep_replicas=self.keep)
+            report = verify_change(change, plan, settings, say, keep_replicas=self.keep)
         return self._print_answer(report)
 
     def compare_checkout(self, commit: str) -> int:
@@ -151,7 +151,7 @@ class Verifier:
         require_checkout("--against")
         plan, settings = self._plan_rehearsals(PlannedProductionChange(), self._make_settings(None))
         with progress(quiet=self.options.json) as say:
-            report = compare_working_tree_with_commit(commit, plan, settings, say, keep_replicas=self.keep)
+            report = compare_with_commit(commit, plan, settings, say, keep_replicas=self.keep)
         return self._print_answer(report)
 
     def compare_site(self, commit: str) -> int:
@@ -166,7 +166,7 @@ class Verifier:
                 return self.undecided
             difference = describe_site_difference(commit, old, new)
             plan, new = self._plan_rehearsals(difference, new)
-            old = add_second_site_if_needed(old, difference, plan.rehearsals)
+            old = with_needed_standby(old, difference, plan.rehearsals)
             report = ChangeVerificationReport(difference, new, plan, create_comparison_folder())
             report.unexercised += describe_untested_site_files(Path(new.site), commit)
             report.unexercised += describe_untested_settings(difference)
@@ -187,12 +187,12 @@ class Verifier:
 
     def _plan_rehearsals(
         self, change: PlannedProductionChange, settings: LabSettings
-    ) -> tuple[BeforeAfterRehearsalPlan, LabSettings]:
+    ) -> tuple[RehearsalPlan, LabSettings]:
         """Return the rehearsals for a change, and the settings with the second site if they need it."""
         plan = plan_rehearsals(change, self.procedures, self.trigger, standby=settings.keep_standby)
         if self.everything:
             plan = replace(plan, once=rehearsals_for_untested_procedures([*plan.fallbacks, *plan.scenarios]))
-        return plan, add_second_site_if_needed(settings, change, plan.rehearsals)
+        return plan, with_needed_standby(settings, change, plan.rehearsals)
 
     def _print_answer(self, report: ChangeVerificationReport) -> int:
         site = read_site(selected_site_folder())

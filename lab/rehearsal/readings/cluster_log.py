@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from lab.core.errors import LabError
 from lab.core.ownership import replace_file
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.replica.site.hospital import SiteReplica
 from lab.results.details import HostDetail, NodeFailoverDetail, ResourceDetail
 from lab.results.records import Record
@@ -55,7 +55,7 @@ def _parse_event(time: float, text: str) -> ClusterEvent | None:
 
 
 def record_cluster_events(
-    replica: SiteReplica, record: RunTimelineWriter, log_host: str, fault_time: float, old_active_node: str | None
+    replica: SiteReplica, record: RunRecord, log_host: str, fault_time: float, old_active_node: str | None
 ) -> None:
     """Copy the failover events since `fault_time` from the cluster's log to the run's timeline.
 
@@ -71,7 +71,7 @@ def record_cluster_events(
     replace_file(record.folder.log_folder / f"cluster-{log_host}.log", text.encode())
     recorded: set[str] = set()
     for event in parse_cluster_log(text.splitlines()):
-        time, kind = record.unix_time_to_run_seconds(event.time), event.kind
+        time, kind = record.from_unix_time(event.time), event.kind
         if kind == "started" and event.resource == "vip":
             kind = "takeover"
         key = event.resource if kind == "started" else kind

@@ -120,7 +120,7 @@ def _find_limit_sources(
         name: str = plan.traits(clause.id).states_limit
         if name and getattr(used, name) == getattr(Limits(), name):
             sources[name] = LimitSource.PLAN
-    for values in (site_limits, *_read_limits_of_own_procedures(plan, scenario)):
+    for values in (site_limits, *_read_own_limits(plan, scenario)):
         for name, value in values.items():
             if getattr(used, name) == value:
                 sources[name] = LimitSource.SITE
@@ -129,7 +129,7 @@ def _find_limit_sources(
     return sources
 
 
-def _read_limits_of_own_procedures(plan: EmergencyPlan, scenario: Scenario) -> Iterator[dict[str, Any]]:
+def _read_own_limits(plan: EmergencyPlan, scenario: Scenario) -> Iterator[dict[str, Any]]:
     """Yield the limits that a site's files in plan/procedures/ set for this rehearsal."""
     folder = next(iter(plan.procedures.values())).own
     for path in folder.glob("procedures/*.yml") if folder else ():

@@ -20,7 +20,7 @@ LOOSER_LIMITS = _("the limits were looser than the plan's")
 NOT_TRIGGERED = _("no matching fault was injected")
 
 
-def find_unproved_clauses_with_reasons(plan: EmergencyPlan, site: Site, run_data: RunData) -> dict[str, Text]:
+def find_unproved_clauses(plan: EmergencyPlan, site: Site, run_data: RunData) -> dict[str, Text]:
     """Find the clauses of the plan that this run was meant to prove but cannot prove.
 
     Return the reason for each clause id: the limits were too loose, or no matching fault was injected.

@@ -14,13 +14,13 @@ from lab.core.errors import TimedOut
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
 from lab.rehearsal.run.context import RunContext, once_per_run
-from lab.rehearsal.run.record import Rows, RunTimelineWriter
-from lab.rehearsal.run.session import DataAndSettingsSnapshot
+from lab.rehearsal.run.record import Rows, RunRecord
+from lab.rehearsal.run.session import ReplicaState
 from lab.replica.database import (
     connect_as_schema_owner,
     connect_as_system,
-    fail_permanently_if_logon_denied,
     find_primary_database,
+    stop_on_denied_logon,
 )
 from lab.replica.docker.dictionary import read_data_dictionary
 from lab.replica.docker.facts import list_replica_components, read_settings_of_all_components
@@ -40,15 +40,15 @@ EPOCH = datetime(1970, 1, 1)
 
 
 @dataclass
-class BeforeAfterSnapshotRecorder:
+class Snapshots:
     """A recorder that takes snapshots of the data and server settings before and after a rehearsal."""
 
     replica: SiteReplica
-    record: RunTimelineWriter
-    before: DataAndSettingsSnapshot | None = None
-    after: DataAndSettingsSnapshot | None = None
+    record: RunRecord
+    before: ReplicaState | None = None
+    after: ReplicaState | None = None
 
-    def take_snapshot_before_rehearsal(self, previous: DataAndSettingsSnapshot | None = None) -> None:
+    def begin(self, previous: ReplicaState | None = None) -> None:
         """Take the snapshot before the rehearsal, or use the `previous` run's final one if it is complete.
 
         Raises TimedOut.
@@ -56,7 +56,7 @@ class BeforeAfterSnapshotRecorder:
         is_complete = previous and len(previous.servers) == len(list_compared_parts(self.replica))
         self.before = previous if is_complete else self._take_snapshot({})
 
-    def take_final_snapshot_and_save_diff(self) -> Rows:
+    def finish(self) -> Rows:
         """Take the snapshot after the rehearsal, and write what has changed to state.json.
 
         Return the table rows that the checkers need. The clients must be paused.
@@ -71,7 +71,7 @@ class BeforeAfterSnapshotRecorder:
         history = filter_write_request_records(ledger := read_ledger(folder.ledger_path))
         noise = folder.run.control.noise if folder.run.control else ()
         servers = mark_noise_harmless(noise, before.servers, after.servers)
-        server_states = _diff_server_settings_snapshots(*without_changes_by_application(self.replica, *servers))
+        server_states = _diff_servers(*without_changes_by_application(self.replica, *servers))
         state = RunState(
             run=require(folder.run.key_prefix, "run.json: parameters"),
             time=round(now, 3),
@@ -94,7 +94,7 @@ class BeforeAfterSnapshotRecorder:
         sent = {record.key for record in read_ledger(self.record.folder.ledger_path)}
         return {**rows, "operations": [r for r in rows["operations"] if r["kind"] != LOCUST or r["op_key"] in sent]}
 
-    def read_current_rows_for_checkers(self) -> Rows:
+    def read_current_rows(self) -> Rows:
         """Read the table rows that the checkers would receive if the rehearsal ended now.
 
         Raises TimedOut or StepFailed.
@@ -104,25 +104,25 @@ class BeforeAfterSnapshotRecorder:
         what = _("the final reads")
         return wait_until(
             lambda: self._without_keys_of_others(
-                find_primary_database(self.replica).final_rows(before.data, self._read_data_and_time_zone()[0])
+                find_primary_database(self.replica).final_rows(before.data, self._read_data()[0])
             ),
             TIMEOUT_S,
             what,
             interval=1,
         )
 
-    def _take_snapshot(self, expected: Facts) -> DataAndSettingsSnapshot:
+    def _take_snapshot(self, expected: Facts) -> ReplicaState:
         errors: list[str] = []
         with ThreadPoolExecutor(max_workers=1) as pool:
             servers = pool.submit(read_servers_and_dictionary, self.replica, expected, errors.append)
-            data, zone = wait_until(self._read_data_and_time_zone, TIMEOUT_S, _("the final reads"), interval=1)
+            data, zone = wait_until(self._read_data, TIMEOUT_S, _("the final reads"), interval=1)
         facts = servers.result()
         self.record.store_failed_queries("as-before", list_unread_views(facts) if "database" in facts else errors[-1:])
-        return DataAndSettingsSnapshot(data, facts, zone)
+        return ReplicaState(data, facts, zone)
 
-    def _read_data_and_time_zone(self) -> tuple[Snapshot, int]:
+    def _read_data(self) -> tuple[Snapshot, int]:
         primary = find_primary_database(self.replica)
-        with fail_permanently_if_logon_denied(), connect_as_schema_owner(self.replica, primary.dsn) as connection:
+        with stop_on_denied_logon(), connect_as_schema_owner(self.replica, primary.dsn) as connection:
             ((clock,),) = connection.cursor().execute(CLOCK)
             quarters = round(((clock - EPOCH).total_seconds() - time.time()) / 900)
             return primary.snapshot(connection), quarters * 900
@@ -171,7 +171,7 @@ def without_changes_by_application(replica: SiteReplica, before: Facts, after: F
     )
 
 
-def _diff_server_settings_snapshots(before: Facts, after: Facts) -> ServerStates:
+def _diff_servers(before: Facts, after: Facts) -> ServerStates:
     """Compare two snapshots of the servers' files and settings, and keep only the entries that differ.
 
     The application's release version is always kept. The result also has the number of compared entries,
@@ -198,6 +198,6 @@ def _diff_server_settings_snapshots(before: Facts, after: Facts) -> ServerStates
 
 
 @once_per_run
-def get_snapshots(context: RunContext) -> BeforeAfterSnapshotRecorder:
+def get_snapshots(context: RunContext) -> Snapshots:
     """Return the run's snapshots."""
-    return BeforeAfterSnapshotRecorder(context.replica, context.record)
+    return Snapshots(context.replica, context.record)

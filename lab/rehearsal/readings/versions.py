@@ -24,13 +24,13 @@ def package_versions() -> dict[str, str]:
     return numbers
 
 
-def describe_cpu_count_and_memory() -> str:
+def describe_machine() -> str:
     """Describe this machine, such as `2 processors, 24 GiB`."""
     memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES") / 2**30
     return _("{} processors, {:.0f} GiB").format(os.cpu_count(), memory)
 
 
-def read_git_commit_and_dirty_flag() -> dict[str, str | bool]:
+def read_git_state() -> dict[str, str | bool]:
     """Return the current commit and whether there are uncommitted changes; empty outside a checkout."""
     if IS_INSTALLED:  # the Python environment may lie in another project's repository
         return {}

@@ -22,7 +22,7 @@ from lab.core.errors import TimedOut
 from lab.core.settings import PROJECT
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.run.record import Rows, RunTimelineWriter
+from lab.rehearsal.run.record import Rows, RunRecord
 from lab.rehearsal.run.sampler import DatabaseNodeSampler
 from lab.replica import burst_table
 from lab.replica.database import find_dsn_of_site, find_primary_database
@@ -45,7 +45,7 @@ class BurstSession:
     The process is killed when `cleanups` closes. `CommitBurst` explains the attributes.
     """
 
-    def __init__(self, fault: str, servers: Sequence[str], record: RunTimelineWriter, cleanups: ExitStack) -> None:
+    def __init__(self, fault: str, servers: Sequence[str], record: RunRecord, cleanups: ExitStack) -> None:
         self.fault = fault
         self.servers = servers
         self.began = record.now()
@@ -110,7 +110,7 @@ class BurstRecorder:
     """The commit bursts of one run."""
 
     replica: SiteReplica
-    record: RunTimelineWriter
+    record: RunRecord
     sampler: DatabaseNodeSampler
     cleanups: ExitStack
     _sessions: list[BurstSession] = field(default_factory=list)

@@ -11,9 +11,9 @@ from dataclasses import dataclass, field, replace
 from lab.core.errors import LabError, TimedOut
 from lab.core.text import COMMA, _
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import SimulatedClientsManager
+from lab.rehearsal.run.session import Session
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.handle import Replica
 from lab.replica.site.diagnosis import explain_timeout_with_connect_string
@@ -52,8 +52,8 @@ class Clients:
 
     replica: SiteReplica
     scenario: Scenario
-    record: RunTimelineWriter
-    session: SimulatedClientsManager
+    record: RunRecord
+    session: Session
     process: WorkloadProcess = field(init=False)
     is_disturbed: bool = False
     has_timed_out: bool = False
@@ -83,7 +83,7 @@ class Clients:
         left_out = list_titles(load.left_out)
         folder.update_run_json(lambda run: replace(run, left_out=left_out, schema_notes=load.describe()))
         clients = WorkloadProcess(config, folder.log_folder / "desks.log", module=self.session.module or module)
-        self.process = self.session.start_or_reuse_clients(clients)
+        self.process = self.session.open_clients(clients)
         if self.process is clients and config.probed:
             self.record.say(describe_rate(folder.run))
         return self.process is not clients
@@ -91,7 +91,9 @@ class Clients:
     def warm_up(self) -> None:
         """Start the clients, and wait until their service is as usual. Raises TimedOut."""
         is_reused = self.start()
-        self.wait_for_service(settle=0 if is_reused else self.scenario.warm_up, timeout=self.scenario.opening)
+        self.wait_for_service(
+            settle_s=0 if is_reused else self.scenario.warm_up_s, timeout_s=self.scenario.start_timeout_s
+        )
         if is_reused:
             self._wait_for_prompt_answers()
         self._wait_for_latency_baseline()
@@ -110,7 +112,7 @@ class Clients:
         self.record.add_timeline_entry(
             Kind.WORKLOAD, self._workload_began, detail, name="desks", until=self.record.now()
         )
-        self.session.pause_or_stop_clients(self.process)
+        self.session.release_clients(self.process)
 
     def redirect(self, home_server: str, server: str) -> str:
         """Redirect the clients of the application server `home_server` to `server`, and return a message."""
@@ -142,8 +144,8 @@ class Clients:
         self,
         *servers: str,
         for_clients: WorkloadProcess | None = None,
-        settle: float | None = None,
-        timeout: float | None = None,
+        settle_s: float | None = None,
+        timeout_s: float | None = None,
         settle_in_background: bool = False,
     ) -> None:
         """Wait until each server has clients, and every usual kind of client operation succeeds there.
@@ -151,9 +153,9 @@ class Clients:
         Args:
             servers: The servers to wait for. The default is all servers that the clients use.
             for_clients: The clients to watch. The default is the clients of the main system.
-            settle: How many more seconds the clients then run undisturbed. The default is `scenario.settle`.
-            timeout: The time-out in seconds. The default is `scenario.recovery`.
-            settle_in_background: If True, return before the `settle` seconds have passed. The next
+            settle_s: How long the clients then run undisturbed. The default is the scenario's.
+            timeout_s: The time-out. The default is the scenario's for a recovery.
+            settle_in_background: If True, return before the `settle_s` seconds have passed. The next
                 disturbance waits for the remaining time.
 
         Raises:
@@ -176,13 +178,13 @@ class Clients:
         with explain_timeout_with_connect_string(self.replica):
             wait_until(
                 lambda: not missing(),
-                self.scenario.recovery_with_misscount_s if timeout is None else timeout,
+                self.scenario.recovery_with_misscount_s if timeout_s is None else timeout_s,
                 _("every client to be served on every server"),
                 interval=0.3,
                 context=lambda: _("still not: {}").format(COMMA.join(missing())),
             )
         self.has_timed_out = False
-        self._undisturbed_until = self.record.now() + (self.scenario.settle if settle is None else settle)
+        self._undisturbed_until = self.record.now() + (self.scenario.settle_s if settle_s is None else settle_s)
         if not settle_in_background:
             self.finish_settling()
         self.mark_served()

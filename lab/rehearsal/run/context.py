@@ -11,12 +11,12 @@ from lab.rehearsal.run.burst import BurstRecorder
 from lab.rehearsal.run.clients import Clients
 from lab.rehearsal.run.faults import Faults
 from lab.rehearsal.run.health import Health
-from lab.rehearsal.run.ledger import StaffOperationRecorder
-from lab.rehearsal.run.record import Rows, RunTimelineWriter
+from lab.rehearsal.run.ledger import StaffLedger
+from lab.rehearsal.run.record import Rows, RunRecord
 from lab.rehearsal.run.runbook import Runbook
 from lab.rehearsal.run.sampler import DatabaseNodeSampler
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import SimulatedClientsManager
+from lab.rehearsal.run.session import Session
 from lab.replica.site.hospital import SiteReplica
 from lab.results.history import LedgerFileWriter
 
@@ -34,9 +34,7 @@ class RunContext:
         cleanups: Clean-up actions that run last, even if the run fails.
     """
 
-    def __init__(
-        self, replica: SiteReplica, scenario: Scenario, record: RunTimelineWriter, session: SimulatedClientsManager
-    ) -> None:
+    def __init__(self, replica: SiteReplica, scenario: Scenario, record: RunRecord, session: Session) -> None:
         self.replica = replica
         self.scenario = scenario
         self.record = record
@@ -56,11 +54,11 @@ class RunContext:
         self._parts: dict[object, Any] = {}
 
     @cached_property
-    def staff_ledger(self) -> StaffOperationRecorder:
+    def staff_ledger(self) -> StaffLedger:
         """The writer that logs operations done manually by simulated staff in the run's operation log."""
         history = LedgerFileWriter(self.record.folder.ledger_path)
         self.cleanups.callback(history.close)
-        return StaffOperationRecorder(history, self.record.now)
+        return StaffLedger(history, self.record.now)
 
 
 def once_per_run(create: Callable[[RunContext], T]) -> Callable[[RunContext], T]:

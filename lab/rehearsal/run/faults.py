@@ -15,10 +15,10 @@ from lab.rehearsal.run.broken_part import BrokenPart
 from lab.rehearsal.run.burst import BurstRecorder
 from lab.rehearsal.run.clients import Clients
 from lab.rehearsal.run.people import REPAIRED
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.sampler import DatabaseNodeSampler
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.targets import IDLE_TARGETS, Target, resolve_target_to_host_names
+from lab.rehearsal.run.targets import IDLE_TARGETS, Target, resolve_target
 from lab.replica.database import connect_as_system
 from lab.replica.faults import registry
 from lab.replica.faults.application_programs import HangApplicationFault
@@ -44,7 +44,7 @@ class Faults:
 
     replica: SiteReplica
     scenario: Scenario
-    record: RunTimelineWriter
+    record: RunRecord
     clients: Clients
     sampler: DatabaseNodeSampler
     bursts: BurstRecorder
@@ -119,7 +119,7 @@ class Faults:
             if needs_active
             else None
         )
-        return resolve_target_to_host_names(self.replica.topology, target, active or "")
+        return resolve_target(self.replica.topology, target, active or "")
 
     def heal(self, *fault_names: str, host: str = "", power_on: bool = False) -> str:
         """Remove the injected faults, and return the text "repaired".

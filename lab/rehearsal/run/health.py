@@ -10,16 +10,16 @@ from lab.core.problems import Code
 from lab.core.terms import translate_status_word
 from lab.core.text import SEMICOLON, _
 from lab.rehearsal.run.host_checks import run_testinfra_checks
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.steady_state import (
     SETTLING_SECONDS,
     STEADY_SECONDS,
     UNANSWERED,
     clear_cluster_failures,
-    restart_application_booted_before_database,
+    restart_early_application,
     wait_for_steady_state,
-    wait_unless_repair_is_needed,
+    wait_unless_broken,
 )
 from lab.replica.cluster_timing import restore_default_timing
 from lab.replica.docker.status import LabStatus
@@ -39,7 +39,7 @@ class Health:
 
     replica: SiteReplica
     scenario: Scenario
-    record: RunTimelineWriter
+    record: RunRecord
     is_steady: bool = False
     _skips_final_wait: bool = False
     _errors: set[Code] = field(default_factory=set)  # at the last run of all health checks
@@ -64,7 +64,7 @@ class Health:
             if healed or started:
                 reasons = self._wait(STEADY_SECONDS, SETTLING_SECONDS)
             else:
-                reasons = wait_unless_repair_is_needed(
+                reasons = wait_unless_broken(
                     self.replica, self.record.say, self.scenario.is_expected, self._record_status
                 )
             reasons = self._conclude("before", reasons, started)
@@ -78,7 +78,7 @@ class Health:
 
     def wait_after(self, just_started: Sequence[str] = ()) -> None:
         """Power on all servers, and wait until the replica is healthy. The caller has powered on `just_started`."""
-        timeout_s = 0 if self._skips_final_wait else self.scenario.steady
+        timeout_s = 0 if self._skips_final_wait else self.scenario.healthy_timeout_s
         quick = self.scenario.quick_final_check and not self.scenario.may_start_unhealthy
         self._power_on_and_wait("after", timeout_s, just_started, quick=quick)
 
@@ -114,7 +114,7 @@ class Health:
         """Add the results of the site's own checks to the health problems (`reasons`). Record and return them."""
         only_unanswered = bool(reasons and self._errors) and self._errors <= UNANSWERED
         if phase != "between" and not reasons:
-            reasons = restart_application_booted_before_database(self.replica, started)
+            reasons = restart_early_application(self.replica, started)
         if phase != "between" and (checks := self.scenario.checks or self.replica.site.testinfra_folder):
             self.record.say(_("your own checks {}").format(translate_status_word(phase)))
             reasons += run_testinfra_checks(self.replica, checks)

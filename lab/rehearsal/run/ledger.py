@@ -19,7 +19,7 @@ RETRY_TIMEOUT_S = 60.0  # seconds for which one operation is tried with the same
 
 
 @dataclass
-class StaffOperationRecorder:
+class StaffLedger:
     """A recorder that writes each attempt at an operation by simulated staff to the ledger.
 
     The ledger is the log of all requests and responses. `now` returns the seconds since the run began.

@@ -20,7 +20,7 @@ Rows = Mapping[str, Sequence[Mapping[str, Any]]]  # tables for final.json, by na
 
 
 @dataclass
-class RunTimelineWriter:
+class RunRecord:
     """A thread-safe writer that saves a rehearsal's events and node status samples in the run's folder.
 
     `epoch` is the value of `time.monotonic()` at the start of the run.
@@ -36,7 +36,7 @@ class RunTimelineWriter:
         """Return the seconds since the run began."""
         return time.monotonic() - self.epoch
 
-    def new_idempotency_key_prefix(self) -> str:
+    def new_key_prefix(self) -> str:
         """Return a new, unique prefix for idempotency keys of this run."""
         return f"{require(self.folder.run.key_prefix, 'run.json: parameters')}-{uuid.uuid4().hex[:4]}"
 
@@ -50,7 +50,7 @@ class RunTimelineWriter:
         finally:
             self.is_checking = was_checking
 
-    def unix_time_to_run_seconds(self, seconds: float) -> float:
+    def from_unix_time(self, seconds: float) -> float:
         """Convert a Unix time of this machine or its containers to seconds since the run began."""
         return seconds - time.time() + self.now()
 

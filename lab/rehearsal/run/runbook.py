@@ -18,7 +18,7 @@ from lab.plan.procedure import Procedure
 from lab.rehearsal.run.clients import Clients
 from lab.rehearsal.run.faults import Faults
 from lab.rehearsal.run.people import ManualStepResponder
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.steps import BackupHandler, PlaybookStepRecorder
 from lab.replica.handle import Replica
 from lab.replica.playbook import run_playbook
@@ -38,7 +38,7 @@ class Runbook:
     """
 
     replica: Replica
-    record: RunTimelineWriter
+    record: RunRecord
     clients: Clients
     faults: Faults
     variables: dict[str, str] = field(default_factory=dict)

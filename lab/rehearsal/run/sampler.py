@@ -14,8 +14,8 @@ from lab.replica.database import DatabaseProcessScanner, find_nodes_running_data
 from lab.replica.handle import Replica
 from lab.results.run_data import NodeStateSample
 
-PERIOD = 0.2
-LOCK_PERIOD = 5.0
+PERIOD_S = 0.2
+LOCK_PERIOD_S = 5.0
 UNREACHABLE_GC_THRESHOLD = 2**31 - 1
 
 
@@ -36,9 +36,9 @@ def postpone_full_garbage_collections() -> Iterator[None]:
 
 @dataclass
 class DatabaseNodeSampler:
-    """Background threads that sample which nodes have the database open, every PERIOD seconds.
+    """Background threads that sample which nodes have the database open, every PERIOD_S seconds.
 
-    Every LOCK_PERIOD seconds, the passive node tries to take the storage, which must be refused. `now` returns the
+    Every LOCK_PERIOD_S seconds, the passive node tries to take the storage, which must be refused. `now` returns the
     seconds since the run began; `store_sample` receives each sample.
     """
 
@@ -79,15 +79,15 @@ class DatabaseNodeSampler:
                 self.store_sample(self.last)
             except (LabError, OSError):
                 pass  # no sample: the checker sees the gap
-            self._stop.wait(max(0.02, PERIOD - (self.now() - begin)))
+            self._stop.wait(max(0.02, PERIOD_S - (self.now() - begin)))
 
     def _sample_storage_lock_loop(self) -> None:
-        while not self._stop.wait(LOCK_PERIOD):
-            sample = self._test_storage_refuses_passive_node()
+        while not self._stop.wait(LOCK_PERIOD_S):
+            sample = self._probe_storage_lock()
             if sample is not None:
                 self.store_sample(sample)
 
-    def _test_storage_refuses_passive_node(self) -> NodeStateSample | None:
+    def _probe_storage_lock(self) -> NodeStateSample | None:
         """Test whether the shared storage refuses the passive node, and return the result as a sample.
 
         Return None if the test gave no clear result, or if the active node changed during the test.

@@ -32,11 +32,11 @@ class Scenario:
         home_servers: The application servers whose clients are started. None means all servers.
         load_share: The share (0 to 1) of the full rate to which `pace` is limited. None lets the machine decide.
         served: How many successful operations of each kind to wait for.
-        warm_up: Seconds of undisturbed service after the clients start.
-        settle: Seconds of undisturbed service after a recovery.
-        opening: Seconds to wait until the clients get their first responses.
-        recovery: Seconds to wait for the service to return after a fault.
-        steady: Seconds to wait for the replica to be healthy at the end.
+        warm_up_s: Seconds of undisturbed service after the clients start.
+        settle_s: Seconds of undisturbed service after a recovery.
+        start_timeout_s: Seconds to wait until the clients get their first responses.
+        recovery_timeout_s: Seconds to wait for the service to return after a fault.
+        healthy_timeout_s: Seconds to wait for the replica to be healthy at the end.
         may_start_unhealthy: Whether the run begins although a health check fails. Its verdict is still "fail".
         quick_final_check: Whether only the quick health checks run at the end, unless it may start unhealthy.
         checks: The testinfra files that must pass before and after the test.
@@ -62,11 +62,11 @@ class Scenario:
     load_share: float | None = None
     seed: int = 1
     served: int = 3
-    warm_up: float = 1.0
-    settle: float = 2.0
-    opening: float = 120.0
-    recovery: float = 60.0
-    steady: float = 120.0
+    warm_up_s: float = 1.0
+    settle_s: float = 2.0
+    start_timeout_s: float = 120.0
+    recovery_timeout_s: float = 60.0
+    healthy_timeout_s: float = 120.0
     may_start_unhealthy: bool = False
     quick_final_check: bool = False
     checks: Path | None = None
@@ -87,7 +87,7 @@ class Scenario:
     @property
     def recovery_with_misscount_s(self) -> float:
         """Seconds to wait for the service to return, including the timing profile's wait for a silent node."""
-        return self.recovery + self.timing.misscount_s
+        return self.recovery_timeout_s + self.timing.misscount_s
 
     @property
     def label(self) -> str:
@@ -106,13 +106,18 @@ class Scenario:
 
     def with_application_start_time(self, seconds: float, traits: Traits) -> Self:
         """Return a copy of this scenario that waits so much longer for a restarted application. No limit changes."""
-        recovery = self.recovery + (seconds if traits.application_fails else 0)
-        return replace(self, recovery=recovery, steady=self.steady + seconds)
+        recovery_s = self.recovery_timeout_s + (seconds if traits.application_fails else 0)
+        return replace(self, recovery_timeout_s=recovery_s, healthy_timeout_s=self.healthy_timeout_s + seconds)
 
     def with_control_result(self, control: ControlResult) -> Self:
         """Return a copy of this scenario with that result, which waits one restart longer for service and health."""
         seconds = control.restart_allowance_s
-        return replace(self, control=control, recovery=self.recovery + seconds, steady=self.steady + seconds)
+        return replace(
+            self,
+            control=control,
+            recovery_timeout_s=self.recovery_timeout_s + seconds,
+            healthy_timeout_s=self.healthy_timeout_s + seconds,
+        )
 
     def without_time_limits(self) -> Self:
         """Return a copy of this scenario that does not fail just because the machine is slow.
@@ -122,5 +127,7 @@ class Scenario:
         times = {name: 86_400.0 for name in self.limits.as_dict() if name.endswith("_s") and name != "sustained_s"}
         times["rpo_s"] = self.limits.rpo_s and times["rpo_s"]  # a slow machine is no excuse for a loss
         limits = self.limits.with_overrides({**times, "failed_attempts": None, "min_operations": 1})
-        timeouts = {name: getattr(self, name) * 5 for name in ("opening", "recovery", "steady")}
-        return replace(self, limits=limits, served=1, settle=1.5, **timeouts)
+        timeouts = {
+            name: getattr(self, name) * 5 for name in ("start_timeout_s", "recovery_timeout_s", "healthy_timeout_s")
+        }
+        return replace(self, limits=limits, served=1, settle_s=1.5, **timeouts)

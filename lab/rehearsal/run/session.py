@@ -13,7 +13,7 @@ from lab.results.state_diff import Facts
 
 
 @dataclass(frozen=True)
-class DataAndSettingsSnapshot:
+class ReplicaState:
     """A snapshot of the replica's data and configuration, taken while the clients are paused.
 
     Attributes:
@@ -27,7 +27,7 @@ class DataAndSettingsSnapshot:
 
 
 @dataclass
-class SimulatedClientsManager:
+class Session:
     """The runs that follow each other on one replica. As a context manager, it closes if the block raises an error.
 
     Attributes:
@@ -38,7 +38,7 @@ class SimulatedClientsManager:
     reuse_clients: bool = False
     module: str = ""
     _open: WorkloadProcess | None = None
-    _snapshot: DataAndSettingsSnapshot | None = None
+    _snapshot: ReplicaState | None = None
 
     def __enter__(self) -> Self:
         return self
@@ -49,7 +49,7 @@ class SimulatedClientsManager:
         if error is not None:
             self.close()
 
-    def start_or_reuse_clients(self, new_process: WorkloadProcess) -> WorkloadProcess:
+    def open_clients(self, new_process: WorkloadProcess) -> WorkloadProcess:
         """Return a running process of simulated clients that has the configuration of `new_process`.
 
         The previous rehearsal's process is reused if its configuration matches. Otherwise that process is
@@ -58,7 +58,7 @@ class SimulatedClientsManager:
         self._open = self._try_reuse_clients(new_process) or new_process.__enter__()
         return self._open
 
-    def pause_or_stop_clients(self, clients: WorkloadProcess) -> None:
+    def release_clients(self, clients: WorkloadProcess) -> None:
         """Pause the clients if the next rehearsal can reuse them; otherwise stop them.
 
         In both cases, the ledger (the log of the clients' requests) is complete afterwards.
@@ -68,11 +68,11 @@ class SimulatedClientsManager:
         else:
             clients.close()
 
-    def keep_snapshot(self, snapshot: DataAndSettingsSnapshot | None) -> None:
+    def keep_snapshot(self, snapshot: ReplicaState | None) -> None:
         """Keep the final snapshot of a run that left the replica healthy."""
         self._snapshot = snapshot
 
-    def pop_snapshot(self) -> DataAndSettingsSnapshot | None:
+    def pop_snapshot(self) -> ReplicaState | None:
         """Return the kept snapshot, once. With one, the replica is still in the steady state."""
         snapshot = self._snapshot
         self._snapshot = None
@@ -87,11 +87,7 @@ class SimulatedClientsManager:
 
     def _try_reuse_clients(self, new_process: WorkloadProcess) -> WorkloadProcess | None:
         running = self._open
-        if (
-            running is None
-            or not running.is_running
-            or _client_config_without_run_values(running) != _client_config_without_run_values(new_process)
-        ):
+        if running is None or not running.is_running or _lasting_config(running) != _lasting_config(new_process):
             self.close()
             return None
         running.resume(
@@ -102,6 +98,6 @@ class SimulatedClientsManager:
         return running
 
 
-def _client_config_without_run_values(clients: WorkloadProcess) -> tuple[str, WorkloadConfig]:
+def _lasting_config(clients: WorkloadProcess) -> tuple[str, WorkloadConfig]:
     """Return the clients' configuration without the values that differ from run to run."""
     return clients.module, replace(clients.config, history="", epoch=0.0, run="", seed=0)

@@ -133,7 +133,7 @@ def wait_for_steady_state(
     return format_problem_lines(probe.errors)
 
 
-def wait_unless_repair_is_needed(
+def wait_unless_broken(
     replica: SiteReplica, say: Say, ignore: Callable[[Problem], bool], on_status: Callable[[LabStatus], None]
 ) -> list[str]:
     """Wait like `wait_for_steady_state`, for a replica that should be healthy already.
@@ -153,7 +153,7 @@ def wait_unless_repair_is_needed(
     return wait(STEADY_SECONDS - DIAGNOSIS_AFTER_S)
 
 
-def restart_application_booted_before_database(replica: SiteReplica, started: Collection[str]) -> list[str]:
+def restart_early_application(replica: SiteReplica, started: Collection[str]) -> list[str]:
     """Restart a site's application on the servers that the lab has powered on together with the database's nodes.
 
     An application that starts without its database may answer with errors for ever. Return the errors of the restart.

@@ -12,7 +12,7 @@ from lab.core.text import Text, _
 from lab.plan.clause import CLAUSE_ID
 from lab.plan.procedure import Procedure
 from lab.rehearsal.run.people import CodedReply, ManualStepResponder
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.results.details import BackupFigures, PlannedStopDetail, ReplyCode, StepDetail
 from lab.results.timeline import NO_DETAIL, Kind
 
@@ -38,7 +38,7 @@ class PlaybookStepRecorder:
     `repetition` counts the earlier times that the test has run this procedure on purpose.
     """
 
-    record: RunTimelineWriter
+    record: RunRecord
     procedure: Procedure
     people: ManualStepResponder
     on_backup: BackupHandler | None = None
@@ -59,7 +59,7 @@ class PlaybookStepRecorder:
         """Handle one event of ansible-runner."""
         data = event.get("event_data") or {}
         kind = event.get("event", "")
-        time = self._event_time_in_run_seconds(event)
+        time = self._time_of(event)
         if kind in TASK_RAN and self._announcement:
             self.record.say(self._announcement)
             self._announcement = ""
@@ -74,9 +74,7 @@ class PlaybookStepRecorder:
             self._status = "failed"
         elif kind == "runner_on_ok":
             self._done_something = True
-            self._record_backup_and_downtime_facts(
-                (data.get("res") or {}).get("ansible_facts") or {}, str(data.get("host", "")), time
-            )
+            self._record_facts((data.get("res") or {}).get("ansible_facts") or {}, str(data.get("host", "")), time)
         elif kind == "playbook_on_stats":
             self._record_finished_step(time)
             self.record.add_timeline_entry(Kind.RUNBOOK_END, time, NO_DETAIL, name=self.procedure.id)
@@ -123,7 +121,7 @@ class PlaybookStepRecorder:
         self._clause = ""
         self._announcement = ""
 
-    def _record_backup_and_downtime_facts(self, facts: dict[str, Any], host: str, time: float) -> None:
+    def _record_facts(self, facts: dict[str, Any], host: str, time: float) -> None:
         if BACKUP in facts:
             try:
                 self._backup = BackupFigures.from_json(facts[BACKUP], BACKUP)
@@ -156,10 +154,8 @@ class PlaybookStepRecorder:
         detail = PlannedStopDetail(servers=sorted(self._stopped))
         self.record.add_timeline_entry(Kind.PLANNED_STOP, self._stop_begin, detail, until=until)
 
-    def _event_time_in_run_seconds(self, event: dict[str, Any]) -> float:
+    def _time_of(self, event: dict[str, Any]) -> float:
         created = event.get("created")
         if not created:
             return self.record.now()
-        return self.record.unix_time_to_run_seconds(
-            datetime.fromisoformat(str(created)).replace(tzinfo=UTC).timestamp()
-        )
+        return self.record.from_unix_time(datetime.fromisoformat(str(created)).replace(tzinfo=UTC).timestamp())

@@ -65,7 +65,7 @@ CLASSES = {
 }
 
 
-def resolve_target_to_host_names(topology: Topology, target: str, active: str = "") -> list[str]:
+def resolve_target(topology: Topology, target: str, active: str = "") -> list[str]:
     """Return the host names of the servers that `target` selects.
 
     `target` is a host name, or a role or group such as `passive` or `appservers`. `active` is the host
@@ -87,7 +87,7 @@ def resolve_target_to_host_names(topology: Topology, target: str, active: str = 
     if target in (Target.ACTIVE, Target.PASSIVE):
         pair = [host.name for host in topology.group("dbservers")]
         return [name for name in pair if (name == active) == (target is Target.ACTIVE)]
-    return _host_names_for_storage_target(topology, target)
+    return _resolve_storage_target(topology, target)
 
 
 def hosts_on_network(topology: Topology, network: str) -> list[str]:
@@ -95,7 +95,7 @@ def hosts_on_network(topology: Topology, network: str) -> list[str]:
     return [host.name for host in topology.hosts_without_cold_spares if network in host.addresses]
 
 
-def _host_names_for_storage_target(topology: Topology, target: Target) -> list[str]:
+def _resolve_storage_target(topology: Topology, target: Target) -> list[str]:
     """Return the host names for a storage role, such as `array-disk` or `array-controllers`.
 
     For `storage-switch`, return all servers that are connected to the first storage switch.

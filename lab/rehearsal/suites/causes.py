@@ -38,7 +38,7 @@ class Cause(Enum):
     OTHER = _("Other causes")
 
 
-def read_steps_failed_in_doctor(replica: SiteReplica) -> dict[str, str]:
+def read_doctor_failures(replica: SiteReplica) -> dict[str, str]:
     """Return step -> message for the failures of this lab's last `lab doctor`, if it tried the present image."""
     with suppress(OSError, ValueError, LookupError, TypeError):  # without a report, everything is tried
         report = json.loads((replica.settings.state / REPORT).read_text(encoding="utf-8"))

@@ -11,7 +11,7 @@ from lab.core.settings import selected_site_folder
 from lab.core.text import Language, _, local
 from lab.plan.catalogue import NO_STANDBY, EmergencyPlan
 from lab.plan.clause import Clause, ClauseKind
-from lab.rehearsal.readings.proof import find_unproved_clauses_with_reasons
+from lab.rehearsal.readings.proof import find_unproved_clauses
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.replica.site.site import Site
@@ -82,7 +82,7 @@ def coverage_proved_by_runs(plan: EmergencyPlan, runs: Iterable[StoredRun]) -> l
     """
     proofs: dict[str, list[tuple[str, tuple[str, ...]]]] = {}
     for run in runs:
-        for clause, checkers in find_plan_clauses_proved_by_run(plan, run):
+        for clause, checkers in find_proved_clauses(plan, run):
             proofs.setdefault(clause, []).append((f"{run.path.parent.name}/{run.path.name}", checkers))
     return [
         PlanClauseCoverage(
@@ -94,7 +94,7 @@ def coverage_proved_by_runs(plan: EmergencyPlan, runs: Iterable[StoredRun]) -> l
     ]
 
 
-def find_plan_clauses_proved_by_run(
+def find_proved_clauses(
     plan: EmergencyPlan, run: StoredRun, run_data: RunData | None = None
 ) -> Iterable[tuple[str, tuple[str, ...]]]:
     """Yield the id and the checkers of each clause that a run proves. Pass `run_data` if it is already loaded."""
@@ -107,7 +107,7 @@ def find_plan_clauses_proved_by_run(
     performed = [mark.clause for mark in run_data.timeline_entries(Kind.STEP) if mark.detail.status == "ok"]
     performed += [clause_id for clause_id in run.run.clauses if plan.clause(clause_id).kind is not ClauseKind.STEP]
     site = read_site(selected_site_folder())
-    unproved = find_unproved_clauses_with_reasons(plan, site, run_data)
+    unproved = find_unproved_clauses(plan, site, run_data)
     for clause in (clause for clause in performed if clause not in unproved):
         checkers = _list_clause_checkers(plan, clause, site)
         findings = [verdict.finding_of_checker(name) for name in checkers]

@@ -6,7 +6,7 @@ import inspect
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from typing import Any, Self
+from typing import Any, Literal, Self
 
 import pytest
 
@@ -27,19 +27,26 @@ OPTIONS = ("rto", "daily", "label", "needs", "recovers", "idle", "purpose", "tim
 STEP_RANGE = re.compile(r"(.+-)([A-Z])\.\.([A-Z])")
 
 
-def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
+def rehearses(
+    *clauses: str,
+    rto: float | None = None,
+    daily: bool | Literal["fallback"] | None = None,
+    label: str | None = None,
+    needs: str | None = None,
+    recovers: bool | None = None,
+    idle: bool | None = None,
+    timing: str | None = None,
+    purpose: str | None = None,
+    **limits: Any,
+) -> pytest.MarkDecorator:
     """Mark a pytest test as a rehearsal of some clauses of the emergency plan.
 
     The marks on a file, a function and a parametrised case are combined. If several marks set the same
-    option, the most specific mark wins.
+    option, the most specific mark wins. An option that is None is left to the other marks.
 
     Args:
         clauses: Clause ids from `lab plan list`, ranges of steps (`3.1-one-A..H`), or procedure ids.
             Omit them if the plan does not cover the tested situation.
-        options: The keyword arguments below, or limits such as `planned_stop_s` (`lab.plan.limits.Limits`).
-            A test with looser limits than the plan does not count as proof of any clause.
-
-    Keyword Args:
         rto: The longest allowed outage in seconds; short for `rto_s`.
         daily: Whether the test is in the default suite. The default is True for a site's own tests.
             With "fallback", it is included only if the site lacks the feature `departments`.
@@ -53,16 +60,45 @@ def rehearses(*clauses: str, **options: Any) -> pytest.MarkDecorator:
         timing: The timing profile, `default` or `rac` (docs/design/rac.md). Without it, the site's profile is used.
         purpose: The kind of run, which selects the checkers: `soak` (a long test) or `mishaps` (simulated
             operator mistakes). Omit it for an ordinary rehearsal.
+        limits: Further limits, such as `planned_stop_s` (`lab.plan.limits.Limits`).
+            A test with looser limits than the plan does not count as proof of any clause.
     """
-    return pytest.mark.rehearses(*clauses, **options)
+    values = (rto, daily, label, needs, recovers, idle, purpose, timing)
+    options = {name: value for name, value in zip(OPTIONS, values, strict=True) if value is not None}
+    return pytest.mark.rehearses(*clauses, **options, **limits)
 
 
-def case(fault: str, target: str, *clauses: str, **options: Any) -> Any:
+def case(
+    fault: str,
+    target: str,
+    *clauses: str,
+    rto: float | None = None,
+    daily: bool | Literal["fallback"] | None = None,
+    label: str | None = None,
+    needs: str | None = None,
+    recovers: bool | None = None,
+    idle: bool | None = None,
+    timing: str | None = None,
+    purpose: str | None = None,
+    **limits: Any,
+) -> Any:
     """Return one test case for `@pytest.mark.parametrize("fault, target", …)`.
 
-    `clauses` and `options` are passed to a `rehearses` mark that applies only to this test case.
+    The other arguments are passed to a `rehearses` mark that applies only to this test case.
     """
-    return pytest.param(fault, target, marks=rehearses(*clauses, **options))
+    mark = rehearses(
+        *clauses,
+        rto=rto,
+        daily=daily,
+        label=label,
+        needs=needs,
+        recovers=recovers,
+        idle=idle,
+        timing=timing,
+        purpose=purpose,
+        **limits,
+    )
+    return pytest.param(fault, target, marks=mark)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -102,7 +138,7 @@ class Rehearsal(Scenario):
         procedure_matches = not procedures or self.procedure in procedures
         return procedure_matches and trigger in (None, self.trigger) and target in (None, self.target)
 
-    def copy_skipping_optional_runbook(self) -> Self:
+    def without_optional_runbook(self) -> Self:
         """Return a copy of this rehearsal that ends before the runbook (the manual recovery steps).
 
         If the service cannot recover automatically (`recovers` is false), the copy still runs the runbook.
@@ -127,7 +163,7 @@ def build_rehearsal_from_test(item: pytest.Function, plan: EmergencyPlan, site: 
     by_file = {f"test_{re.sub('[.-]', '_', name)}": name for name in plan.procedures}.get(item.path.stem)
     name = by_file or (claimed[0].procedure if claimed else item.path.stem.removeprefix("test_").replace("_", "-"))
     parameters = item.callspec.params if hasattr(item, "callspec") else {}
-    trigger, target = _get_failure_name_and_target_server(item, parameters, options.pop("label", ""))
+    trigger, target = _name_failure(item, parameters, options.pop("label", ""))
     needs = set(options.pop("needs", "").split())
     if unknown := needs - set(FEATURES):
         raise BadInput(
@@ -151,7 +187,9 @@ def build_rehearsal_from_test(item: pytest.Function, plan: EmergencyPlan, site: 
         standby="standby" in needs,
         purpose=options.pop("purpose", ""),
         why_not_offered=_explain_why_not_offered(site, plan.procedures.get(name), needs, fault),
-        recovery=max(Rehearsal.recovery, site.limits.get("rto_s", 0), site.limits.get("rac_rto_s", 0)),
+        recovery_timeout_s=max(
+            Rehearsal.recovery_timeout_s, site.limits.get("rto_s", 0), site.limits.get("rac_rto_s", 0)
+        ),
         plan_limits=(limits := plan.limits(name, clauses)),
         timing=_resolve_timing_options(options, limits, site),
         limits=site.limits_with_site_overrides(limits.with_overrides(options)),
@@ -197,9 +235,7 @@ def _expand_clause_ids(text: str, plan: EmergencyPlan) -> Iterator[str]:
         yield text
 
 
-def _get_failure_name_and_target_server(
-    item: pytest.Function, parameters: Mapping[str, Any], explicit_label: str
-) -> tuple[str, str]:
+def _name_failure(item: pytest.Function, parameters: Mapping[str, Any], explicit_label: str) -> tuple[str, str]:
     """Return the failure name and the target server that result tables show for a test.
 
     They come from `explicit_label`, from the test's parameters, or from the test's name.

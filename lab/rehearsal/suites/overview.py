@@ -16,7 +16,7 @@ from lab.core.settings import runs_root_folder
 from lab.core.text import _, labelled
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, describe_engine_limitations
-from lab.rehearsal.suites.coverage import find_plan_clauses_proved_by_run
+from lab.rehearsal.suites.coverage import find_proved_clauses
 from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
 from lab.results.database_clients import describe_database_clients
 from lab.results.departures import PlanComparison, compare_run_with_plan, merge_findings
@@ -172,7 +172,7 @@ def write_overview(
     return Overview(path, outcome, [labelled(row.name, text) for row in rows for text in row.over_limit])
 
 
-def write_overview_of_newest_runs() -> Overview:
+def write_newest_overview() -> Overview:
     """Write `runs/index.html` from the newest stored run of each rehearsal, and return its path and verdict.
 
     A rehearsal of the last suite that has no run is shown as not rehearsed. Raises BadInput if no run is stored.
@@ -254,7 +254,7 @@ def _build_row_with_charts(name: str, path: Path | None, plan: EmergencyPlan, st
         run_data = load_run_data(row.run.path)
         row.faults, row.duration_s = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE), run_data.end
         row.plan_comparison = compare_run_with_plan(run_data, row.run.verdict)
-        row.proved_clauses = list(dict(find_plan_clauses_proved_by_run(plan, row.run, run_data)))
+        row.proved_clauses = list(dict(find_proved_clauses(plan, row.run, run_data)))
         row.groups = compute_availability(run_data) if row.figures.get("outage_s") is not None else ()
     return row
 

@@ -30,7 +30,7 @@ class ResultTableReporter:
     """
 
     def __init__(self, suite: RehearsalSuitePlugin, *, quiet: bool) -> None:
-        self._day, self._quiet, self._streams = suite, quiet, (sys.stdout, sys.stderr)
+        self._suite, self._quiet, self._streams = suite, quiet, (sys.stdout, sys.stderr)
         self._say = suite.say
         suite.say = self._show_progress
         self._has_table = False
@@ -39,12 +39,12 @@ class ResultTableReporter:
     @property
     def results(self) -> list[RunResult]:
         """The result of each rehearsal so far."""
-        return list(self._day.runs.values())
+        return list(self._suite.runs.values())
 
     @property
     def outcome(self) -> Outcome:
         """The suite's outcome; pass only if every planned rehearsal has passed, and all of it was checked."""
-        complete = len(self.results) == len(self._day.planned) and not self._list_errors()
+        complete = len(self.results) == len(self._suite.planned) and not self._list_errors()
         return worst_outcome(
             [
                 *(run.verdict.verdict for run in self.results),
@@ -55,12 +55,12 @@ class ResultTableReporter:
     def _list_errors(self) -> list[str]:
         """List what keeps the suite from passing, besides the verdicts."""
         queries = (text for result in self.results for text in list_failed_queries(result.run))
-        steps = {STANDBY_REMOVE, *self._day.not_tried.values()}
-        messages = (message for step, message in self._day.failed_steps.items() if step in steps)
+        steps = {STANDBY_REMOVE, *self._suite.not_tried.values()}
+        messages = (message for step, message in self._suite.failed_steps.items() if step in steps)
         return [*self._errors, *dict.fromkeys(queries), *messages]
 
     def _describe_causes(self) -> Iterator[str]:
-        suite, names = self._day, {case.test: case.name for case in self._day.planned}
+        suite, names = self._suite, {case.test: case.name for case in self._suite.planned}
         results = {names[test]: result for test, result in suite.runs.items()}
         errors = [suite.error.format_one_line()] if suite.error else []
         yield from summarise_by_cause(results, [*suite.failed_steps.values(), *errors])
@@ -72,9 +72,9 @@ class ResultTableReporter:
 
         If the test's setup or teardown failed, save the error message for the final summary.
         """
-        result = self._day.runs.get(report.nodeid)
+        result = self._suite.runs.get(report.nodeid)
         if report.when != "call" or not result:
-            if not report.passed and report.nodeid not in self._day.not_tried:
+            if not report.passed and report.nodeid not in self._suite.not_tried:
                 lines = report.longreprtext.splitlines()
                 reason = next((line[1:].strip() for line in lines if line.startswith("E ")), "".join(lines[-1:]))
                 self._errors.append(
@@ -91,7 +91,7 @@ class ResultTableReporter:
     def _print_row(self, verdict: Verdict) -> None:
         """Print through `sys.stdout`. The console itself would bypass a progress line, and write into it."""
         console = wide_console()
-        table = VerdictTable([rehearsal.name for rehearsal in self._day.planned], console.width)
+        table = VerdictTable([rehearsal.name for rehearsal in self._suite.planned], console.width)
         with console.capture() as captured:
             for line in (*(() if self._has_table else table.format_head()), *table.format_row(verdict)):
                 console.print(line, soft_wrap=True)
@@ -115,7 +115,7 @@ class ResultTableReporter:
         seconds = round(time.monotonic() - self._begin)
         failed = [run for run in results if run.verdict.verdict is not Outcome.PASS]
         missing = (
-            _(", {} not rehearsed").format(remaining) if (remaining := len(self._day.planned) - len(results)) else ""
+            _(", {} not rehearsed").format(remaining) if (remaining := len(self._suite.planned) - len(results)) else ""
         )
         if self._has_table:  # a failed query stands among the causes
             yield from list_table_footnotes([run.verdict for run in results], self._list_errors())
@@ -127,15 +127,15 @@ class ResultTableReporter:
         yield from (_("report: {}").format(run.report) for run in (results if len(results) == 1 else failed))
         if failed:
             yield _("To repeat what did not pass: `{}`").format(repeat_command)
-        yield from self._day.describe_discarded_changes()
+        yield from self._suite.describe_discarded_changes()
         seals = (verify_run_signature(run.path, quick=run is not results[-1]) for run in results)
         yield from dict.fromkeys(seal.status_line() for seal in seals if not seal.is_trusted())
 
-    def write_overview_and_name_it(self) -> str:
+    def publish_overview(self) -> str:
         """Write `runs/index.html`, and return its warnings about the plan and its path, or why it was not written."""
-        paths = {test: result.path for test, result in self._day.runs.items()}
-        rehearsals = [(case.name, paths.get(case.test)) for case in self._day.planned]
-        errors = [*self._list_errors(), *([self._day.error.format_one_line()] if self._day.error else [])]
+        paths = {test: result.path for test, result in self._suite.runs.items()}
+        rehearsals = [(case.name, paths.get(case.test)) for case in self._suite.planned]
+        errors = [*self._list_errors(), *([self._suite.error.format_one_line()] if self._suite.error else [])]
         try:
             overview = write_overview(rehearsals, errors)
         except LabError as error:
@@ -143,8 +143,8 @@ class ResultTableReporter:
         return NEWLINE.join([*overview.over_limit, _("overview: {}").format(overview.path)])
 
     def _show_progress(self, text: str) -> None:
-        done = len(self._day.runs)
-        self._say(_("{} ({} of {} rehearsed)").format(text, done, len(self._day.planned)) if done else text)
+        done = len(self._suite.runs)
+        self._say(_("{} ({} of {} rehearsed)").format(text, done, len(self._suite.planned)) if done else text)
 
     @contextmanager
     def _bypass_output_capture(self) -> Iterator[None]:

@@ -14,14 +14,14 @@ from lab.core.errors import BadInput, LabError, QueryRejected
 from lab.core.text import Say, _
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.hospital import Hospital, RehearsalBody
-from lab.rehearsal.run.session import SimulatedClientsManager
-from lab.rehearsal.runner import RunResult, run_and_evaluate_rehearsal
+from lab.rehearsal.run.session import Session
+from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.suites.causes import (
     SNAPSHOT,
     STANDBY_CREATE,
     STANDBY_REMOVE,
     depends_on_step,
-    read_steps_failed_in_doctor,
+    read_doctor_failures,
 )
 from lab.rehearsal.suites.marks import Rehearsal, build_rehearsal_from_test
 from lab.replica import provision
@@ -60,11 +60,11 @@ class RehearsalSuitePlugin:
     failed_steps: dict[str, str] = field(default_factory=dict)
     not_tried: dict[str, str] = field(default_factory=dict)
     discarded: list[str] = field(default_factory=list)
-    _workload: SimulatedClientsManager | None = None
+    _session: Session | None = None
     _closing: ExitStack = field(default_factory=ExitStack)
     _needs_reset: bool = False
     _start_s: float = 0.0
-    __name__ = "lab-day"
+    __name__ = "lab-suite"
 
     def read_rehearsal_marks(self, items: list[pytest.Function]) -> None:
         """Build and store a `Rehearsal` for each test from its `@rehearses` marks.
@@ -115,15 +115,15 @@ class RehearsalSuitePlugin:
         A test that depends on a failed step ends here, as "not tried".
         """
         try:
-            if self._workload is None:
-                self.failed_steps = read_steps_failed_in_doctor(self.replica)
+            if self._session is None:
+                self.failed_steps = read_doctor_failures(self.replica)
             for step in self.failed_steps:
                 if depends_on_step(self.rehearsals[item], step):
                     self._end_as_not_tried(item, step)
-            if self._workload is None:
+            if self._session is None:
                 self._lock_and_start_replica()
             else:
-                self._clean_up_after_last_rehearsal(self._workload, self.rehearsals[item])
+                self._prepare_next_rehearsal(self._session, self.rehearsals[item])
         except LabError as error:
             self.error = error
             pytest.exit(error.format_one_line(), error.exit_status)
@@ -137,16 +137,16 @@ class RehearsalSuitePlugin:
         self.not_tried[item.nodeid] = step
         pytest.fail(f"not tried: {self.failed_steps[step]}", pytrace=False)  # pytest counts a skip as a success
 
-    def _clean_up_after_last_rehearsal(self, workload: SimulatedClientsManager, upcoming: Rehearsal) -> None:
+    def _prepare_next_rehearsal(self, session: Session, upcoming: Rehearsal) -> None:
         settings = self.replica.settings
         if settings.standby and not (self._needs_reset or upcoming.standby or settings.keep_standby):
-            workload.close()
+            session.close()
             try:
                 provision.remove_second_site(self.replica, self.say)
             except LabError as error:
                 self.failed_steps[STANDBY_REMOVE], self._needs_reset = error.format_one_line(), True
         if self._needs_reset:
-            workload.close()
+            session.close()
             self.say(_("the last rehearsal did not pass, so the replica is reset; any change made by hand is lost"))
             self.discarded += provision.reset(self.replica, self.say, after_failure=True).discarded
 
@@ -157,9 +157,7 @@ class RehearsalSuitePlugin:
         begin = time.monotonic()
         provision.up(self.replica, self.say, new_data=True)
         self._start_s = time.monotonic() - begin
-        self._workload = self._closing.enter_context(
-            closing(SimulatedClientsManager(reuse_clients=len(self.planned) > 1))
-        )
+        self._session = self._closing.enter_context(closing(Session(reuse_clients=len(self.planned) > 1)))
 
     def run_and_check_test(self, item: pytest.Function, test_body: RehearsalBody) -> None:
         """Run one rehearsal test, evaluate the recorded data, and store the result.
@@ -170,7 +168,7 @@ class RehearsalSuitePlugin:
         self._needs_reset, hospital = True, cast(Hospital, item.funcargs["hospital"])
         had_standby = self.replica.settings.standby
         try:
-            result = run_and_evaluate_rehearsal(hospital, self.rehearsals[item], test_body, self.say, self._workload)
+            result = rehearse(hospital, self.rehearsals[item], test_body, self.say, self._session)
         except LabError as error:
             if had_standby or not self.replica.settings.standby:
                 raise

@@ -33,7 +33,7 @@ DELAYED_ACK_MS = 250
 RESTART_TIMEOUT_S = 600
 
 
-class ApplicationRecoveryRecorder:
+class ApplicationRecovery:
     """A thread that logs on to the database during a fault, and counts the application's connections afterwards.
 
     It adds the entries `database_outage` and `connections` to the timeline.
@@ -63,7 +63,7 @@ class ApplicationRecoveryRecorder:
             thread.join(timeout=15)
             self._store_pool_settings()
 
-    def restart_application_if_stuck(self) -> None:
+    def restart_if_stuck(self) -> None:
         """Restart an application that did not follow its database back, so that the next run can begin."""
         if not (self._context.clients.has_timed_out and self._has_database_returned and self._down_since is None):
             return
@@ -162,6 +162,6 @@ def count_connections(ss_output: str, database_addresses: Collection[str], since
 
 
 @once_per_run
-def get_recovery(context: RunContext) -> ApplicationRecoveryRecorder:
+def get_recovery(context: RunContext) -> ApplicationRecovery:
     """Return the run's recorder of the application's recovery."""
-    return ApplicationRecoveryRecorder(context)
+    return ApplicationRecovery(context)

@@ -27,7 +27,7 @@ def shut_down_array(replica: SiteReplica) -> str:
     return _("the controllers and disks are off")
 
 
-def start_disk_array_and_wait(replica: SiteReplica) -> str:
+def start_array(replica: SiteReplica) -> str:
     """Start the disk array, and wait until one of its controllers has taken control of the disks.
 
     Then start to rebuild any failed disks, and return a status message. Raises TimedOut or StepFailed.

@@ -62,12 +62,10 @@ class DiskArray:
             self.context.after_test_actions.append(self._finish_repair)
         self._target = target
         self.context.faults.inject(fault, target)
-        wait_until(
-            lambda: self._list_signs_that_fault_was_detected(fault), NOTICE_SECONDS, _("the array to detect its fault")
-        )
+        wait_until(lambda: self._list_symptoms(fault), NOTICE_SECONDS, _("the array to detect its fault"))
         if serves:
             self.context.clients.wait_for_service()
-        self.record_status("failed", self._list_signs_that_fault_was_detected(fault))
+        self.record_status("failed", self._list_symptoms(fault))
 
     def replace_disk_and_start_slow_rebuild(self) -> None:
         """Replace the failed disk with a blank disk, and start rebuilding the mirror at a low speed.
@@ -77,7 +75,7 @@ class DiskArray:
         self._replace_failed_hardware()
         registry.start_stopped_servers(self.context.replica)
         set_rebuild_rate(self.context.replica.topology, SLOW_REBUILD)
-        wait_until(self._try_to_start_disk_rebuild, NOTICE_SECONDS, _("the rebuild to begin"), interval=0.2)
+        wait_until(self._try_rebuild, NOTICE_SECONDS, _("the rebuild to begin"), interval=0.2)
         self.record_status("rebuilding")
 
     def wait_then_heal_all_faults(self, seconds: float) -> None:
@@ -105,7 +103,7 @@ class DiskArray:
         """
         replica, record = self.context.replica, self.context.record
         at = record.folder.timeline[-1].time
-        get_copy_audit(self.context).run_and_record_comparison("mirror", "LUN", lambda: compare_disks(replica), at)
+        get_copy_audit(self.context).record_comparison("mirror", "LUN", lambda: compare_disks(replica), at)
         if scrub:
             record.add_timeline_entry(
                 Kind.SCRUB, at, ScrubDetail.from_json(scrub_and_repair_disks(replica.topology)), name="scrub"
@@ -143,7 +141,7 @@ class DiskArray:
 
     def start(self) -> str:
         """Start the array, wait until a controller owns the disks, and rebuild any failed disk. Return a message."""
-        return array_power.start_disk_array_and_wait(self.context.replica)
+        return array_power.start_array(self.context.replica)
 
     def wait_until_healthy(self) -> str:
         """Add failed disks to the mirror again, and wait until the rebuild is complete. Raises TimedOut."""
@@ -176,12 +174,12 @@ class DiskArray:
         )
         return _("disk 1 has been replaced by {}").format(serial)
 
-    def _try_to_start_disk_rebuild(self) -> bool:
+    def _try_rebuild(self) -> bool:
         with suppress(StepFailed):  # the disk may still be starting
             rebuild_failed_disks(self.context.replica.topology)
         return read_controller_status(self.context.replica.topology).health == REBUILDING
 
-    def _list_signs_that_fault_was_detected(self, fault: str) -> list[str]:
+    def _list_symptoms(self, fault: str) -> list[str]:
         """Return messages that show whether the disk array has detected the injected fault.
 
         They describe the array's current problems, and any controller failover or repair of corrupt data

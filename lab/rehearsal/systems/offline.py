@@ -31,7 +31,7 @@ class OfflineWorkSimulation:
 
     def staff_actions_by_clause(self) -> Steps:
         """Return a dict that maps the id of each manual step of the plan to a function that simulates the step."""
-        return {"3.3.1-not-soon": self._record_decision_to_work_offline, "repair": self.repair_main_system}
+        return {"3.3.1-not-soon": self._record_decision, "repair": self.repair_main_system}
 
     def run_procedure(self, replaced_steps: Steps | None = None) -> str:
         """Run the procedure for working without servers (plan section 3.3.1), and return a message.
@@ -41,7 +41,7 @@ class OfflineWorkSimulation:
         self.context.runbook.run(PROCEDURE, {**self.staff_actions_by_clause(), **(replaced_steps or {})})
         return _("the hospital worked with the cashiers' PCs and on paper until the system was back")
 
-    def _record_decision_to_work_offline(self) -> str:
+    def _record_decision(self) -> str:
         record, silence = self.context.record, self.context.clients.seconds_since_last_success()
         detail = DecisionDetail(who=ANNOUNCER, silent_s=round(silence, 1))
         record.add_timeline_entry(Kind.DECISION, record.now(), detail, name=OFFLINE_DECISION)

@@ -61,8 +61,8 @@ class PaperFormsSimulation(OfflineWorkSimulation):
         }
 
     def _fill_in_paper_forms(self) -> str:
-        random, run = Random(self.context.scenario.seed), self.context.record.new_idempotency_key_prefix()
-        for operation, number in self._list_forms_to_fill_in():
+        random, run = Random(self.context.scenario.seed), self.context.record.new_key_prefix()
+        for operation, number in self._list_forms():
             values = {name: random.choice(choices) for name, choices in self.values[operation].items()}
             key = f"{run}-{number}-{operation}"
             self.context.staff_ledger.retry_until_outcome_known(
@@ -76,7 +76,7 @@ class PaperFormsSimulation(OfflineWorkSimulation):
             self.written.append((operation, key, values))
         return _("{} forms filled in").format(len(self.written))
 
-    def _list_forms_to_fill_in(self) -> Iterator[tuple[str, str]]:
+    def _list_forms(self) -> Iterator[tuple[str, str]]:
         """Yield the operation and the printed number of each form to fill in."""
         site = self.site_database.site
         for role, forms in site.paper_forms_by_role.items():

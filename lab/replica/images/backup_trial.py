@@ -61,7 +61,7 @@ def _run_role(emergency: GoldenImageBuilder, keeper: str, node: str) -> dict[str
     inventory = _write_inventory(emergency, {"dbservers": node, "emergency": keeper})
     host = emergency.topology.group("dbservers")[0].name
     run_playbook(
-        emergency.topology.settings, PLAYBOOK, on_event=keep_facts, inventory=inventory, limit=host, timeout=TIMEOUT_S
+        emergency.topology.settings, PLAYBOOK, on_event=keep_facts, inventory=inventory, limit=host, timeout_s=TIMEOUT_S
     )
     return dict(facts[FIGURES])
 

@@ -126,7 +126,7 @@ class GoldenImageBuilder:
             inventory=inventory,
             log_name="golden",
             tags=["run"],
-            timeout=900,
+            timeout_s=900,
         )
 
     def _remove_volume(self, volume: str) -> None:

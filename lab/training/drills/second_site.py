@@ -75,4 +75,4 @@ def return_database_and_clients_to_main_site(context: RunContext) -> None:
     if redirected := [home for home, used in context.clients.process.used.items() if used in second_site]:
         for home in redirected:
             context.clients.redirect(home, home)
-        context.clients.wait_for_service(settle=0)
+        context.clients.wait_for_service(settle_s=0)

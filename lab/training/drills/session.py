@@ -24,7 +24,7 @@ from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.people import ManualStepResponder
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.steady_state import clear_cluster_failures
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.faults import registry
 from lab.replica.health.check import FAILOVER, REINSTATE
@@ -99,8 +99,8 @@ class DrillSession:
 
     def run(self, say: Say) -> dict[str, Any]:
         """Run the drill and return its scored result. Raise LabError if the faults could not be injected."""
-        rehearsed = run_and_store_rehearsal(
-            self.replica, build_drill_scenario(self.drill, self.replica.site), self._run_session, say
+        rehearsed = rehearse(
+            Hospital(self.replica), build_drill_scenario(self.drill, self.replica.site), self._run_session, say
         )
         if rehearsed.error and not self.work.began:
             raise rehearsed.error
@@ -139,7 +139,7 @@ class DrillSession:
         self.context, self.engineer = context, SimulatedEngineer(context, self.drill, self.drill_state, self.over)
         for number, injection in enumerate(self.drill.faults_with_targets):
             if number:
-                context.clients.wait_for_service(settle=0)
+                context.clients.wait_for_service(settle_s=0)
             self.trouble += self._inject_fault(*injection)
         self.engineer.faults_without_damage = self.trouble if self.drill.repair == "not-needed" else []
         self.work.began = self.work.ended = time.time()

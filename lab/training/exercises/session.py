@@ -20,7 +20,7 @@ from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.clients import app_server_url
 from lab.rehearsal.run.people import ManualStepResponder
 from lab.rehearsal.run.targets import FaultAndTarget, Target
-from lab.rehearsal.runner import RunResult, run_and_store_rehearsal
+from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.systems.emergency.server import get_emergency_server
 from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.replica.workload.ledger import ClientRequestLogWriter
@@ -80,7 +80,7 @@ class ExerciseSession(DrillSession):
         )
         self.drill_state.update_drill_json(zone=server_utc_offset(self.replica), names={}, pid=os.getpid())
         try:
-            return run_and_store_rehearsal(self.replica, scenario, self._run_session, say)
+            return rehearse(Hospital(self.replica), scenario, self._run_session, say)
         finally:
             shutil.rmtree(self.drill_state.folder, ignore_errors=True)
 
@@ -115,7 +115,7 @@ class ExerciseSession(DrillSession):
         lists = wait_until(lambda: first.fetch_reference_data(url), 60, _("the desks' lists"), interval=1)
         relay = ParticipantRequestProxy(
             ClientRequestLogWriter(str(context.record.folder.ledger_path), context.record.epoch),
-            context.record.new_idempotency_key_prefix(),
+            context.record.new_key_prefix(),
             self._server_name_and_url,
         )
         coordinator = ExerciseCoordinator(
@@ -198,7 +198,7 @@ class ExerciseSession(DrillSession):
                 self._remove_faults_and_start_servers()
                 OfflineWorkSimulation(context).repair_main_system()
             self.fallback = None
-        context.clients.wait_for_service(settle=0)
+        context.clients.wait_for_service(settle_s=0)
 
     def _store_new_timeline_events(self) -> None:
         if new := self.exercise.marks[self._stored :]:
@@ -219,7 +219,7 @@ class ExerciseSession(DrillSession):
         for number, entry in enumerate(event for event in self.drill_state.events() if event.kind == "typed"):
             command = mask_secrets(entry.what)
             typed = CommandDetail(host=entry.where, said=command)
-            record.add_timeline_entry(Kind.TYPED, record.unix_time_to_run_seconds(entry.at), typed, name=str(number))
+            record.add_timeline_entry(Kind.TYPED, record.from_unix_time(entry.at), typed, name=str(number))
 
     # ---- for the information department
 

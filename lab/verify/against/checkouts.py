@@ -72,7 +72,7 @@ class ComparedGitCheckout:
             "settings": asdict(settings) if self.site else None,
         }
         try:
-            reply = self._send_and_wait_for_reply({"name": settings.name, **options})
+            reply = self._ask({"name": settings.name, **options})
             self.can_serve_without_fault = "without_fault" in reply
             self.can_limit_load = "load_share" in reply
             yield
@@ -96,7 +96,7 @@ class ComparedGitCheckout:
 
     def _run_and_evaluate(self, request: dict[str, Any], scenario: Scenario) -> RunResult:
         request = {**request, "seed": scenario.seed, "load_share": self.load_share}
-        path = Path(self._send_and_wait_for_reply(request)["run"])
+        path = Path(self._ask(request)["run"])
         return RunResult(path, compute_run_verdict(load_run_data(path)), path / "report.html")
 
     def _remove_replica(self) -> None:
@@ -109,7 +109,7 @@ class ComparedGitCheckout:
             self._process.kill()
             self._process.wait()
 
-    def _send_and_wait_for_reply(self, request: dict[str, Any]) -> dict[str, Any]:
+    def _ask(self, request: dict[str, Any]) -> dict[str, Any]:
         assert self._process.stdout is not None
         self._send(request)
         for line in self._process.stdout:

@@ -17,10 +17,10 @@ from lab.core.errors import LabError
 from lab.core.settings import LabSettings, make_settings
 from lab.core.text import Language, local
 from lab.core.timing import TimingProfile
-from lab.rehearsal.hospital import RehearsalBody
+from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import SimulatedClientsManager
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.run.session import Session
+from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.replica import provision
 from lab.replica.site.hospital import SiteReplica
@@ -29,7 +29,7 @@ from lab.verify.replica import (
     make_scenario_without_fault,
     move_database,
     raise_cpu_priority,
-    reduce_scenario_load_for_comparison,
+    reduce_load,
     wait_for_enough_answers,
 )
 
@@ -53,11 +53,11 @@ def _read_request(replica: SiteReplica, request: dict[str, Any]) -> tuple[Scenar
         scenario = make_scenario_without_fault(replica.site, WITHOUT_FAULT, request["seed"], request["rate"])
         return scenario, wait_for_enough_answers
     rehearsal = first_rehearsal_of_procedure(request["procedure"], request["trigger"], request["target"])
-    rehearsal = rehearsal.copy_skipping_optional_runbook()
+    rehearsal = rehearsal.without_optional_runbook()
     if request.get("timing"):
         rehearsal = replace(rehearsal, timing=TimingProfile(request["timing"]))
     if "seed" in request:
-        rehearsal = reduce_scenario_load_for_comparison(rehearsal, request["seed"])
+        rehearsal = reduce_load(rehearsal, request["seed"])
     return rehearsal, rehearsal.call_test_function
 
 
@@ -78,13 +78,13 @@ def main() -> None:
         provision.up(replica, send_progress, new_data=True)
         raise_cpu_priority(replica)
         send_to_parent_process(ready=True, without_fault=True, load_share=True)
-        with closing(SimulatedClientsManager(reuse_clients=True)) as workload:
+        with closing(Session(reuse_clients=True)) as session:
             for line in sys.stdin:
                 request = json.loads(line)
-                move_database(replica, request.get("active_node", ""), workload, send_progress)
+                move_database(replica, request.get("active_node", ""), session, send_progress)
                 scenario, body = _read_request(replica, request)
                 scenario = replace(scenario, load_share=request.get("load_share", 1.0))
-                run = run_and_store_rehearsal(replica, scenario, body, send_progress, workload)
+                run = rehearse(Hospital(replica), scenario, body, send_progress, session)
                 send_to_parent_process(run=str(run.path))
     finally:
         if not options["keep"]:

@@ -56,7 +56,7 @@ def select_for_pull_request(site: Path, target_branch: str) -> PullRequestSelect
     changes = [
         change
         for change, patterns in used.items()
-        if any(_matches(file, patterns) for file in differing) and not _is_part_of_other_change(change, used)
+        if any(_matches(file, patterns) for file in differing) and not _belongs_elsewhere(change, used)
     ]
     relevant = [file for file in differing if not WITHOUT_EFFECT.fullmatch(str(file))]
     skipped = [file for file in relevant if file in files and not any(_matches(file, used[name]) for name in changes)]
@@ -69,7 +69,7 @@ def _is_change_file(path: Path) -> bool:
     return isinstance(node, yaml.MappingNode) and any(str(key.value) in keys for key, _value in node.value)
 
 
-def _is_part_of_other_change(file: Path, used: dict[Path, set[str]]) -> bool:
+def _belongs_elsewhere(file: Path, used: dict[Path, set[str]]) -> bool:
     """Return whether a file only looks like a change: it lies in another change's release, role or variables."""
     return any(
         not other.is_relative_to(file.parent) and _matches(file, [name for name in patterns if "*" not in name])

@@ -24,9 +24,9 @@ from lab.verify.checks.schema_versions import (
     check_new_version,
     read_loaded_schema,
 )
-from lab.verify.checks.timeouts import describe_site_timeouts_above_rto
+from lab.verify.checks.timeouts import describe_site_timeouts
 from lab.verify.comparison import SERIES_NAMES, Series
-from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import ChangeVerificationReport, RehearsalPlan
 from lab.verify.measurement import ORACLE_ERROR
 from lab.verify.verification import (
     create_comparison_folder,
@@ -37,9 +37,9 @@ from lab.verify.verification import (
 SQL_ERROR = re.compile(rf"{ORACLE_ERROR.pattern}|PLS-\d{{5}}")
 
 
-def compare_working_tree_with_commit(
+def compare_with_commit(
     commit: str,
-    rehearsal_plan: BeforeAfterRehearsalPlan,
+    rehearsal_plan: RehearsalPlan,
     settings: LabSettings,
     say: Say,
     *,
@@ -70,7 +70,7 @@ def compare_site_versions(
     """
     site, old_site = read_site(report.settings.site), read_site(old_settings.site)
     report.engine_differences = describe_engine_differences(report.change, old_site, report.settings.engine)
-    report.objections += describe_site_timeouts_above_rto(report.change, old_site, site)
+    report.objections += describe_site_timeouts(report.change, old_site, site)
     if not report.objections:
         _compare_versions(report, PROJECT, old_settings, say, keep=keep_replicas)
 

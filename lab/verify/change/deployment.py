@@ -28,7 +28,7 @@ from lab.replica.site.loader import read_site
 from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.caveat import Caveat
 from lab.verify.change.inventory import list_inventory_names, temporary_inventory
-from lab.verify.change.migrations import apply_migration, roll_back_last_liquibase_update
+from lab.verify.change.migrations import apply_migration, roll_back_liquibase
 from lab.verify.change.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
 from lab.verify.change.planned import SITE, PlannedProductionChange
 from lab.verify.change.sql import read_change_script
@@ -43,14 +43,12 @@ ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")
 GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 
 
-def check_change_and_fetch_packages(change: PlannedProductionChange, settings: LabSettings, say: Say) -> None:
+def prepare_change(change: PlannedProductionChange, settings: LabSettings, say: Say) -> None:
     """Check that a change can be made, as far as that is possible without a replica, and download its packages.
 
     Raise StepFailed if it cannot.
     """
-    require_valid_sql_and_playbooks(
-        change, settings, lambda: read_package_lists(fetch_package_repository(change.packages, say))
-    )
+    validate_change(change, settings, lambda: read_package_lists(fetch_package_repository(change.packages, say)))
     if change.migration:
         ensure_java_image(connect(say), say)
 
@@ -64,7 +62,7 @@ def offer_packages_of_change(replica: SiteReplica, change: PlannedProductionChan
         offer_repository_to_servers(replica, fetch_package_repository(change.packages, say))
 
 
-def require_valid_sql_and_playbooks(
+def validate_change(
     change: PlannedProductionChange, settings: LabSettings, read_packages: PackageReader | None = None
 ) -> list[PlannedTask]:
     """Check the change's SQL scripts and Ansible playbooks for errors, without running them.
@@ -82,7 +80,7 @@ def require_valid_sql_and_playbooks(
     return tasks
 
 
-def apply_change_to_replica(
+def apply_change(
     replica: SiteReplica, change: PlannedProductionChange, playbook_variables: Mapping[str, str] | None = None
 ) -> list[str]:
     """Apply a planned change to a running replica, and describe its parts that were not run as written.
@@ -94,14 +92,12 @@ def apply_change_to_replica(
     names = read_names(replica.database) if left_out else set()
     repairs = list_repairs(change, replica.database) if left_out else []
     if change.variables:
-        _set_variables_and_rerun_roles(
-            replica, merge_ansible_group_variables(replica.settings.variables, change.variables), change
-        )
+        _apply_variables(replica, merge_ansible_group_variables(replica.settings.variables, change.variables), change)
     not_applied = _run_playbook(replica, change, change.playbook, playbook_variables) if change.playbook else []
     if change.project:
         not_applied += change.project.describe_declined(list_inventory_names(replica.topology, change))
     if change.sql:
-        not_applied += _run_sql_script_and_recompile(replica, change.sql)
+        not_applied += _run_sql(replica, change.sql)
     if change.migration:
         not_applied += apply_migration(replica, change.migration)
     if left_out:
@@ -129,14 +125,14 @@ def roll_back(
     """
     if change.release:
         _install_release(replica, PROJECT)
-    if change.migration and change.is_rolled_back_by_liquibase:
-        roll_back_last_liquibase_update(replica, change.migration)
-    not_applied = _run_sql_script_and_recompile(replica, change.back_sql, is_rollback=True) if change.back_sql else []
+    if change.migration and change.has_liquibase_rollback:
+        roll_back_liquibase(replica, change.migration)
+    not_applied = _run_sql(replica, change.back_sql, is_rollback=True) if change.back_sql else []
     not_applied += (
         _run_playbook(replica, change, change.back_playbook, playbook_variables) if change.back_playbook else []
     )
     if change.variables:
-        _set_variables_and_rerun_roles(replica, original_variables, change)
+        _apply_variables(replica, original_variables, change)
     return not_applied
 
 
@@ -204,7 +200,7 @@ def _run_playbook(
     if all(task.status == "skipped" or task.name == "Gathering Facts" for task in result.tasks):
         todo = _("Check its `hosts` and `when`")
         raise StepFailed(_("No task ran on any server"), where=playbook.name, todo=todo)
-    idle = _list_plays_and_tasks_that_never_ran(events)
+    idle = _list_unrun_parts(events)
     message = _("a part of {} ran on no server: {}")
     notes: list[str] = [message.format(playbook.name, SEMICOLON.join(idle))] if idle else []
     if ignored := list_ignored_failures(events):
@@ -237,7 +233,7 @@ def _is_tolerated_error(result: object) -> bool:
     return bool(result.get("rc") or result.get("failed_when_suppressed_exception"))
 
 
-def _list_plays_and_tasks_that_never_ran(events: list[Event]) -> list[str]:
+def _list_unrun_parts(events: list[Event]) -> list[str]:
     def select(*kinds: str) -> list[dict[str, str]]:
         return [event["event_data"] for event in events if event["event"] in kinds]
 
@@ -247,7 +243,7 @@ def _list_plays_and_tasks_that_never_ran(events: list[Event]) -> list[str]:
     return list(dict.fromkeys([*(data["play"] for data in select("playbook_on_no_hosts_matched")), *tasks]))
 
 
-def _set_variables_and_rerun_roles(replica: SiteReplica, variables: Variables, change: PlannedProductionChange) -> None:
+def _apply_variables(replica: SiteReplica, variables: Variables, change: PlannedProductionChange) -> None:
     """Set the Ansible variables, and rerun the Ansible roles on the server groups that the change affects."""
     replica.change_settings(variables=variables)
     provision.apply(replica, SITE, tags=("configure", "run"), limit=_format_ansible_limit(replica, *change.variables))
@@ -261,7 +257,7 @@ def _format_ansible_limit(replica: SiteReplica, *groups: str) -> str:
     return ",".join([*groups, *(["standby_appservers"] if replica.settings.standby and "appservers" in groups else [])])
 
 
-def install_release_on_emergency_server(replica: SiteReplica, change: PlannedProductionChange) -> None:
+def install_emergency_release(replica: SiteReplica, change: PlannedProductionChange) -> None:
     """Give the emergency server the change's release, if it has one. Raise StepFailed if that fails."""
     playbook = ANSIBLE / "emergency_release.yml"
     if change.release and (payload := pack_code_for_ansible_role("app_server", change.release)):
@@ -282,7 +278,7 @@ def _install_release(replica: SiteReplica, release: Path) -> None:
     )
 
 
-def _run_sql_script_and_recompile(replica: SiteReplica, script: Path, *, is_rollback: bool = False) -> list[str]:
+def _run_sql(replica: SiteReplica, script: Path, *, is_rollback: bool = False) -> list[str]:
     """Run an SQL script as the schema owner, then recompile and check the schema's objects. Return notes.
 
     Raise StepFailed if a statement or a compilation fails. Earlier statements are not undone.

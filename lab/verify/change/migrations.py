@@ -87,7 +87,7 @@ def apply_migration(replica: SiteReplica, migration: Migration) -> list[str]:
 
     Raise StepFailed if the tool fails, finds nothing to run, or leaves a program that does not compile.
     """
-    with _open_tool_and_check_compilation(replica, migration) as (run_tool, cursor, grantees):
+    with _migration_tool(replica, migration) as (run_tool, cursor, grantees):
         if migration.applied:  # a history table that came with a site's schema does not have production's rows
             for table in migration.history_tables:
                 if _table_exists(cursor, table):
@@ -105,14 +105,14 @@ def apply_migration(replica: SiteReplica, migration: Migration) -> list[str]:
     return [NO_PRIVILEGES.format(COMMA.join(grantees))] if grantees else []
 
 
-def roll_back_last_liquibase_update(replica: SiteReplica, migration: Migration) -> None:
+def roll_back_liquibase(replica: SiteReplica, migration: Migration) -> None:
     """Let Liquibase undo the changesets that `apply_migration` ran. Raises StepFailed."""
-    with _open_tool_and_check_compilation(replica, migration) as (run_tool, cursor, _grantees):
+    with _migration_tool(replica, migration) as (run_tool, cursor, _grantees):
         run_tool("rollback-count", f"--count={cursor.execute(LAST_UPDATE_SIZE_QUERY).fetchone()[0]}")
 
 
 @contextmanager
-def _open_tool_and_check_compilation(
+def _migration_tool(
     replica: SiteReplica, migration: Migration
 ) -> Iterator[tuple[Callable[..., None], oracledb.Cursor, list[str]]]:
     """Yield a function that runs a command of the tool, a cursor of the schema's owner, and the temporary accounts.

@@ -114,7 +114,7 @@ class PlannedProductionChange:
         return texts
 
     @property
-    def is_rolled_back_by_liquibase(self) -> bool:
+    def has_liquibase_rollback(self) -> bool:
         """Whether the change has a Liquibase changelog, and no SQL script that replaces Liquibase's own rollback."""
         return bool(self.migration and self.migration.changelog and not self.back_sql)
 
@@ -141,7 +141,7 @@ class PlannedProductionChange:
         if self.is_irreversible:
             return [NO_WAY_BACK]
         steps: list[str] = [_("Install the former release")] if self.programs or not self.description_lines else []
-        steps += [_("Run {}").format("liquibase rollback-count")] if self.is_rolled_back_by_liquibase else []
+        steps += [_("Run {}").format("liquibase rollback-count")] if self.has_liquibase_rollback else []
         steps += [_("Run {}").format(path.name) for path in (self.back_sql, self.back_playbook) if path]
         steps += [_("On {}, restore {}").format(group, name) for group, name, _unused in self._variables_for_display]
         return steps

@@ -33,7 +33,7 @@ def read_change_script(script: Path, site: Site) -> list[ExportedStatement]:
     for statement in expand_calls(script, read, partial(_find_only_script, script)):
         try:
             _require_runnable(statement, accounts)
-            _refuse_exported_account_in_strings(statement, site)
+            _refuse_quoted_account(statement, site)
         except BadInput as error:
             raise BadInput(error.what, where=statement.place, todo=error.todo) from None
         must_run = _affects_owner(statement, site)
@@ -69,7 +69,7 @@ def _affects_owner(statement: ExportedStatement, site: Site) -> bool:
     return bool(re.match(r"(ALTER\s+(PROFILE|TABLESPACE)|BEGIN|DECLARE)\b", statement.code, FLAGS))
 
 
-def _refuse_exported_account_in_strings(statement: ExportedStatement, site: Site) -> None:
+def _refuse_quoted_account(statement: ExportedStatement, site: Site) -> None:
     """Strings are not remapped. A block that looks first, or that ignores errors, would do nothing on the replica."""
     is_dynamic_block = statement.verb in ("BEGIN", "DECLARE") and has_dynamic_sql(statement.sql)
     if not is_dynamic_block or site.exported in ("", site.owner.upper()):

@@ -64,7 +64,7 @@ def temporary_tool_container(replica: SiteReplica, files: Mapping[str, Path]) ->
     `files` maps names in WORK_FOLDER to the files or folders that are copied there.
     """
     database, port = replica.database.dsn.partition("/")[0].split(":")
-    network, address = _find_network_and_free_address(replica, database)
+    network, address = _choose_address(replica, database)
     with convert_docker_errors():
         container = replica.client.containers.create(
             ensure_java_image(replica.client, ignore_progress_message),
@@ -86,7 +86,7 @@ def temporary_tool_container(replica: SiteReplica, files: Mapping[str, Path]) ->
             container.remove(force=True, v=True)
 
 
-def _find_network_and_free_address(replica: SiteReplica, database_address: str) -> tuple[str, str]:
+def _choose_address(replica: SiteReplica, database_address: str) -> tuple[str, str]:
     """Return the Docker network of the database, and an address in it that no server or service may have.
 
     Docker's own choice could be a virtual address, or that of a server which is switched off.

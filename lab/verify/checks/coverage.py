@@ -18,7 +18,7 @@ from lab.services.dbclient.script import remove_comments
 from lab.verify.caveat import Caveat
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.impact import describe_untested_settings
-from lab.verify.leftovers import GONE, ConfigSnapshot, DbObjectOrSettingId
+from lab.verify.leftovers import GONE, ConfigSnapshot, ItemId
 
 WORD = re.compile(r"[\w$#]+")
 WRITTEN = re.compile(r'\b(?:INTO|UPDATE|DELETE(?:\s+FROM)?)\s+(?:[\w$#"]+\.)?"?([\w$#]+)')
@@ -43,7 +43,7 @@ NO_TRACE = _("the change left no trace in the servers' settings, the schema or t
 def describe_untested_parts(
     change: PlannedProductionChange,
     site: Site,
-    changed_items: Mapping[DbObjectOrSettingId, str],
+    changed_items: Mapping[ItemId, str],
     snapshot: ConfigSnapshot,
     engine: str,
 ) -> Iterator[str]:
@@ -64,7 +64,7 @@ def describe_untested_parts(
         if site.has_http_operations
         else ()
     )
-    for thing in find_changed_but_unused_db_objects(
+    for thing in find_unused_objects(
         changed_items, snapshot, "\n".join([*map(remove_comments, statements), *programs])
     ):
         table, _dot, part = thing.name.partition(".")
@@ -77,30 +77,28 @@ def describe_untested_parts(
     yield from describe_untested_settings(change)
 
 
-def _list_oracle_files(changed_items: Iterable[DbObjectOrSettingId]) -> Iterator[str]:
+def _list_oracle_files(changed_items: Iterable[ItemId]) -> Iterator[str]:
     for item in changed_items:
         is_for_clients = item.name.startswith("/etc/his/")  # the application's driver reads its tnsnames.ora
         if ORACLE_FILE.fullmatch(item.name) and not is_for_clients:
             yield item.name
 
 
-def list_altered_empty_tables(
-    changed_items: Iterable[DbObjectOrSettingId], empty: Set[str], after: ConfigSnapshot
-) -> list[str]:
+def list_altered_empty_tables(changed_items: Iterable[ItemId], empty: Set[str], after: ConfigSnapshot) -> list[str]:
     """List the `empty` tables whose columns, constraints or indexes have changed. They accept any ALTER."""
     tables = {item.name.partition(".")[0] for item in changed_items if item.kind in ("COLUMN", "CONSTRAINT", "INDEX")}
-    return sorted(table for table in tables & empty if DbObjectOrSettingId("TABLE", table) in after)
+    return sorted(table for table in tables & empty if ItemId("TABLE", table) in after)
 
 
-def find_changed_but_unused_db_objects(
-    changed_items: Mapping[DbObjectOrSettingId, str], snapshot: ConfigSnapshot, application_source: str
-) -> list[DbObjectOrSettingId]:
+def find_unused_objects(
+    changed_items: Mapping[ItemId, str], snapshot: ConfigSnapshot, application_source: str
+) -> list[ItemId]:
     """Return the new or changed database objects that the application does not use, even indirectly.
 
     `application_source` is the application's source text. If a whole table, view or package is in the result,
     its parts (such as columns or procedures) are not listed separately.
     """
-    reached: set[DbObjectOrSettingId] = set()
+    reached: set[ItemId] = set()
     words: set[str] = set()
     written: set[str] = set()
     text = application_source
@@ -117,7 +115,7 @@ def find_changed_but_unused_db_objects(
     return [item for item in idle if parents.get(item.name.partition(".")[0], item) == item and "$$" not in item.name]
 
 
-def _is_db_object_referenced(db_object: DbObjectOrSettingId, used_words: set[str], written_tables: set[str]) -> bool:
+def _is_db_object_referenced(db_object: ItemId, used_words: set[str], written_tables: set[str]) -> bool:
     whole, *parts = db_object.name.upper().split(".")
     if db_object.kind in ("TRIGGER", "CONSTRAINT"):
         return whole in written_tables or not whole  # a trigger on logon has no table

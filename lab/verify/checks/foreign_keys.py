@@ -49,9 +49,9 @@ def query_foreign_keys(replica: SiteReplica) -> set[ForeignKey]:
 
 def match_keys_with_indexes(key_columns: Iterable[Row], index_columns: Iterable[Row]) -> set[ForeignKey]:
     """Return the foreign keys. An index supports a key if its leading columns are the key's columns, in any order."""
-    indexes = _group_columns_by_key_or_index(index_columns).values()
+    indexes = _group_columns(index_columns).values()
     keys = set()
-    for name, (table, columns) in _group_columns_by_key_or_index(key_columns).items():
+    for name, (table, columns) in _group_columns(key_columns).items():
         leading = [set(indexed[: len(columns)]) for other, indexed in indexes if other == table]
         keys.add(ForeignKey(table, name, tuple(columns), set(columns) in leading))
     return keys
@@ -62,13 +62,13 @@ def find_new_keys(before: Set[ForeignKey], after: Set[ForeignKey]) -> list[Forei
     return [key for key in sorted(after - before) if not any(map(key.is_same_as, before))]
 
 
-def find_keys_that_lost_their_index(before: Set[ForeignKey], after: Set[ForeignKey]) -> list[ForeignKey]:
+def find_lost_indexes(before: Set[ForeignKey], after: Set[ForeignKey]) -> list[ForeignKey]:
     """Return the keys that had an index before a change, and have none after it."""
     indexed = [key for key in before if key.has_index]
     return [key for key in sorted(after - before) if not key.has_index and any(map(key.is_same_as, indexed))]
 
 
-def _group_columns_by_key_or_index(rows: Iterable[Row]) -> dict[str, tuple[str, list[str]]]:
+def _group_columns(rows: Iterable[Row]) -> dict[str, tuple[str, list[str]]]:
     """Map each key or index name to its table and ordered columns."""
     columns: dict[str, dict[int, str]] = defaultdict(dict)
     tables = {}

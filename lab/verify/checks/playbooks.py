@@ -14,7 +14,7 @@ from lab.core.settings import LabSettings
 from lab.core.text import _
 from lab.core.topology import Topology, read_topology
 from lab.replica.guard import MISSING_ROLE
-from lab.replica.playbook import PlannedTask, list_tasks_and_find_problem
+from lab.replica.playbook import PlannedTask, inspect_playbook
 from lab.verify.change.inventory import list_inventory_names, temporary_inventory
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.tasks import (
@@ -71,7 +71,7 @@ def _read_playbook(
     if not playbook:
         return [], []
     with temporary_inventory(topology, change) as inventory:
-        tasks, unmatched, problem = list_tasks_and_find_problem(playbook, inventory, change.ansible_environment)
+        tasks, unmatched, problem = inspect_playbook(playbook, inventory, change.ansible_environment)
     obstacles = []
     if problem and not any(
         ".win_" in f".{task.module}" for task in tasks

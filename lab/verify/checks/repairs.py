@@ -30,7 +30,7 @@ def list_repairs(change: PlannedProductionChange, database: HospitalDatabase) ->
         subjects = {(kind, name) for kind, name in find_invalid_objects(connection) if name in names}
     # The load has dropped an invalid trigger, so only a rollback's text can show that it restores the old one.
     triggers = {head.subject for head in heads if head.replaces and head.kind == "TRIGGER"}
-    if change.back_sql or change.is_rolled_back_by_liquibase:
+    if change.back_sql or change.has_liquibase_rollback:
         back = read_change_script(change.back_sql, database.site) if change.back_sql else []
         triggers &= {statement.subject for statement in back if _is_trigger_of_schema(statement, database)}
     return [item for item in left_out if (item.kind, item.name) in subjects | triggers]

@@ -24,7 +24,7 @@ HANGS = _("a request may hang for {:g} s ({}), the plan allows {:g} s")
 HANGS_FOREVER = _("a request may hang without a limit ({}), the plan allows {:g} s")
 
 
-def describe_timeouts_above_rto(change: PlannedProductionChange, site: Site) -> list[str]:
+def describe_long_timeouts(change: PlannedProductionChange, site: Site) -> list[str]:
     """Return a message for each timeout that the change sets above the recovery time objective (RTO)."""
     limit = site.limits_with_site_overrides(Limits()).rto_s
     messages: list[str] = [
@@ -40,10 +40,10 @@ def describe_timeouts_above_rto(change: PlannedProductionChange, site: Site) -> 
     return messages
 
 
-def describe_site_timeouts_above_rto(difference: PlannedProductionChange, old: Site, new: Site) -> list[str]:
+def describe_site_timeouts(difference: PlannedProductionChange, old: Site, new: Site) -> list[str]:
     """Return a message for each timeout that the new version of a site raises above its own RTO."""
     limits = new.limits_with_site_overrides(Limits())
-    messages = describe_timeouts_above_rto(difference, replace(old, limits=new.limits))
+    messages = describe_long_timeouts(difference, replace(old, limits=new.limits))
     old_text, new_text = ({"site.yml": json.dumps(dict(site.application), indent=1)} for site in (old, new))
     messages += describe_raised_timeouts(old_text, new_text, limits.rto_s)
     old_s, new_s = (site.cluster.get("token", 0) / 1000 for site in (old, new))

@@ -29,7 +29,7 @@ from lab.core.text import Say
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica.site.hospital import SiteReplica
 from lab.results.diagnosis.pools import DEFAULTS, RECOMMENDED, list_recommended_settings, read_recommended_settings
 from tests.replica.drivers.clients import running_in_server_network, temporary_writes_table
@@ -143,7 +143,7 @@ def measure_pools(lab: SiteReplica, fault: str, class_path: str, say: Say) -> di
         requests = {client.name: list(map(repr, client.requests.values())) for client in clients}
         hospital.context.record.folder.write_json("pool-requests.json", {"fault_at": fault_at, **requests})
 
-    if error := run_and_store_rehearsal(lab, FAULTS[fault].without_time_limits(), body, say).error:
+    if error := rehearse(Hospital(lab), FAULTS[fault].without_time_limits(), body, say).error:
         raise error
     return column
 

@@ -9,7 +9,7 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
 from lab.replica.site.database import SiteDatabase
-from lab.verify.change.deployment import apply_change_to_replica, require_valid_sql_and_playbooks, roll_back
+from lab.verify.change.deployment import apply_change, roll_back, validate_change
 from lab.verify.change.grantees import temporary_grantees
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.hidden_effects import read_names
@@ -116,10 +116,10 @@ def apply(database: SiteDatabase, sql: str, back: str = "COMMIT") -> tuple[Plann
     for name, text in {"change": sql, "back": back, "columns": "ALTER TABLE wards ADD phone CHAR(9);"}.items():
         (folder / f"{name}.sql").write_text(text, "gbk")
     change = PlannedProductionChange(sql=folder / "change.sql", back_sql=folder / "back.sql")
-    require_valid_sql_and_playbooks(change, LabSettings(site=str(database.site.folder)))
+    validate_change(change, LabSettings(site=str(database.site.folder)))
     if refused := find_unmet_need(change, database):
         raise StepFailed(refused)
-    return change, "\n".join(apply_change_to_replica(Mock(database=database, site=database.site), change))
+    return change, "\n".join(apply_change(Mock(database=database, site=database.site), change))
 
 
 def test_one_change_with_the_usual_habits_is_made_and_rolled_back(make_site: MakeSite) -> None:

@@ -16,7 +16,7 @@ import pytest
 from lab.core.errors import BadInput
 from lab.core.settings import LabSettings
 from lab.core.wait import wait_until
-from lab.replica.comparison import Contents, count_rows_damaged_by_merge, read_schema_contents
+from lab.replica.comparison import Contents, count_damaged_rows, read_schema_contents
 from lab.replica.site.database import SiteDatabase
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import LEDGER
@@ -215,5 +215,5 @@ def test_rows_that_a_script_removes_or_doubles_are_counted(main: SiteDatabase, c
     with main.connect() as connection:
         columns = main.columns_preserved_by_merge(connection, {})
     keys = {row["op_key"] for row in read(copy)[LEDGER].rows_as_dicts()}
-    damage = count_rows_damaged_by_merge(before, read(copy), read(main), columns, keys)
+    damage = count_damaged_rows(before, read(copy), read(main), columns, keys)
     assert [item for item in damage if item[2]] == [("postings", "removed", 1), ("postings", "doubled", 1)]

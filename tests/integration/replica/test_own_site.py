@@ -18,8 +18,8 @@ from lab.replica import comparison
 from lab.replica.comparison import (
     PossibleRowChanges,
     begin_reading,
-    compare_schema_copy_with_source,
-    count_emergency_rows_not_merged,
+    compare_copy,
+    count_unmerged_rows,
     read_schema_contents,
 )
 from lab.replica.health.checks.database import _query_db_version_and_problems
@@ -365,14 +365,12 @@ def test_a_copy_is_compared_in_columns_of_every_type(
         cursor.execute(f"INSERT INTO scans VALUES (1, {', '.join(pair[0] for pair in NEARLY_EQUAL.values())})")
         cursor.execute("CREATE VIEW scanned AS SELECT id FROM scans")
         source, writes = read_schema_contents(connection), database.allowed_row_changes(connection)
-        assert not compare_schema_copy_with_source(
-            source, read_schema_contents(connection, source), source, writes
-        ).differences
+        assert not compare_copy(source, read_schema_contents(connection, source), source, writes).differences
         for column, kind in kinds.items():
             cursor.execute(f"UPDATE scans SET {column} = {NEARLY_EQUAL[kind][1]}")
         cursor.execute("UPDATE departments SET name = 'Other' WHERE id = 1")
         cursor.execute("DROP VIEW scanned")
-        result = compare_schema_copy_with_source(source, read_schema_contents(connection, source), source, writes)
+        result = compare_copy(source, read_schema_contents(connection, source), source, writes)
     assert [entry["part"] for entry in result.differences] == ["(views)", "departments", "scans"]
     assert result.differences[-1]["columns"] == list(kinds)
 
@@ -388,9 +386,7 @@ def test_copies_taken_while_clients_write_show_no_difference(database: SiteDatab
             return len(readings) > 3 and len(readings[-1][LEDGER].rows) > 20
 
         wait_until(enough, LONG, "twenty operations")
-    assert not any(
-        compare_schema_copy_with_source(readings[0], copy, readings[-1], writes).differences for copy in readings
-    )
+    assert not any(compare_copy(readings[0], copy, readings[-1], writes).differences for copy in readings)
 
 
 def test_a_merge_must_keep_the_values_that_clients_entered(database: SiteDatabase) -> None:
@@ -405,7 +401,7 @@ def test_a_merge_must_keep_the_values_that_clients_entered(database: SiteDatabas
         connection.cursor().execute("UPDATE postings SET id = -id")  # the main database gives its own numbers
         connection.cursor().execute("UPDATE employees SET name = 'Chen' WHERE name = 'Chen Min'")
         connection.commit()
-        result = count_emergency_rows_not_merged(opened, copy, read_schema_contents(connection, opened), columns)
+        result = count_unmerged_rows(opened, copy, read_schema_contents(connection, opened), columns)
         assert list_db_objects_sql_may_change(connection, ["DELETE FROM postings"]) == {"postings", LEDGER}
     assert (result.compared, [entry["part"] for entry in result.differences]) == (3, ["employees"])
 
@@ -431,7 +427,5 @@ def test_checksums_show_each_small_difference_as_of_the_readings_start(database:
             cursor.execute(f"UPDATE {table} SET c = {values[kind][1]}")
         writer.commit()
         assert finish() == source
-        result = compare_schema_copy_with_source(
-            source, read_schema_contents(reader, source), source, PossibleRowChanges()
-        )
+        result = compare_copy(source, read_schema_contents(reader, source), source, PossibleRowChanges())
     assert {entry["part"].upper() for entry in result.differences} == kinds.keys()

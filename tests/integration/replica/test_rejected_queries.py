@@ -18,7 +18,7 @@ from lab.core.wait import wait_until
 from lab.rehearsal.readings import snapshots as states
 from lab.rehearsal.run import steady_state
 from lab.rehearsal.run.health import Health
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.replica.docker import dictionary
 from lab.replica.health.checks import capacity, database
 from lab.replica.snapshot import read_snapshot
@@ -56,8 +56,8 @@ def hide(monkeypatch: pytest.MonkeyPatch):
 
 
 @pytest.fixture
-def record(tmp_path) -> RunTimelineWriter:
-    return RunTimelineWriter(create_run_folder(RunMetadata(procedure="p"), tmp_path), print)
+def record(tmp_path) -> RunRecord:
+    return RunRecord(create_run_folder(RunMetadata(procedure="p"), tmp_path), print)
 
 
 @pytest.fixture
@@ -104,8 +104,8 @@ def test_the_snapshot_stores_the_ora_code(connect, hide, record, monkeypatch, pa
     monkeypatch.setattr(states, "read_settings_of_all_components", lambda *_: {})
     monkeypatch.setattr(states, "find_primary_database", Mock())
     monkeypatch.setattr(states, "list_replica_components", lambda _: [])
-    monkeypatch.setattr(states.BeforeAfterSnapshotRecorder, "_read_data_and_time_zone", lambda _: ({}, 0))
-    states.BeforeAfterSnapshotRecorder(Mock(), record).take_snapshot_before_rehearsal()
+    monkeypatch.setattr(states.Snapshots, "_read_data", lambda _: ({}, 0))
+    states.Snapshots(Mock(), record).begin()
     assert record.folder.run.failed_queries["as-before"][0].startswith(error)
 
 

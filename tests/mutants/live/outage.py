@@ -109,7 +109,7 @@ def restore_health_checks(lab: SiteReplica) -> None:
 
 UNCHECKED_PROGRAMS = LiveMutant(
     HUNG_PROGRAM_CHECKERS,
-    lambda: app_server("hang-ce01", settle=5.0),
+    lambda: app_server("hang-ce01", settle_s=5.0),
     disable_health_checks,
     restore_health_checks,
     what="The HttpServer sends requests to a program that hangs, because it checks none.",

@@ -19,7 +19,7 @@ from lab.core.wait import wait_until
 from lab.plan.limits import Limits
 from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.runner import run_and_store_rehearsal
+from lab.rehearsal.runner import rehearse
 from lab.replica.site.hospital import SiteReplica
 from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome
@@ -65,8 +65,8 @@ def writers(tmp_path_factory: pytest.TempPathFactory) -> WriterCommands:
     return build_writer_commands(folder)
 
 
-def rehearse(lab: SiteReplica, scenario: Scenario, body: RehearsalBody) -> None:
-    result = run_and_store_rehearsal(lab, scenario.without_time_limits(), body, say)
+def require_pass(lab: SiteReplica, scenario: Scenario, body: RehearsalBody) -> None:
+    result = rehearse(Hospital(lab), scenario.without_time_limits(), body, say)
     if result.error:
         raise result.error
     assert result.verdict.verdict is Outcome.PASS, failure_reasons(result.verdict)
@@ -116,7 +116,7 @@ def test_after_a_power_loss_good_strings_serve_and_bad_ones_fail_as_reviewed(
         assert_interrupted_without_loss(good + bad)
         assert not [client for client in bad if client.count_commits_since(failed_over_at)]
 
-    rehearse(lab, Scenario("drivers", "power-loss", "active"), body)
+    require_pass(lab, Scenario("drivers", "power-loss", "active"), body)
 
 
 @pytest.mark.catalogue
@@ -139,7 +139,7 @@ def test_under_rac_timing_a_client_without_timeouts_misses_the_limit(lab: SiteRe
         assert_interrupted_without_loss(with_call_timeout)
         assert not [client for client in clients if client.list_rows_not_stored_once()]
 
-    rehearse(lab, Scenario("drivers", "power-loss", "active", timing=TimingProfile.RAC), body)
+    require_pass(lab, Scenario("drivers", "power-loss", "active", timing=TimingProfile.RAC), body)
     assert all(client.outage_s > Limits().rac_rto_s for client in without), without
     assert max(client.outage_s for client in both) < min(client.outage_s for client in without)
 
@@ -164,4 +164,4 @@ def test_the_recommended_string_with_both_sites_follows_a_switchover(lab: SiteRe
             wait_for_commits(both_sites + one_site)
         assert_interrupted_without_loss(both_sites + one_site)
 
-    rehearse(lab, Scenario("dr-switchover", "drivers", standby=True), body)
+    require_pass(lab, Scenario("dr-switchover", "drivers", standby=True), body)

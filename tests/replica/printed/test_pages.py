@@ -125,6 +125,6 @@ def test_a_misprint_fails_the_rehearsal(
     assert pages[procedure] != page
     use_pages_for_playbooks(monkeypatch, pages)
     # A wrong page often leaves the replica unhealthy. It is reset afterwards, so do not wait long for it.
-    (run,) = perform(lab, rehearsal, adjust=lambda scenario: replace(scenario, steady=30))
+    (run,) = perform(lab, rehearsal, adjust=lambda scenario: replace(scenario, healthy_timeout_s=30))
     assert run.verdict.verdict is Outcome.FAIL
     assert re.search(complaint, list_complaints(run)), list_complaints(run)

@@ -111,6 +111,6 @@ if __name__ == "__main__":
     with (
         patch("lab.replica.provision.up", start_replica),
         patch.object(SiteReplica, "find_active_node", lambda _lab: "dbserver-a"),
-        patch("lab.rehearsal.suites.suite.run_and_evaluate_rehearsal", pass_rehearsal),
+        patch("lab.rehearsal.suites.suite.rehearse", pass_rehearsal),
     ):
         sys.exit(main())

@@ -45,3 +45,9 @@ def test_the_coroutine_form_waits_and_fails_alike() -> None:
     assert asyncio.run(wait_until_async(probe, 5, "a number", interval=0)) == 7
     with pytest.raises(TimedOut, match="a miracle"):
         asyncio.run(wait_until_async(never, 0.01, "a miracle", interval=0.001))
+
+
+@pytest.mark.parametrize("keyword", ["timeout_s", "deadline"])
+def test_the_time_out_has_its_new_and_its_old_keyword(keyword: str) -> None:
+    with pytest.raises(TimedOut, match="Waited 0 s for it"):
+        wait_until(lambda: False, what="it", **{keyword: 0})

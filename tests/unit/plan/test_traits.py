@@ -13,8 +13,8 @@ PLAN = read_emergency_plan()
 FRAMEWORK = ("cli", "core", "measure", "plan", "rehearsal", "replica/health", "results/report", "training", "verify")
 NAME_THEIR_PROCEDURES = {
     # the simulated staff
-    *("rehearsal/disk_array.py", "rehearsal/emergency/day.py", "rehearsal/offline.py", "rehearsal/own_paper.py"),
-    "rehearsal/standby/site.py",
+    *(f"rehearsal/systems/{name}.py" for name in ("disk_array", "emergency/day", "offline", "own_paper")),
+    "rehearsal/systems/standby/site.py",
     # the training on the fallback systems and the second site
     *("training/drills/fallback.py", "training/drills/session.py"),
     *("training/exercises/programme.py", "training/exercises/role_cards.py"),

@@ -23,9 +23,11 @@ def awaited(used: dict[str, int], *servers: str) -> None:
         count_acknowledged=lambda since: counts,
         expected_operations=lambda wanted: {pair for pair in counts if pair[0] in wanted},
     )
-    clients = Clients(Mock(settings=Mock(site=None)), Scenario("", "", recovery=0.1), Mock(now=lambda: 0.0), Mock())
+    clients = Clients(
+        Mock(settings=Mock(site=None)), Scenario("", "", recovery_timeout_s=0.1), Mock(now=lambda: 0.0), Mock()
+    )
     clients.process = process
-    clients.wait_for_service(*servers, settle=0.0)
+    clients.wait_for_service(*servers, settle_s=0.0)
 
 
 def test_service_is_awaited_only_on_servers_in_use() -> None:

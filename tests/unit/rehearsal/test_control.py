@@ -10,7 +10,7 @@ import pytest
 
 from lab.core.capabilities import FREE_EDITION
 from lab.rehearsal.readings import control
-from lab.rehearsal.readings.proof import find_unproved_clauses_with_reasons
+from lab.rehearsal.readings.proof import find_unproved_clauses
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import _add_control_result
 from lab.replica.docker.execution import CompletedCommand
@@ -82,7 +82,7 @@ def test_the_experiment_is_repeated_only_for_another_initial_database(lab, faili
 @pytest.mark.parametrize(("engine", "purpose", "recovery"), [("standin", "", 60), ("oracle-xe", "drill", 95)])
 def test_the_standin_and_a_drill_have_no_experiment(lab, engine: str, purpose: str, recovery: int) -> None:
     lab.settings.engine = engine
-    assert (prepare(lab, purpose).recovery, lab.exec.called) == (recovery, False)
+    assert (prepare(lab, purpose).recovery_timeout_s, lab.exec.called) == (recovery, False)
 
 
 def test_a_failed_export_is_reported_and_the_restarts_are_still_measured(lab) -> None:
@@ -162,7 +162,7 @@ def test_a_failover_is_proved_only_within_one_measured_restart(procedure: str, r
     stored = {"engine": "oracle-xe", "procedure": procedure, "control": {"seconds": {"restart": 20}}}
     limits = run.limits.with_engine_allowance(FREE_EDITION, PLAN.traits(procedure), restart_s)
     run = replace(with_metadata(run, **stored), limits=limits)
-    assert (not find_unproved_clauses_with_reasons(PLAN, SAMPLE, run)) is proves
+    assert (not find_unproved_clauses(PLAN, SAMPLE, run)) is proves
     assert "30 s allowed for a restart" in str(compute_run_verdict(run).caveats)
 
 

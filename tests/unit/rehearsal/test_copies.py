@@ -10,14 +10,14 @@ import pytest
 
 from lab.plan.limits import Limits
 from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
-from lab.rehearsal.systems.copies.mirror import count_compared_and_differing_blocks
+from lab.rehearsal.systems.copies.mirror import compare_blocks
 from lab.replica.comparison import (
     Contents,
-    CopyVersusSourceResult,
+    CopyComparison,
+    KeyedRows,
     PossibleRowChanges,
-    TableRowsByPrimaryKey,
-    compare_schema_copy_with_source,
-    count_emergency_rows_not_merged,
+    compare_copy,
+    count_unmerged_rows,
 )
 from lab.results.checkers.judge import CHECKERS, run_checker
 from lab.results.metadata import RunMetadata
@@ -43,10 +43,10 @@ STAFF = [(number, f"name {number}", number) for number in range(1, 40)]
 
 
 def contents(**tables: Rows) -> Contents:
-    return {name: TableRowsByPrimaryKey.from_rows(COLUMNS[name], ("id",), rows) for name, rows in tables.items()}
+    return {name: KeyedRows.from_rows(COLUMNS[name], ("id",), rows) for name, rows in tables.items()}
 
 
-def problems(result: CopyVersusSourceResult) -> list[str]:
+def problems(result: CopyComparison) -> list[str]:
     return [" ".join([entry["problem"], *entry["columns"]]) for entry in result.differences]
 
 
@@ -59,7 +59,7 @@ def problems(result: CopyVersusSourceResult) -> list[str]:
     ],
 )
 def test_a_column_that_the_merge_has_altered_is_named(merged: Rows, expected: str) -> None:
-    result = count_emergency_rows_not_merged(contents(staff=[]), contents(staff=STAFF), contents(staff=merged), COLUMNS)
+    result = count_unmerged_rows(contents(staff=[]), contents(staff=STAFF), contents(staff=merged), COLUMNS)
     assert problems(result) == [expected]
 
 
@@ -82,12 +82,7 @@ def test_the_samples_copy_may_only_hold_states_that_existed(copied: dict[str, Ro
     before = contents(prescriptions=[OLD], invoice_rolls=[(1, 5)], stock=[(1, 1, 7, 10)], stock_movements=[])
     after = {**before, **contents(prescriptions=[OLD, NEW], invoice_rolls=[(1, 9)], stock_movements=MOVES)}
     copy = {**before, **contents(**copied)}
-    assert (
-        problems(
-            compare_schema_copy_with_source(before, copy, after, SampleRowChangeRules(transaction_column="op_key"))
-        )
-        == expected
-    )
+    assert problems(compare_copy(before, copy, after, SampleRowChangeRules(transaction_column="op_key"))) == expected
 
 
 @pytest.mark.parametrize(
@@ -107,7 +102,7 @@ def test_a_sites_copy_may_only_differ_where_clients_write(
     writes: PossibleRowChanges, copied: Rows, expected: list[str]
 ) -> None:
     before, after = contents(staff=STAFF), contents(staff=[*STAFF, (40, "new", 1)])
-    assert problems(compare_schema_copy_with_source(before, contents(staff=copied), after, writes)) == expected
+    assert problems(compare_copy(before, contents(staff=copied), after, writes)) == expected
 
 
 @pytest.mark.parametrize(
@@ -120,7 +115,7 @@ def test_one_byte_of_data_on_one_disk_is_a_difference(tmp_path: Path, offset: in
             disk.truncate(4 * DATA_OFFSET)
             disk.seek(offset)
             disk.write(b"y" if name == "b" else b"")
-    blocks, differing = count_compared_and_differing_blocks(tmp_path / "a", tmp_path / "b", timeout=0)
+    blocks, differing = compare_blocks(tmp_path / "a", tmp_path / "b", timeout_s=0)
     assert blocks and differing == different
 
 

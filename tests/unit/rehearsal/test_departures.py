@@ -17,7 +17,7 @@ from lab.plan.findings import read_plan_findings
 from lab.plan.limits import Limits
 from lab.rehearsal.readings.departures import add_plan_record
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.runner import list_waiting_servers_by_fallback
+from lab.rehearsal.runner import list_waiting_servers
 from lab.rehearsal.suites.overview import write_overview
 from lab.results.checkers.judge import CHECKERS, compute_run_verdict
 from lab.results.departures import LIMITS_BY_CHECKER, PlanComparison, compare_run_with_plan, summarise_comparisons
@@ -130,8 +130,8 @@ def test_an_excluded_clause_has_no_finding_and_makes_no_client_wait(tmp_path: Pa
     assert [finding.number for finding in compare(make_run(clauses=["3.2.1-R"])).findings] == [2, 8, 16]
     assert [finding.number for finding in compare(make_run(clauses=["3.2.1-R"], plan=plan)).findings] == [2, 16]
     topology = read_topology(make_settings())
-    assert list_waiting_servers_by_fallback(read_base_plan(), topology) == {"emergency": [WARDS], "offline": [WARDS]}
-    assert list_waiting_servers_by_fallback(plan, topology) == {"offline": [WARDS]}
+    assert list_waiting_servers(read_base_plan(), topology) == {"emergency": [WARDS], "offline": [WARDS]}
+    assert list_waiting_servers(plan, topology) == {"offline": [WARDS]}
 
 
 def test_a_limit_is_the_plans_or_the_sites_only_if_their_value_applied(tmp_path: Path) -> None:

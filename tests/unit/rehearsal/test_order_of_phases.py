@@ -20,8 +20,8 @@ from lab.rehearsal.observers import OBSERVERS, Span
 from lab.rehearsal.run.clients import Clients
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import SimulatedClientsManager
-from lab.rehearsal.run.targets import Target, resolve_target_to_host_names
+from lab.rehearsal.run.session import Session
+from lab.rehearsal.run.targets import Target, resolve_target
 from lab.replica.faults import registry
 from lab.replica.workload.process import ClientsCrashed
 from lab.results.history import ClientRequestState, LedgerRecord
@@ -51,8 +51,8 @@ def stage(done: list[str]) -> Any:
     def note(phase: str) -> Mock:
         return Mock(side_effect=lambda *_, **__: done.append(phase) or {})
 
-    session = SimulatedClientsManager()
-    session.pause_or_stop_clients = note("rest")  # type: ignore[method-assign]
+    session = Session()
+    session.release_clients = note("rest")  # type: ignore[method-assign]
     session.close = note("closed")  # type: ignore[method-assign]
     topology = SimpleNamespace(group=lambda name: [], hosts_without_cold_spares=[])
     replica = SimpleNamespace(settings=LabSettings(name="phases"), topology=topology)
@@ -105,7 +105,7 @@ def test_ctrl_c_or_a_bug_stops_the_clients_and_heals_at_once(done: list[str], er
     ],
 )
 def test_a_target_resolves_to_its_servers(target: Target, hosts: list[str]) -> None:
-    assert resolve_target_to_host_names(read_topology(LabSettings()), target, "dbserver-b") == hosts
+    assert resolve_target(read_topology(LabSettings()), target, "dbserver-b") == hosts
 
 
 def test_an_application_fault_waits_for_twenty_answers_and_probes_do_not_count() -> None:

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.readings.proof import LOOSER_LIMITS, NOT_TRIGGERED, find_unproved_clauses_with_reasons
+from lab.rehearsal.readings.proof import LOOSER_LIMITS, NOT_TRIGGERED, find_unproved_clauses
 from lab.rehearsal.suites import coverage
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.results.checkers.judge import compute_run_verdict
@@ -59,13 +59,11 @@ def test_a_passed_run_proves_its_clauses_only_as_the_plan_means_them(change, pro
 
 
 def test_one_failed_node_is_not_the_trigger_for_both() -> None:
-    assert find_unproved_clauses_with_reasons(PLAN, SAMPLE, claiming("3.1-both-trigger")) == {
-        "3.1-both-trigger": NOT_TRIGGERED
-    }
+    assert find_unproved_clauses(PLAN, SAMPLE, claiming("3.1-both-trigger")) == {"3.1-both-trigger": NOT_TRIGGERED}
 
 
 def test_a_failover_cannot_borrow_the_limit_of_another_clause() -> None:
-    assert find_unproved_clauses_with_reasons(PLAN, SAMPLE, claiming(AUTOMATIC, "3.1-both-I", rto_s=900)) == {
+    assert find_unproved_clauses(PLAN, SAMPLE, claiming(AUTOMATIC, "3.1-both-I", rto_s=900)) == {
         AUTOMATIC: LOOSER_LIMITS
     }
 

@@ -15,12 +15,12 @@ from lab.rehearsal.run.ledger import RETRY_TIMEOUT_S
 from lab.rehearsal.systems.standby import losses, site
 from lab.rehearsal.systems.standby.readings import NewPrimaryReader
 from lab.replica import database
-from lab.replica.comparison import Contents, PossibleRowChanges, TableRowsByPrimaryKey, compare_second_site_with_main
+from lab.replica.comparison import Contents, KeyedRows, PossibleRowChanges, compare_second_site
 from lab.results.history import ClientRequestState, LedgerRecord
 
 
 def patients(ids: Iterable[int]) -> Contents:
-    return {"patients": TableRowsByPrimaryKey.from_rows(("id",), ("id",), ((number,) for number in ids))}
+    return {"patients": KeyedRows.from_rows(("id",), ("id",), ((number,) for number in ids))}
 
 
 @pytest.mark.parametrize("known", [True, False])
@@ -29,16 +29,14 @@ def patients(ids: Iterable[int]) -> Contents:
 )
 def test_rows_missing_at_the_second_site_are_counted(known: bool, after: range, old_primary: Contents) -> None:
     start, copy, end = map(patients, (range(100), range(40, 110), after))
-    result = compare_second_site_with_main(start, copy, end, PossibleRowChanges(statements_known=known), old_primary)
+    result = compare_second_site(start, copy, end, PossibleRowChanges(statements_known=known), old_primary)
     assert [(difference["problem"], difference["count"]) for difference in result.differences] == [("missing", 40)]
 
 
 @pytest.mark.parametrize("deletes", [(), ("patients",)])
 def test_rows_may_come_and_go_only_where_clients_delete(deletes: tuple[str, ...]) -> None:
     empty, allowed = patients(()), PossibleRowChanges(deletes=deletes)
-    assert bool(compare_second_site_with_main(empty, patients(range(50)), empty, allowed, {}).differences) != bool(
-        deletes
-    )
+    assert bool(compare_second_site(empty, patients(range(50)), empty, allowed, {}).differences) != bool(deletes)
 
 
 @pytest.mark.parametrize(("primary", "times"), [("dr", 1), ("main", 0)])
@@ -68,7 +66,7 @@ def test_staff_go_on_after_a_failed_entry_and_wait_less(monkeypatch: pytest.Monk
     enter = Mock(side_effect=[TimedOut("a"), StepFailed("b"), {}])
     context.staff_ledger.retry_until_outcome_known = enter
     lost = [LedgerRecord(1.0, ClientRequestState.INVOKE, "desk", "charge", key, 1, "appserver-1") for key in "abc"]
-    recorder = losses.FailoverDataLossRecorder(context, lost, ("main", "dr"), _ledger=lost)
+    recorder = losses.FailoverLosses(context, lost, ("main", "dr"), _ledger=lost)
     assert recorder.enter_lost_operations("dr").startswith("1 lost")
     assert [call.args[-1] for call in enter.call_args_list] == [RETRY_TIMEOUT_S, *[losses.SHORT_RETRY_S] * 2]
 

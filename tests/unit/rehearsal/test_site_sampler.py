@@ -13,7 +13,7 @@ from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
 from lab.core.wait import wait_until
 from lab.rehearsal.systems.standby import sampler
-from lab.rehearsal.systems.standby.sampler import wait_until_standby_has_earlier_work
+from lab.rehearsal.systems.standby.sampler import wait_for_standby
 from lab.results.failovers import SITE_SAMPLES
 
 
@@ -38,7 +38,7 @@ def test_a_running_standby_server_is_sampled_by_its_answer(
     monkeypatch.setattr(oracledb, "connect", lambda **account: session)
     monkeypatch.setattr(sampler, "is_running", lambda lab, host: not frozen)
     lab = MagicMock(topology=read_topology(LabSettings(standby=True)), database=Mock(dsn="pair:1521/XEPDB1"))
-    sites = sampler.OpenModeAndLagSampler(lab, time.monotonic)
+    sites = sampler.SiteSampler(lab, time.monotonic)
     for _ in range(2):
         sites._record_writable_sites(("standby-server",))
         wait_until(lambda: not sites._waiting_since, 60, "the answer", interval=0.005)
@@ -51,5 +51,5 @@ def test_a_run_waits_until_the_previous_runs_log_is_applied(monkeypatch: pytest.
     broker = Mock(read_site_status=lambda *_: {"max_lag_s": 33, "lag_s": next(lags)})
     monkeypatch.setattr("lab.rehearsal.systems.standby.sampler.make_broker_client", lambda _: broker)
     monkeypatch.setattr("lab.rehearsal.systems.standby.sampler.PERIOD_S", 0.001)
-    wait_until_standby_has_earlier_work(Mock(), count().__next__)
+    wait_for_standby(Mock(), count().__next__)
     assert list(lags) == [4.5]

@@ -8,16 +8,16 @@ from unittest.mock import Mock
 
 import pytest
 
-from lab.rehearsal.readings.snapshots import BeforeAfterSnapshotRecorder
-from lab.rehearsal.run.session import DataAndSettingsSnapshot
+from lab.rehearsal.readings.snapshots import Snapshots
+from lab.rehearsal.run.session import ReplicaState
 from lab.replica.snapshot import TableSnapshot
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
 from lab.results.metadata import RunMetadata, WorkloadParameters
 from lab.sample.his.audit import rows_for_final_state_file
 
 
-def state(*keys: str) -> DataAndSettingsSnapshot:
-    return DataAndSettingsSnapshot({"operations": TableSnapshot({"op_key": 0}, Counter((key,) for key in keys))}, {}, 0)
+def state(*keys: str) -> ReplicaState:
+    return ReplicaState({"operations": TableSnapshot({"op_key": 0}, Counter((key,) for key in keys))}, {}, 0)
 
 
 @pytest.mark.parametrize("answered", [["new"], ["old", "new"]])
@@ -33,10 +33,5 @@ def test_the_final_reads_have_every_operation_that_the_ledger_knows(
     with closing(LedgerFileWriter(record.folder.ledger_path)) as ledger:
         for phase, key in [(ClientRequestState.INVOKE, "new"), *((ClientRequestState.OK, key) for key in answered)]:
             ledger.append(LedgerRecord(1.0, phase, "desk", "register", key, 1, "appserver-1"))
-    monkeypatch.setattr(BeforeAfterSnapshotRecorder, "_take_snapshot", lambda *_: state("old", "new"))
-    assert [
-        row["op_key"]
-        for row in BeforeAfterSnapshotRecorder(lab, record, state("old")).take_final_snapshot_and_save_diff()[
-            "operations"
-        ]
-    ] == answered
+    monkeypatch.setattr(Snapshots, "_take_snapshot", lambda *_: state("old", "new"))
+    assert [row["op_key"] for row in Snapshots(lab, record, state("old")).finish()["operations"]] == answered

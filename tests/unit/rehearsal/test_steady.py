@@ -50,7 +50,7 @@ def test_a_failed_unit_ends_the_first_wait_and_no_wait_is_silent(monkeypatch, er
     monkeypatch.setattr(steady_state, "wait_for_steady_state", wait)
     monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda lab, **options: Mock(errors=errors))
     messages: list[str] = []
-    reasons = steady_state.wait_unless_repair_is_needed(MagicMock(), messages.append, lambda error: False, print)
+    reasons = steady_state.wait_unless_broken(MagicMock(), messages.append, lambda error: False, print)
     assert [call.args[1] for call in wait.call_args_list] == timeouts_s
     assert errors[-1].text in reasons[0] and errors[-1].text in messages[0]
 

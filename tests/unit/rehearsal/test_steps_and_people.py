@@ -14,7 +14,7 @@ from lab.core.settings import ANSIBLE, PROJECT
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.run.people import ManualStepResponder
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.steps import PlaybookStepRecorder
 from lab.results.metadata import RunMetadata
 from lab.results.store import RunFolderWriter
@@ -27,7 +27,7 @@ def event(kind: str, **data: Any) -> dict[str, Any]:
 
 @pytest.fixture
 def watch(tmp_path: Path) -> PlaybookStepRecorder:
-    record = RunTimelineWriter(RunFolderWriter(tmp_path, RunMetadata()), lambda text: None)
+    record = RunRecord(RunFolderWriter(tmp_path, RunMetadata()), lambda text: None)
     people = ManualStepResponder(tmp_path / "desk", lambda asked: "done")
     return PlaybookStepRecorder(record, read_emergency_plan().procedure("3.1-one-node"), people)
 

@@ -61,7 +61,7 @@ def findings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, list]
         by_label["done"].append("reset")
         return LabStartReport([], {}, by_label["changed by hand"])
 
-    monkeypatch.setattr("lab.rehearsal.suites.suite.run_and_evaluate_rehearsal", judged)
+    monkeypatch.setattr("lab.rehearsal.suites.suite.rehearse", judged)
     monkeypatch.setattr(provision, "up", lambda *_, **__: None)
     monkeypatch.setattr(provision, "reset", reset)
     monkeypatch.setattr(SiteReplica, "find_active_node", lambda _: "dbserver-a")
@@ -111,10 +111,8 @@ def test_claimed_steps_are_required_unless_a_comparison_omits_them() -> None:
     assert required_runbook_steps(one_node) == RequiredSteps(
         [f"3.1-one-{letter}" for letter in "ABCDEFGH"], [], "3.1-one-A"
     )
-    assert required_runbook_steps(one_node.copy_skipping_optional_runbook()) == RequiredSteps([], [], "")
-    assert {"3.2.1-Q", "3.3.1-not-soon"} <= set(
-        required_runbook_steps(escalation.copy_skipping_optional_runbook()).inside
-    )
+    assert required_runbook_steps(one_node.without_optional_runbook()) == RequiredSteps([], [], "")
+    assert {"3.2.1-Q", "3.3.1-not-soon"} <= set(required_runbook_steps(escalation.without_optional_runbook()).inside)
 
 
 @pytest.mark.style

@@ -46,7 +46,7 @@ def suite(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> SimpleNamespace:
             raise state.standby_error
         return RunResult(tmp_path, state.verdict, tmp_path / "report.html", None, run.run)
 
-    monkeypatch.setattr("lab.rehearsal.suites.suite.run_and_evaluate_rehearsal", rehearse)
+    monkeypatch.setattr("lab.rehearsal.suites.suite.rehearse", rehearse)
     monkeypatch.setattr("lab.rehearsal.suites.causes.read_image_digest", lambda *_: "present")
     monkeypatch.setattr(SiteReplica, "client", None)
     monkeypatch.setattr(provision, "up", lambda *_, **__: None)

@@ -13,7 +13,7 @@ from lab.core.settings import LabSettings
 from lab.core.timing import TimingProfile
 from lab.core.topology import read_topology
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.readings.proof import find_unproved_clauses_with_reasons
+from lab.rehearsal.readings.proof import find_unproved_clauses
 from lab.replica.cluster_timing import CONFIGURATION, apply_timing_profile, restore_default_timing
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import RunData
@@ -58,7 +58,7 @@ def test_each_profile_has_its_own_limit(seconds: int, timing: str, expected: Out
 def test_a_clause_is_proved_only_within_the_limit_of_the_profile(timing: str, rto_s: int, proves: bool) -> None:
     run = claiming(AUTOMATIC, rto_s=rto_s)
     run = with_metadata(run, timing=timing)
-    assert (find_unproved_clauses_with_reasons(read_emergency_plan(), SAMPLE, run) == {}) is proves
+    assert (find_unproved_clauses(read_emergency_plan(), SAMPLE, run) == {}) is proves
 
 
 def test_a_verdict_of_an_earlier_version_has_the_default_profile() -> None:

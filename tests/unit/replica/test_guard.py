@@ -19,7 +19,7 @@ from lab.core.settings import ANSIBLE, PROJECT, LabSettings
 from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import ansible_mitogen_env_variables, find_playbook_problem, run_playbook
-from lab.verify.change.deployment import ansible_task_error_message, require_valid_sql_and_playbooks
+from lab.verify.change.deployment import ansible_task_error_message, validate_change
 from lab.verify.change.planned import PlannedProductionChange
 from tests.playbooks import outputs, unguarded
 
@@ -201,9 +201,7 @@ def test_a_change_is_refused_by_name_before_anything_is_built(named: str, task: 
     (tmp_path / "stop.yml").write_text("- local_action: command ssh db lsnrctl stop")
     (tmp_path / "hosts.j2").write_text("{{ lookup('url', 'https://cmdb/hosts') }}")
     with pytest.raises(StepFailed, match=f"{named}.*{REFUSAL_SUFFIX}"):
-        require_valid_sql_and_playbooks(
-            PlannedProductionChange(back_playbook=Path(play(tmp_path, task))), LabSettings()
-        )
+        validate_change(PlannedProductionChange(back_playbook=Path(play(tmp_path, task))), LabSettings())
 
 
 @pytest.mark.parametrize(

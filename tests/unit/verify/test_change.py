@@ -13,10 +13,10 @@ from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import ChangeFile, PlannedProductionChange, read_planned_change_file
 from lab.verify.impact import (
-    add_second_site_if_needed,
     describe_untested_settings,
     rehearsals_for_untested_procedures,
     select_rehearsals_for_change,
+    with_needed_standby,
 )
 
 STORED = make_settings("verified")
@@ -135,7 +135,7 @@ def test_only_a_change_of_the_standby_gets_the_second_site(tmp_path: Path, text:
     change = read_planned_change_file(written(tmp_path, text))
     scenarios = select_rehearsals_for_change(change)
     assert [item.procedure for item in scenarios if item.standby] == ["dr-switchover", "dr-failover"] * needed
-    assert add_second_site_if_needed(STORED, change, scenarios).keep_standby == needed
+    assert with_needed_standby(STORED, change, scenarios).keep_standby == needed
 
 
 def list_selected_procedures(folder: Path, plays: str, **options: bool) -> str:
@@ -167,7 +167,7 @@ def test_the_reached_servers_select_the_rehearsals(tmp_path: Path, hosts: str, k
     play = f"{{hosts: '{hosts}', tasks: [{{raw: id, {keywords}}}]}}"
     assert list_selected_procedures(tmp_path, play) == procedures
     change = PlannedProductionChange(playbook=tmp_path / "play.yml")
-    assert add_second_site_if_needed(STORED, change, []).keep_standby == ("dr" in procedures)
+    assert with_needed_standby(STORED, change, []).keep_standby == ("dr" in procedures)
 
 
 @pytest.mark.thorough

@@ -19,12 +19,12 @@ from lab.rehearsal.run.scenario import Scenario
 from lab.results.report.phases import EVENT_NAMES
 from lab.verify import verification
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.decision import GO, NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import GO, NO_GO, ChangeVerificationReport, RehearsalPlan
 from lab.verify.measurement import FailureKind, Measurement
 from lab.verify.text_report import format_report_for_terminal
 
 POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
-PLAN = BeforeAfterRehearsalPlan([POWER, FREEZE])
+PLAN = RehearsalPlan([POWER, FREEZE])
 SERVED = Measurement(outage_s=0.1)
 FAILURES = {
     "lost": {"lost-operations": (FailureKind.DATA, "13 lost")},
@@ -51,7 +51,7 @@ def make_run(text: str) -> Measurement:
 def decide(
     runs: Iterator[Measurement],
     served: Iterator[Measurement] | None = None,
-    plan: BeforeAfterRehearsalPlan = PLAN,
+    plan: RehearsalPlan = PLAN,
     folder: Path = Path(),
 ) -> ChangeVerificationReport:
     """Verify a change whose rehearsals give these runs in turn. `served` gives those without a fault."""

@@ -1,24 +1,24 @@
 """What a change touches and the application does not reach."""
 
-from lab.verify.checks.coverage import find_changed_but_unused_db_objects
-from lab.verify.leftovers import NEW, DbObjectOrSettingId
+from lab.verify.checks.coverage import find_unused_objects
+from lab.verify.leftovers import NEW, ItemId
 
 APPLICATION = "insert into invoices (total) values (billing.price(:x)); select name from open_visits"
 USED = {
-    DbObjectOrSettingId("TABLE", "INVOICES"): "",
-    DbObjectOrSettingId("COLUMN", "INVOICES.TOTAL"): "",
-    DbObjectOrSettingId("TRIGGER", "INVOICES.AUDITED"): "BEGIN note_it; END;",
-    DbObjectOrSettingId("PROCEDURE", "NOTE_IT"): "BEGIN NULL; END; -- not close_month",
-    DbObjectOrSettingId("PROCEDURE", "BILLING.PRICE"): "",
-    DbObjectOrSettingId("VIEW", "OPEN_VISITS"): "SELECT * FROM visits",
-    DbObjectOrSettingId("INDEX", "VISITS.BY_DAY"): "",
+    ItemId("TABLE", "INVOICES"): "",
+    ItemId("COLUMN", "INVOICES.TOTAL"): "",
+    ItemId("TRIGGER", "INVOICES.AUDITED"): "BEGIN note_it; END;",
+    ItemId("PROCEDURE", "NOTE_IT"): "BEGIN NULL; END; -- not close_month",
+    ItemId("PROCEDURE", "BILLING.PRICE"): "",
+    ItemId("VIEW", "OPEN_VISITS"): "SELECT * FROM visits",
+    ItemId("INDEX", "VISITS.BY_DAY"): "",
 }
 IDLE = {
-    DbObjectOrSettingId("COLUMN", "INVOICES.REMARK"): "",
-    DbObjectOrSettingId("PROCEDURE", "CLOSE_MONTH"): "DELETE FROM recalls;",
-    DbObjectOrSettingId("PROCEDURE", "BILLING.DISCOUNT"): "",
-    DbObjectOrSettingId("TRIGGER", "VISITS.ONLY_READ"): "",
-    DbObjectOrSettingId("TABLE", "RECALLS"): "",
+    ItemId("COLUMN", "INVOICES.REMARK"): "",
+    ItemId("PROCEDURE", "CLOSE_MONTH"): "DELETE FROM recalls;",
+    ItemId("PROCEDURE", "BILLING.DISCOUNT"): "",
+    ItemId("TRIGGER", "VISITS.ONLY_READ"): "",
+    ItemId("TABLE", "RECALLS"): "",
 }
 
 
@@ -26,7 +26,7 @@ def test_use_is_followed_through_views_triggers_and_programs() -> None:
     schema = {
         **USED,
         **IDLE,
-        DbObjectOrSettingId("COLUMN", "RECALLS.ID"): "",
-        DbObjectOrSettingId("dbserver-a", "/etc/motd"): "",
+        ItemId("COLUMN", "RECALLS.ID"): "",
+        ItemId("dbserver-a", "/etc/motd"): "",
     }
-    assert find_changed_but_unused_db_objects(dict.fromkeys(schema, NEW), schema, APPLICATION) == list(IDLE)
+    assert find_unused_objects(dict.fromkeys(schema, NEW), schema, APPLICATION) == list(IDLE)

@@ -9,7 +9,7 @@ from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import EXAMPLE
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.decision import GO, NO_GO, UNDECIDED, BeforeAfterRehearsalPlan
+from lab.verify.decision import GO, NO_GO, UNDECIDED, RehearsalPlan
 from lab.verify.impact import describe_missing_fallbacks, plan_rehearsals
 from lab.verify.measurement import FailureKind, Measurement
 from tests.unit.verify.test_comparison import decide
@@ -39,7 +39,7 @@ LOST = replace(PASSED, failures={"emergency-merged": (FailureKind.DATA, "3 missi
     ],
 )
 def test_exactly_these_runs_give_the_answer(runs: list, decision: str, reason: str) -> None:
-    plan = BeforeAfterRehearsalPlan([], fallbacks=[Scenario("3.2.1-emergency-server", "power-loss")])
+    plan = RehearsalPlan([], fallbacks=[Scenario("3.2.1-emergency-server", "power-loss")])
     remaining = iter(runs)
     report = decide(remaining, plan=plan)
     assert (report.decision, list(remaining)) == (decision, [])

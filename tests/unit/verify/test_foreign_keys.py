@@ -8,7 +8,7 @@ import pytest
 from lab.core.settings import LabSettings
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.foreign_keys import ForeignKey, match_keys_with_indexes
-from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import ChangeVerificationReport, RehearsalPlan
 
 INDEXED = ForeignKey("EMPLOYEES", "EMPLOYEES_GRADE_FK", ("GRADE",), has_index=True)
 BARE = replace(INDEXED, has_index=False)
@@ -25,7 +25,7 @@ def find_keys_without_index(keys: list, indexes: list) -> set[str]:
 
 
 def compare(before: set[ForeignKey], after: set[ForeignKey]) -> ChangeVerificationReport:
-    report = ChangeVerificationReport(PlannedProductionChange(), LabSettings(), BeforeAfterRehearsalPlan([]), Path())
+    report = ChangeVerificationReport(PlannedProductionChange(), LabSettings(), RehearsalPlan([]), Path())
     report.compare_foreign_keys(before, after)
     return report
 

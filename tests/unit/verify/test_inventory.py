@@ -7,7 +7,7 @@ import pytest
 from lab.cli import main
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings
-from lab.verify.change.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.deployment import validate_change
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.impact import change_affects_standby
 
@@ -28,7 +28,7 @@ def write_change(folder: Path, pattern: str, names: str = "", earlier_plays: str
 
 
 def list_reached_hosts(change: Path) -> str:
-    tasks = require_valid_sql_and_playbooks(read_planned_change_file(change), LabSettings())
+    tasks = validate_change(read_planned_change_file(change), LabSettings())
     return " ".join(task.arguments["msg"] for task in tasks if task.module == "debug")
 
 

@@ -5,7 +5,7 @@ from unittest.mock import MagicMock, patch
 import pytest
 
 from lab.verify import verification
-from lab.verify.leftovers import ROWS, DbObjectOrSettingId, ReplicaSnapshot, diff_servers, find_tables_that_lost_rows
+from lab.verify.leftovers import ROWS, ItemId, ReplicaSnapshot, diff_servers, find_shrunk_tables
 from lab.verify.verification import ChangeTrial
 
 
@@ -33,22 +33,22 @@ def test_a_difference_is_a_leftover_unless_no_program_uses_it(name: str, left: s
 
 @pytest.mark.parametrize(("rows", "lost"), [("100 110 30", 1), ("100 100 99", 1), ("100 110 105", 0), ("100 90 30", 0)])
 def test_rows_that_vanish_from_a_table_in_use_are_noticed(rows: str, lost: int) -> None:
-    snapshots = ({DbObjectOrSettingId(ROWS, "VISITS"): f"{count} 4711"} for count in rows.split())
-    assert len(find_tables_that_lost_rows(*snapshots)) == lost
+    snapshots = ({ItemId(ROWS, "VISITS"): f"{count} 4711"} for count in rows.split())
+    assert len(find_shrunk_tables(*snapshots)) == lost
 
 
 def test_rows_that_the_workload_writes_and_a_migrations_history_are_no_leftovers() -> None:
-    tables = [DbObjectOrSettingId(ROWS, name) for name in ("PATIENTS", "PRICES", "flyway_schema_history")]
+    tables = [ItemId(ROWS, name) for name in ("PATIENTS", "PRICES", "flyway_schema_history")]
     report = MagicMock()
     report.change.migration.history_tables = [tables[2].name]
-    replica = MagicMock(**{"lab.settings.engine": "standin"})
+    replica = MagicMock(**{"settings.engine": "standin"})
     trial = ChangeTrial(report, replica, print, _changed_by_workload={tables[0]})
     trial._original, trial._schema_as_built = ReplicaSnapshot({}, dict.fromkeys(tables, "1 a")), {}
     assert list(trial._compare_with_original(ReplicaSnapshot({}, dict.fromkeys(tables, "2 b")))) == [tables[1]]
 
 
 def test_only_rows_that_a_later_rehearsal_writes_are_excused_and_named() -> None:
-    items = [DbObjectOrSettingId(*item) for item in ((ROWS, "MERGED"), ("INDEX", "BY_DAY"), (ROWS, "PRICES"))]
+    items = [ItemId(*item) for item in ((ROWS, "MERGED"), ("INDEX", "BY_DAY"), (ROWS, "PRICES"))]
     first = dict.fromkeys(items, "1 a")
     snapshots = [first, first | dict.fromkeys(items[:2], "2 b")]
     trial = ChangeTrial(MagicMock(must_stop=False, compared=["first", "later"], unexercised=[]), MagicMock(), print)

@@ -26,7 +26,7 @@ def test_applied_versions_are_compared_as_numbers(tmp_path: Path) -> None:
 def test_only_flyway_needs_a_rollback_script(tmp_path: Path) -> None:
     with pytest.raises(BadInput, match="`back: {sql: FILE}`, or `back: none`"):
         read(tmp_path, "tool: tool", back="")
-    assert read(tmp_path, "tool: tool, changelog: V1_9__a.sql", back="").is_rolled_back_by_liquibase
+    assert read(tmp_path, "tool: tool, changelog: V1_9__a.sql", back="").has_liquibase_rollback
 
 
 @pytest.mark.parametrize(

@@ -61,10 +61,10 @@ def test_a_rollback_that_leaves_a_server_off_has_failed(monkeypatch: pytest.Monk
     monkeypatch.setattr(verification, "roll_back", MagicMock())
     lab, state = MagicMock(), {"Running": True}
     lab.container.return_value.attrs = {"State": state}
-    verification._roll_back_and_require_servers_on(MagicMock(), ServerStateTracker(lab), {})
+    verification._roll_back_checked(MagicMock(), ServerStateTracker(lab), {})
     state["Running"] = False
     with pytest.raises(StepFailed, match="dbserver-b is powered off"):
-        verification._roll_back_and_require_servers_on(MagicMock(), ServerStateTracker(lab), {})
+        verification._roll_back_checked(MagicMock(), ServerStateTracker(lab), {})
 
 
 @pytest.mark.parametrize(
@@ -79,6 +79,6 @@ def test_a_rollback_that_leaves_a_server_off_has_failed(monkeypatch: pytest.Monk
 def test_only_a_new_unit_may_wait_for_the_next_boot(monkeypatch: pytest.MonkeyPatch, problem, is_due: bool) -> None:
     monkeypatch.setattr(ServerStateTracker, "_read_all_servers", lambda _: {"": {"unit corosync.service": "active"}})
     tracker = ServerStateTracker(MagicMock())
-    assert tracker.is_due_at_next_boot(problem) is bool(tracker.awaiting_boot) is is_due
+    assert tracker.is_awaiting_boot(problem) is bool(tracker.awaiting_boot) is is_due
     tracker.rebooted.append(problem.host)
-    assert not tracker.is_due_at_next_boot(problem)
+    assert not tracker.is_awaiting_boot(problem)

@@ -23,7 +23,7 @@ from lab.cli.commands import verify
 from lab.core.settings import PROJECT, LabSettings
 from lab.rehearsal.run.scenario import Scenario
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.decision import NO_GO, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import NO_GO, ChangeVerificationReport, RehearsalPlan
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 
 RECORDINGS = Path(__file__).with_name("recorded")
@@ -94,7 +94,7 @@ def read_values(name: str) -> dict[str, Any]:
 def read_recording(name: str) -> ChangeVerificationReport:
     """Return the report of a live case, which has measurements but no decision."""
     values = read_values(name)
-    plan = BeforeAfterRehearsalPlan([Scenario(*step["name"].split(": ")) for step in values["compared"]])
+    plan = RehearsalPlan([Scenario(*step["name"].split(": ")) for step in values["compared"]])
     report = ChangeVerificationReport(read_planned_change_file(find_change(name)), LabSettings(), plan, RECORDINGS)
     vars(report).update({key: FIELDS[key].validate_python(value) for key, value in values.items() if key in FIELDS})
     return report

@@ -13,7 +13,7 @@ from lab.core.settings import LabSettings
 from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import PlannedTask, run_playbook
-from lab.verify.change.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.deployment import validate_change
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.reboots import ServerStateTracker
 
@@ -64,7 +64,7 @@ def write_playbook(folder: Path, files: dict[str, str]) -> Path:
 
 
 def review(playbook: Path) -> list[PlannedTask]:
-    return require_valid_sql_and_playbooks(PlannedProductionChange(playbook=playbook), LabSettings())
+    return validate_change(PlannedProductionChange(playbook=playbook), LabSettings())
 
 
 def test_included_roles_collections_conditions_and_computing_lookups_are_accepted(tmp_path: Path) -> None:
@@ -136,5 +136,5 @@ def test_a_new_unit_that_excludes_containers_is_named(output: str, count: int) -
     lab = MagicMock()
     lab.exec.return_value.stdout = output
     tracker = ServerStateTracker(lab)
-    assert tracker.is_due_at_next_boot(Code.UNIT_STOPPED("auditd.service", host="appserver-1"))
-    assert len(list(tracker.describe_units_that_systemd_skips())) == count
+    assert tracker.is_awaiting_boot(Code.UNIT_STOPPED("auditd.service", host="appserver-1"))
+    assert len(list(tracker.describe_skipped_units())) == count

@@ -22,7 +22,7 @@ from lab.results.verdict import Finding, Outcome
 from lab.verify import measurement, verification
 from lab.verify import replica as replicas
 from lab.verify.decision import APPLYING, ROLLING_BACK
-from lab.verify.leftovers import DbObjectOrSettingId, ReplicaSnapshot
+from lab.verify.leftovers import ItemId, ReplicaSnapshot
 from tests.unit.results.checkers.recorded import unpack
 from tests.unit.verify.test_foreign_keys import BARE
 from tests.unit.verify.test_latency import stored
@@ -73,7 +73,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
                 return chosen
             return replace(without_fault, verdict=replace(without_fault.verdict, findings=chosen.verdict.findings))
 
-        monkeypatch.setattr(replicas, "run_and_store_rehearsal", run)
+        monkeypatch.setattr(replicas, "rehearse", run)
         options = ["--trigger", "power-loss"] + ([] if fallbacks else ["--rehearse", "3.1-one-node"])
         return main(["verify", str(tmp_path / "change.yml"), *options]), capfd.readouterr().out
 
@@ -142,7 +142,7 @@ def test_without_a_way_back_all_is_rehearsed_and_nothing_is_rolled_back(verify, 
 
     monkeypatch.setattr(replicas.TrialReplica, "build", note_build)
     monkeypatch.setattr(verification, "query_foreign_keys", MagicMock(side_effect=[set(), {BARE}] * 2))
-    monkeypatch.setattr(verification, "apply_change_to_replica", MagicMock())
+    monkeypatch.setattr(verification, "apply_change", MagicMock())
     status, answer = verify(note_run, fallbacks=True)
     assert status == 0 and re.match("GO  the change has no way back; .*\nnote: .*EMPLOYEES_GRADE_FK", answer), answer
     assert events[:4] == ["build", "after: power-loss", "after: power-loss", "build"]
@@ -152,8 +152,8 @@ def test_without_a_way_back_all_is_rehearsed_and_nothing_is_rolled_back(verify, 
 
 def test_data_that_go_without_a_way_back_are_named(verify, tmp_path: Path, monkeypatch) -> None:
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
-    after = {DbObjectOrSettingId("TABLE", "DRUGS"): "", DbObjectOrSettingId("ROWS", "DRUGS"): "5 a"}
-    before = after | {DbObjectOrSettingId("COLUMN", "DRUGS.FORM"): "", DbObjectOrSettingId("ROWS", "DRUGS"): "9 b"}
+    after = {ItemId("TABLE", "DRUGS"): "", ItemId("ROWS", "DRUGS"): "5 a"}
+    before = after | {ItemId("COLUMN", "DRUGS.FORM"): "", ItemId("ROWS", "DRUGS"): "9 b"}
     snapshots = [ReplicaSnapshot({}, before), ReplicaSnapshot({}, after)]
     monkeypatch.setattr(verification, "read_schema", lambda lab: before)
     monkeypatch.setattr(verification, "snapshot_replica", MagicMock(side_effect=snapshots))
@@ -178,7 +178,7 @@ def test_response_times_are_measured_again_only_if_a_playbook_touched_the_databa
 ) -> None:
     (tmp_path / "play.yml").write_text("- {hosts: dbservers, tasks: [command: date]}")
     (tmp_path / "change.yml").write_text("{playbook: play.yml, back: none}")
-    for name in ("check_change_and_fetch_packages", "offer_packages_of_change", "read_starts"):
+    for name in ("prepare_change", "offer_packages_of_change", "read_starts"):
         monkeypatch.setattr(verification, name, MagicMock(return_value=None))
     snapshots = (ReplicaSnapshot({part: {"PARAMETER a": value}}, {}) for value in "12")
     monkeypatch.setattr(verification, "snapshot_replica", lambda *others: next(snapshots))

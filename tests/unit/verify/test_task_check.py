@@ -7,7 +7,7 @@ import pytest
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import LabSettings
 from lab.replica.playbook import PlannedTask
-from lab.verify.change.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.deployment import validate_change
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.checks.tasks import (
     PackageLists,
@@ -130,7 +130,7 @@ def test_one_answer_names_all_obstacles(tmp_path: Path) -> None:
     (tmp_path / "p.yml").write_text(THREE_OBSTACLES)
     change = PlannedProductionChange(playbook=tmp_path / "p.yml")
     with pytest.raises(StepFailed, match="3 obstacles, and 1 of 4 tasks can be tried: .*dnf.*chronyd.*tree"):
-        require_valid_sql_and_playbooks(change, LabSettings(), PackageLists)
+        validate_change(change, LabSettings(), PackageLists)
 
 
 @pytest.mark.parametrize("package", ["-oAPT::x=y", "jq; id", "jq-", "missing.deb", "a.rpm", "linux-image-amd64"])
@@ -184,7 +184,7 @@ def test_roles_includes_blocks_loops_handlers_and_variables_are_followed(tmp_pat
     for name, text in FILES.items():
         (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / name).write_text(text)
-    tasks = require_valid_sql_and_playbooks(PlannedProductionChange(playbook=tmp_path / "p.yml"), LabSettings())
+    tasks = validate_change(PlannedProductionChange(playbook=tmp_path / "p.yml"), LabSettings())
     names = " ".join(task.arguments["name"] for task in tasks if task.module == "apt")
     assert names == "default loop items file group include parameter fact late handler import"
 
@@ -201,7 +201,7 @@ def test_roles_includes_blocks_loops_handlers_and_variables_are_followed(tmp_pat
 def test_a_rollback_is_checked_too_and_nothing_runs(task: str, reason: str, tmp_path: Path) -> None:
     (tmp_path / "p.yml").write_text(f"- {{hosts: all, tasks: [{task}]}}")
     with pytest.raises(StepFailed, match=reason):
-        require_valid_sql_and_playbooks(PlannedProductionChange(back_playbook=tmp_path / "p.yml"), LabSettings())
+        validate_change(PlannedProductionChange(back_playbook=tmp_path / "p.yml"), LabSettings())
     assert not (tmp_path / "ran").exists()
 
 

@@ -8,7 +8,7 @@ import pytest
 from lab.core.archives import read_text_of_files_and_archives
 from lab.sample.site import SAMPLE
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.checks.timeouts import describe_raised_timeouts, describe_timeouts_above_rto
+from lab.verify.checks.timeouts import describe_long_timeouts, describe_raised_timeouts
 
 
 @pytest.mark.parametrize(
@@ -40,7 +40,7 @@ def test_variables_and_releases_get_the_same_objection(tmp_path: Path) -> None:
     (tmp_path / "lab" / "sample" / "his").mkdir(parents=True)
     (tmp_path / "lab" / "sample" / "his" / "new.py").write_text("db.call_timeout = 90000")
     times = {"app_server_call_timeout": 90, "app_server_request_timeout": 9, "app_server_port": 8080}
-    assert describe_timeouts_above_rto(
+    assert describe_long_timeouts(
         PlannedProductionChange(variables={"appservers": times}, programs=tmp_path), SAMPLE
     ) == [
         f"a request may hang for 90 s ({where}), the plan allows 10 s"

@@ -9,7 +9,7 @@ import pytest
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.verify.change.deployment import require_valid_sql_and_playbooks
+from lab.verify.change.deployment import validate_change
 from lab.verify.change.inventory import list_inventory_names, temporary_inventory
 from lab.verify.change.planned import read_planned_change_file
 
@@ -38,7 +38,7 @@ def write_project(root: Path, lines: str = NAMED, files: dict[str, str] | None =
 
 
 def read_applied_value(change: Path) -> str:
-    (task,) = require_valid_sql_and_playbooks(read_planned_change_file(change), LabSettings())
+    (task,) = validate_change(read_planned_change_file(change), LabSettings())
     return str(task.arguments["msg"])
 
 

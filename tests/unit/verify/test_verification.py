@@ -25,7 +25,7 @@ from lab.verify.caveat import Caveat
 from lab.verify.change.deployment import ansible_task_error_message
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.comparison import Series
-from lab.verify.decision import BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import ChangeVerificationReport, RehearsalPlan
 from lab.verify.replica import NICENESS, run_at_low_priority
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 from tests.unit.verify.test_comparison import PLAN, POWER, SERVED, decide, make_run, parse
@@ -66,13 +66,13 @@ def test_an_overload_counts_only_if_the_change_causes_it(cores: float, decision:
     assert decide(parse("5/3 | 15/13* 15/13* | 5"), served).decision == decision
 
 
-@pytest.mark.parametrize("step", ["applied", "taken_back"])
+@pytest.mark.parametrize("step", ["applied", "rollback_run"])
 @pytest.mark.parametrize(
     ("run", "decision"), [("15.2", "NO-GO"), ("15.2*", "CANNOT TELL"), ("4*", "GO"), ("9", "GO"), ("lost*", "NO-GO")]
 )
 def test_one_run_decides_while_the_change_is_made(step: str, run: str, decision: str) -> None:
     report = decide(parse(PASSING))
-    vars(report).update({"applied": make_run("1"), "taken_back": make_run("1"), step: make_run(run)})
+    vars(report).update({"applied": make_run("1"), "rollback_run": make_run("1"), step: make_run(run)})
     assert report.decision == decision
 
 
@@ -151,10 +151,7 @@ def test_no_output_has_the_password_of_a_failed_statement(tmp_path: Path, monkey
 )
 def test_only_a_failover_has_fewer_patients(takeover: FailoverExpectation, share: float) -> None:
     scenario = replace(POWER, limits=replace(POWER.limits, takeover=takeover))
-    assert (
-        replicas.reduce_scenario_load_for_comparison(scenario, 1).pace.visits_per_second
-        == share * POWER.pace.visits_per_second
-    )
+    assert replicas.reduce_load(scenario, 1).pace.visits_per_second == share * POWER.pace.visits_per_second
 
 
 def test_the_page_is_in_the_readers_language(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -235,7 +232,7 @@ def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: py
     runs = parse("5 | 8 8 | | 5")
     monkeypatch.setattr(versions, "prepare_machine", print)
     monkeypatch.setattr(verification, "measure", lambda run: next(runs))
-    settings, plan = make_settings("v"), BeforeAfterRehearsalPlan([POWER])
+    settings, plan = make_settings("v"), RehearsalPlan([POWER])
     report = ChangeVerificationReport(PlannedProductionChange(), settings, plan, tmp_path)
     versions.compare_site_versions(report, settings, print)
     expected = [f"{event} v-{side}" for side in ("before", "after", "before") for event in ("up", "down")]

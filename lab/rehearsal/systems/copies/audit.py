@@ -14,16 +14,16 @@ from lab.core.errors import LabError, QueryRejected, TimedOut
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.run.context import RunContext, once_per_run
-from lab.rehearsal.run.record import RunTimelineWriter
+from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.systems.copies.nightly import connect_to_emergency_schema
 from lab.replica.comparison import (
     Contents,
-    CopyVersusSourceResult,
+    CopyComparison,
     PossibleRowChanges,
     begin_reading,
-    compare_schema_copy_with_source,
-    count_emergency_rows_not_merged,
-    count_rows_damaged_by_merge,
+    compare_copy,
+    count_damaged_rows,
+    count_unmerged_rows,
     read_schema_contents,
 )
 from lab.replica.database import connect_as_schema_owner
@@ -75,7 +75,7 @@ def _report_as_unreadable() -> Iterator[None]:
 
 
 def _read_contents_with_retry(
-    replica: SiteReplica, connector: Callable[[], oracledb.Connection], keys_from: Contents | None, timeout: float
+    replica: SiteReplica, connector: Callable[[], oracledb.Connection], keys_from: Contents | None, timeout_s: float
 ) -> Contents:
     def read() -> Contents:
         with connector() as connection:
@@ -83,7 +83,7 @@ def _read_contents_with_retry(
             summed = None if keys_from else replica.database.choose_summed_tables(connection)
             return read_schema_contents(connection, keys_from, summed)
 
-    return wait_until(read, timeout, _("the data to compare"), interval=1)
+    return wait_until(read, timeout_s, _("the data to compare"), interval=1)
 
 
 def _call_timeout_ms(replica: SiteReplica) -> int:
@@ -91,11 +91,11 @@ def _call_timeout_ms(replica: SiteReplica) -> int:
 
 
 @dataclass
-class DatabaseCopyVerifier:
+class CopyAudit:
     """An audit that compares backups and other copies of the data with their source in one rehearsal."""
 
     replica: SiteReplica
-    record: RunTimelineWriter
+    record: RunRecord
     _before_night: Contents = field(default_factory=dict)
     _copies: dict[str, Contents] = field(default_factory=dict)  # by schema, as they were after their nights
     _opened: Contents = field(default_factory=dict)
@@ -110,8 +110,8 @@ class DatabaseCopyVerifier:
         """
         return self.record.folder.run.purpose not in (CHANGE, *WITH_PEOPLE)
 
-    def run_and_record_comparison(
-        self, kind: str, name: str, compare: Callable[[], CopyVersusSourceResult], at: float | None = None
+    def record_comparison(
+        self, kind: str, name: str, compare: Callable[[], CopyComparison], at: float | None = None
     ) -> None:
         """Call `compare` to compare a copy with its source, and add the result to the run's timeline.
 
@@ -125,7 +125,7 @@ class DatabaseCopyVerifier:
             try:
                 result = compare()
             except UnreadableDatabaseCopy as error:
-                result = CopyVersusSourceResult().add_difference(error.format_one_line(), "unreadable")
+                result = CopyComparison().add_difference(error.format_one_line(), "unreadable")
         detail = ComparisonDetail(
             copy=kind,
             seconds=round(self._seconds, 2),
@@ -136,20 +136,20 @@ class DatabaseCopyVerifier:
         self.record.add_timeline_entry(Kind.COMPARISON, begin if at is None else at, detail, name=name)
         self._seconds = 0.0
 
-    def read_main_database(self, keys_from: Contents | None = None, timeout: float = 3.0) -> Contents:
+    def read_main_database(self, keys_from: Contents | None = None, timeout_s: float = 3.0) -> Contents:
         """Read the contents of the main database, so that a copy can be compared with them.
 
         The result is empty if comparisons are disabled or the read fails. After a failed read, the checker
         `copy-contents` reports that a comparison is missing.
 
         Args:
-            timeout: Seconds to go on trying. With 0, the one attempt may fail in silence: the caller reads again later.
+            timeout_s: How long to try. With 0, the one attempt may fail in silence: the caller reads again later.
         """
         with self._measure_audit_time():
             try:
                 return (
                     _read_contents_with_retry(
-                        self.replica, partial(connect_as_schema_owner, self.replica), keys_from, timeout
+                        self.replica, partial(connect_as_schema_owner, self.replica), keys_from, timeout_s
                     )
                     if self.enabled
                     else {}
@@ -158,11 +158,11 @@ class DatabaseCopyVerifier:
                 self.record.store_failed_queries("copy-contents", [error.what])
                 return {}
             except TimedOut as error:
-                if timeout:
+                if timeout_s:
                     self.record.say(error.format_one_line())
                 return {}
 
-    def read_row_changes_app_can_make(self) -> PossibleRowChanges:
+    def read_allowed_changes(self) -> PossibleRowChanges:
         """Return which changes the application's normal work can make to existing database rows.
 
         Raises oracledb.Error if the database cannot be queried.
@@ -188,14 +188,12 @@ class DatabaseCopyVerifier:
         before, self._before_night = self._before_night, {}
         self._copies.pop(schema, None)
 
-        def compare() -> CopyVersusSourceResult:
+        def compare() -> CopyComparison:
             self._copies[schema] = copy = self._read_emergency_schema_copy(schema, before)
-            return compare_schema_copy_with_source(
-                before, copy, after, self.read_row_changes_app_can_make(), self._list_tables_not_copied()
-            )
+            return compare_copy(before, copy, after, self.read_allowed_changes(), self._list_tables_not_copied())
 
         if before and (after := self.read_main_database(before, TIMEOUT_S)):
-            self.run_and_record_comparison("night", schema, compare)
+            self.record_comparison("night", schema, compare)
 
     def check_stored_copy_unchanged(self, schema: str) -> None:
         """Check that the nightly database copy in `schema` still has the data that it had when it was made.
@@ -203,12 +201,10 @@ class DatabaseCopyVerifier:
         Add the result to the run's timeline. Do nothing if the copy was not made during this rehearsal.
         """
         if old := self._copies.get(schema):
-            self.run_and_record_comparison(
+            self.record_comparison(
                 "stored",
                 schema,
-                lambda: compare_schema_copy_with_source(
-                    old, self._read_emergency_schema_copy(schema, old), old, PossibleRowChanges()
-                ),
+                lambda: compare_copy(old, self._read_emergency_schema_copy(schema, old), old, PossibleRowChanges()),
             )
 
     def begin_check_of_activation(self, schema: str, cleanups: ExitStack) -> Callable[[], None]:
@@ -223,13 +219,13 @@ class DatabaseCopyVerifier:
         with _report_as_unreadable():
             finish_reading = begin_reading(connection, old)
 
-        def compare() -> CopyVersusSourceResult:
+        def compare() -> CopyComparison:
             with _report_as_unreadable(), connection:
                 self._opened = finish_reading()
                 skip = self.replica.database.tables_changed_by_activation(connection)
-            return compare_schema_copy_with_source(old, self._opened, old, PossibleRowChanges(), skip)
+            return compare_copy(old, self._opened, old, PossibleRowChanges(), skip)
 
-        return partial(self.run_and_record_comparison, "opened", schema, compare, self.record.now())
+        return partial(self.record_comparison, "opened", schema, compare, self.record.now())
 
     def snapshot_before_merge_script(self) -> None:
         """Save the main database's contents in memory, to see what a site's script does to its SQL operations' rows."""
@@ -237,22 +233,22 @@ class DatabaseCopyVerifier:
             self._before_merge = self.read_main_database(self._opened, TIMEOUT_S)
             self._opened = self._opened if self._before_merge else {}  # the merge is then reported as not compared
 
-    def check_rows_merged_into_main(self, schema: str) -> None:
+    def check_merged_rows(self, schema: str) -> None:
         """Check that the rows added on the emergency server were merged into the main database."""
 
-        def compare() -> CopyVersusSourceResult:
+        def compare() -> CopyComparison:
             copy = self._read_emergency_schema_copy(schema, self._opened)
             with connect_as_schema_owner(self.replica) as connection:
                 columns = self.replica.database.columns_preserved_by_merge(connection, copy)
-            result = count_emergency_rows_not_merged(self._opened, copy, main, columns)
+            result = count_unmerged_rows(self._opened, copy, main, columns)
             if self._before_merge:
                 keys = {row["op_key"] for row in copy[LEDGER].rows_as_dicts()}
-                for difference in count_rows_damaged_by_merge(self._before_merge, copy, main, columns, keys):
+                for difference in count_damaged_rows(self._before_merge, copy, main, columns, keys):
                     result.add_difference(*difference)
             return result
 
         if self._opened and (main := self.read_main_database(self._opened, TIMEOUT_S)):
-            self.run_and_record_comparison("merge", schema, compare, self.record.folder.timeline[-1].time)
+            self.record_comparison("merge", schema, compare, self.record.folder.timeline[-1].time)
 
     def _read_emergency_schema_copy(self, schema: str, keys_from: Contents) -> Contents:
         return read_copied_schema(self.replica, partial(connect_to_emergency_schema, self.replica, schema), keys_from)
@@ -265,6 +261,6 @@ class DatabaseCopyVerifier:
 
 
 @once_per_run
-def get_copy_audit(context: RunContext) -> DatabaseCopyVerifier:
+def get_copy_audit(context: RunContext) -> CopyAudit:
     """Return the run's comparer of backups and other copies with their source."""
-    return DatabaseCopyVerifier(context.replica, context.record)
+    return CopyAudit(context.replica, context.record)

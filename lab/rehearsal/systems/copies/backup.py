@@ -22,12 +22,12 @@ from lab.rehearsal.run.record import Rows
 from lab.rehearsal.run.steps import BackupHandler
 from lab.rehearsal.systems.copies.audit import (
     TIMEOUT_S,
-    DatabaseCopyVerifier,
+    CopyAudit,
     UnreadableDatabaseCopy,
     get_copy_audit,
     read_copied_schema,
 )
-from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_schema_copy_with_source
+from lab.replica.comparison import Contents, CopyComparison, compare_copy
 from lab.replica.database import connect_as_system
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.dump import DATA_PUMP_DIR, DUMP_TIMEOUT_S
@@ -47,7 +47,7 @@ PARFILE = f"/run/{SCRATCH}.par"
 
 
 @dataclass
-class BackupRestoreVerifier:
+class BackupAudit:
     """A check that restores a Data Pump backup and compares it with the main database.
 
     Attributes:
@@ -55,7 +55,7 @@ class BackupRestoreVerifier:
         before: The contents of the main database before the backup began.
     """
 
-    audit: DatabaseCopyVerifier
+    audit: CopyAudit
     variables: Mapping[str, str]
     before: Contents
     _after: Future[Contents] | None = None
@@ -75,10 +75,10 @@ class BackupRestoreVerifier:
         # The next steps may switch the database off, and the reading then hangs. In this thread, which takes
         # Ansible's output, that would stop the playbook and lengthen the planned stop.
         reader = ThreadPoolExecutor(1)
-        self._after = reader.submit(self.audit.read_main_database, self.before, timeout=0)
+        self._after = reader.submit(self.audit.read_main_database, self.before, timeout_s=0)
         reader.shutdown(wait=False)
 
-    def verify_dump_restore_and_checksums(self) -> Rows:
+    def verify(self) -> Rows:
         """Restore the backup's dump file, and compare its rows with the main database.
 
         If a second server keeps a copy of the file, also compare the checksums of the two files. The results
@@ -88,11 +88,11 @@ class BackupRestoreVerifier:
         if self._after and (after := self._after.result() or self.audit.read_main_database(self.before, TIMEOUT_S)):
             name = self._dumpfile
             keeper = self._backup_ansible_variables["keeper"]
-            self.audit.run_and_record_comparison(
+            self.audit.record_comparison(
                 "backup", f"{self._host}:{name}", partial(self._restore_and_compare_rows, after), self._time
             )
             if self._is_kept:
-                self.audit.run_and_record_comparison(
+                self.audit.record_comparison(
                     "kept-backup", name, partial(self._compare_dump_checksums, keeper), self._time
                 )
         return {}
@@ -103,39 +103,39 @@ class BackupRestoreVerifier:
         values = {**yaml.safe_load(DEFAULTS.read_text()), **self.audit.replica.topology.host(self._host).vars}
         return {name.removeprefix("logical_backup_"): value for name, value in {**values, **self.variables}.items()}
 
-    def _compare_dump_checksums(self, second_host: str) -> CopyVersusSourceResult:
+    def _compare_dump_checksums(self, second_host: str) -> CopyComparison:
         original, second = (
             self._read_dump_sha256(self._host, self._backup_ansible_variables["path"]),
             self._read_dump_sha256(second_host, DATA_PUMP_DIR),
         )
-        return CopyVersusSourceResult(1).add_difference(second_host, "file", int(not second or second != original))
+        return CopyComparison(1).add_difference(second_host, "file", int(not second or second != original))
 
     def _read_dump_sha256(self, host: str, folder: str) -> str:
         command = ["sha256sum", f"{folder}/{self._dumpfile}"]
         return self.audit.replica.exec(host, command, timeout=DUMP_TIMEOUT_S, check=False).stdout[:64]
 
-    def _restore_and_compare_rows(self, source_after: Contents) -> CopyVersusSourceResult:
+    def _restore_and_compare_rows(self, source_after: Contents) -> CopyComparison:
         replica = self.audit.replica
-        with self._copy_dump_to_active_node() as node, self._create_temporary_schema(SCHEMA) as password:
+        with self._stage_dump() as node, self._create_temporary_schema(SCHEMA) as password:
             arguments = build_import_arguments(f"{SCRATCH}.dmp", replica.database.account[0], SCHEMA, PARFILE)
             result = replica.exec(node, ["impdp", *arguments, "nologfile=y"], timeout=DUMP_TIMEOUT_S, check=False)
             output = result.stdout + result.stderr
             if result.status not in COMPLETED_STATUSES or find_data_errors(output):
                 raise UnreadableDatabaseCopy.from_program_output(output)
             connector = partial(oracledb.connect, user=SCHEMA, password=password, dsn=replica.database.dsn)
-            comparison = compare_schema_copy_with_source(
+            comparison = compare_copy(
                 self.before,
                 read_copied_schema(replica, connector, self.before),
                 source_after,
-                self.audit.read_row_changes_app_can_make(),
+                self.audit.read_allowed_changes(),
             )
         if (unproved := find_unproved_objects(output)) and not comparison.differences:
             self.audit.record.say(_("The backup is not proved: {}").format(unproved[0]))
-            return CopyVersusSourceResult()  # without a comparison, the verdict is "unknown"
+            return CopyComparison()  # without a comparison, the verdict is "unknown"
         return comparison
 
     @contextmanager
-    def _copy_dump_to_active_node(self) -> Iterator[str]:
+    def _stage_dump(self) -> Iterator[str]:
         """Copy the dump file and its encryption password to the active database node, and yield its name.
 
         The copied files are deleted when the `with` block ends.
@@ -193,6 +193,6 @@ def prepare_backup_audit(context: RunContext, procedure: Procedure) -> BackupHan
     takes_backup = any("proved-backup" in checkers for checkers in procedure.checks.values())
     if not takes_backup or not (before := audit.read_main_database()):
         return None
-    backup = BackupRestoreVerifier(audit, context.runbook.variables, before)
-    context.reads.append(backup.verify_dump_restore_and_checksums)
+    backup = BackupAudit(audit, context.runbook.variables, before)
+    context.reads.append(backup.verify)
     return backup.record_export_finished

@@ -12,7 +12,7 @@ from lab.core.errors import TimedOut
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
-from lab.replica.comparison import CopyVersusSourceResult
+from lab.replica.comparison import CopyComparison
 from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults.processes import PROC, get_container_init_pid
 from lab.replica.site.hospital import SiteReplica
@@ -23,30 +23,30 @@ CHUNK = 64 * BLOCK
 TIMEOUT_S = 15.0  # for a write to reach both disks
 
 
-def compare_disks(replica: SiteReplica) -> CopyVersusSourceResult:
+def compare_disks(replica: SiteReplica) -> CopyComparison:
     """Compare each mirrored disk of the disk array with the first disk, block by block.
 
     Raises UnreadableDatabaseCopy if a disk cannot be read.
     """
     first, *others = names = [host.name for host in replica.topology.group("disks")]
-    result = CopyVersusSourceResult()
+    result = CopyComparison()
     try:
         files = {
             name: PROC / f"{get_container_init_pid(replica, name)}/root{DISK_DIRECTORY}/platters" for name in names
         }
         for name in others:
-            compared, different = count_compared_and_differing_blocks(files[first], files[name])
+            compared, different = compare_blocks(files[first], files[name])
             result.add_difference(name, "blocks", different).compared += compared
     except OSError as error:
         raise UnreadableDatabaseCopy(str(error)) from None
     return result
 
 
-def count_compared_and_differing_blocks(first: Path, second: Path, timeout: float = TIMEOUT_S) -> tuple[int, int]:
+def compare_blocks(first: Path, second: Path, timeout_s: float = TIMEOUT_S) -> tuple[int, int]:
     """Compare two mirrored disk images, and return (number of blocks compared, number that differ).
 
     A write may have reached only one disk so far. A block therefore counts as different only if it stays
-    different for `timeout` seconds. Raises OSError if a disk cannot be read.
+    different for `timeout_s` seconds. Raises OSError if a disk cannot be read.
     """
     with first.open("rb") as original, second.open("rb") as mirror:
 
@@ -60,7 +60,7 @@ def count_compared_and_differing_blocks(first: Path, second: Path, timeout: floa
         chunks = sorted({*_find_data_chunk_offsets(original.fileno()), *_find_data_chunk_offsets(mirror.fileno())})
         blocks = [block for chunk in chunks if differs(chunk, CHUNK) for block in range(chunk, chunk + CHUNK, BLOCK)]
         with suppress(TimedOut):
-            wait_until(settled, timeout, _("the disks to be equal"))
+            wait_until(settled, timeout_s, _("the disks to be equal"))
     return len(chunks) * CHUNK // BLOCK, len(blocks)
 
 

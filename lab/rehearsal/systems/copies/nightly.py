@@ -37,14 +37,14 @@ class ActivatedCopySummary:
         }
 
 
-def read_copy_sequences_and_row_count(replica: SiteReplica, schema: str) -> ActivatedCopySummary:
+def read_copy_summary(replica: SiteReplica, schema: str) -> ActivatedCopySummary:
     """Read the sequence values and the total row count of a database copy on the emergency server.
 
     Only rows of the application's tables are counted. Raises StepFailed if the copy cannot be read.
     """
     with connect_to_emergency_schema(replica, schema) as connection:
         try:
-            return _read_sequences_and_rowcount(connection)
+            return _read_summary(connection)
         except oracledb.Error as error:
             raise StepFailed(_("The emergency server's copy cannot be read"), where=str(error)) from None
 
@@ -70,7 +70,7 @@ def connect_to_emergency_schema(replica: SiteReplica, schema: str) -> oracledb.C
         raise StepFailed(_("The emergency server's copy cannot be read"), where=f"{dsn}: {error}") from None
 
 
-def _read_sequences_and_rowcount(connection: oracledb.Connection) -> ActivatedCopySummary:
+def _read_summary(connection: oracledb.Connection) -> ActivatedCopySummary:
     with connection.cursor() as cursor:
         cursor.execute(SEQUENCES)
         sequences = {str(name): (int(number), int(step)) for name, number, step in cursor}

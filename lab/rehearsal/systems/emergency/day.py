@@ -20,7 +20,7 @@ from lab.rehearsal.systems.copies.nightly import (
     ActivatedCopySummary,
     connect_to_emergency_schema,
     emergency_connect_string,
-    read_copy_sequences_and_row_count,
+    read_copy_summary,
 )
 from lab.rehearsal.systems.emergency.server import EmergencyServer, get_emergency_server
 from lab.replica.database import connect_as_schema_owner
@@ -75,7 +75,7 @@ class EmergencyServerPeriod:
             raise StepFailed(_("Last night's copy failed"), where=failed)
         context.clients.wait_for_service()  # business that the copy does not have
         self._prepare_before_fault()
-        context.reads += [self._collect_checker_data, self._check_rows_merged_into_main]
+        context.reads += [self._collect_checker_data, self._check_merged_rows]
         return self
 
     def __exit__(
@@ -98,9 +98,9 @@ class EmergencyServerPeriod:
         return {
             **dict.fromkeys(DEPARTMENT_STEPS, lambda: NO_DEPARTMENTS),
             "3.2.1-F": self._record_activation_decision,
-            "3.2.1-I": self._check_copy_before_application_starts,
+            "3.2.1-I": self._check_opened_copy,
             "3.2.1-M": self._run_emergency_workload,
-            "repair": self._repair_main_db_and_stop_clients,
+            "repair": self._repair_main_system,
         }
 
     def stop_clients(self) -> None:
@@ -119,13 +119,13 @@ class EmergencyServerPeriod:
         """
         opening = self.server.status()["opening"]
         if opening and opening["merged"]:
-            self._repeat_merge_and_record_result()
+            self._repeat_merge()
         return {"emergency": self.rows, MAIN_BEFORE_MERGE: self.main_rows}
 
-    def _check_rows_merged_into_main(self) -> Rows:
+    def _check_merged_rows(self) -> Rows:
         opening = self.server.status()["opening"]
         if opening and opening["merged"]:
-            get_copy_audit(self.context).check_rows_merged_into_main(opening["schema"])
+            get_copy_audit(self.context).check_merged_rows(opening["schema"])
         return {}
 
     def _undo_emergency_activation(self) -> None:
@@ -137,9 +137,7 @@ class EmergencyServerPeriod:
     # ---- the lettered steps
 
     def _record_activation_decision(self) -> str:
-        self._before_opening = read_copy_sequences_and_row_count(
-            self.context.replica, self.server.status()["current"]["schema"]
-        )
+        self._before_opening = read_copy_summary(self.context.replica, self.server.status()["current"]["schema"])
         record, status, silence = (
             self.context.record,
             self.server.status(),
@@ -153,7 +151,7 @@ class EmergencyServerPeriod:
         """Record the state of the emergency server's database after activation, before clients use it."""
         assert self._before_opening is not None
         schema = self.server.status()["opening"]["schema"]
-        opened = read_copy_sequences_and_row_count(self.context.replica, schema)
+        opened = read_copy_summary(self.context.replica, schema)
         self._compare_opened_copy = get_copy_audit(self.context).begin_check_of_activation(
             schema, self.context.cleanups
         )
@@ -161,7 +159,7 @@ class EmergencyServerPeriod:
         counts = {"business": opened.business, "sequences": len(self._before_opening.sequences)}
         self.rows.append({"record": "opened copy", **counts, "raised": raised})
 
-    def _check_copy_before_application_starts(self) -> str:
+    def _check_opened_copy(self) -> str:
         """Read the opened copy now, because a site's application may write to it as soon as it starts."""
         self._record_database_after_activation()
         return _("the copy is ready for the application")
@@ -183,7 +181,7 @@ class EmergencyServerPeriod:
         config = WorkloadConfig(
             epoch=record.epoch,
             history=str(record.folder.ledger_path),
-            run=self.context.record.new_idempotency_key_prefix(),
+            run=self.context.record.new_key_prefix(),
             seed=scenario.seed + 1,
             pace=scenario.pace,
             probed=self.context.clients.process.config.probed,
@@ -200,18 +198,18 @@ class EmergencyServerPeriod:
             self._compare_opened_copy = None
             compare()
 
-    def _repair_main_db_and_stop_clients(self) -> str:
+    def _repair_main_system(self) -> str:
         self.context.record.say(_("repairing the main system, and waiting for its database"))
         self.context.faults.heal()
         for host in self.context.replica.topology.group("dbservers"):
             self.context.replica.container(host.name).start()
         wait_for_database(self.context.replica)
         self.stop_clients()
-        self.main_rows = list_rows_created_on_main_system(get_snapshots(self.context).read_current_rows_for_checkers())
+        self.main_rows = list_rows_created_on_main_system(get_snapshots(self.context).read_current_rows())
         get_copy_audit(self.context).snapshot_before_merge_script()
         return _("the database servers are repaired and the database answers")
 
-    def _repeat_merge_and_record_result(self) -> None:
+    def _repeat_merge(self) -> None:
         """Merge the emergency server's data into the main database again, and record the result.
 
         The second merge must add no rows. The details of the emergency server's activation are also recorded.
@@ -219,13 +217,13 @@ class EmergencyServerPeriod:
         result = self.server.command("merge", "--batch", f"{BATCH}-again", allowed=(0, 1))
         opening = self.server.status()["opening"]
         if (replica := self.context.replica).site.merge:
-            result["not_compared"] = self._list_operations_without_compared_rows()
+            result["not_compared"] = self._list_uncompared_operations()
         elif replica.settings.site:
             with connect_to_emergency_schema(replica, opening["schema"]) as copy:
                 self.rows.append({"record": NOT_MERGED, "keys": read_keys_of_stored_requests(copy, replica.site)})
         self.rows += [{"record": "opening", **opening}, {"record": "merged again", **result}]
 
-    def _list_operations_without_compared_rows(self) -> list[str]:
+    def _list_uncompared_operations(self) -> list[str]:
         """List the SQL operations for which the lab cannot see whether the site's script has merged them."""
         hospital = self.context.replica.database
         with connect_as_schema_owner(self.context.replica) as connection:

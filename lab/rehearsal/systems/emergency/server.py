@@ -15,7 +15,7 @@ from lab.core.shell import ShellScript
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
 from lab.rehearsal.run.context import RunContext
-from lab.rehearsal.systems.copies.audit import DatabaseCopyVerifier, get_copy_audit
+from lab.rehearsal.systems.copies.audit import CopyAudit, get_copy_audit
 from lab.replica.docker.servers import COPIES
 from lab.replica.docker.servers import EMERGENCY_SETTINGS as SETTINGS
 from lab.replica.site.hospital import SiteReplica
@@ -35,7 +35,7 @@ Values = dict[str, Any]
 
 
 class TimelineRecorder(Protocol):
-    """A receiver of progress messages and timeline entries, such as `RunTimelineWriter`."""
+    """A receiver of progress messages and timeline entries, such as `RunRecord`."""
 
     @property
     def say(self) -> Say:
@@ -63,7 +63,7 @@ class EmergencyServer:
     replica: SiteReplica
     record: TimelineRecorder
     timeout: float = NIGHTLY_COPY_TIMEOUT_S
-    audit: DatabaseCopyVerifier | None = None
+    audit: CopyAudit | None = None
     allowance_s: int = 0
 
     @property
@@ -170,7 +170,7 @@ class EmergencyServer:
     def last_copy_start_time(self) -> str:
         """Return the start time of the last nightly copy; empty before the first."""
         try:
-            return str(json.loads(self._read_file_in_copies_folder("progress.json"))["began"])
+            return str(json.loads(self._read_state_file("progress.json"))["began"])
         except (LabError, ValueError):
             return ""
 
@@ -217,7 +217,7 @@ class EmergencyServer:
         This prevents a scheduled copy job from running while a test injects faults.
         """
         self.replica.exec(self.name, ["systemctl", "stop", TIMER, WATCH_TIMER])
-        self._wait_for_nightly_copy_end()
+        self._wait_for_copy()
 
     def resume_nightly_copies(self) -> None:
         """Start the systemd timer that schedules the nightly database copy.
@@ -264,17 +264,17 @@ class EmergencyServer:
         `status_before` is the emergency server's status before the job, and `start_time` is the job's start time.
         If `audit` is set, a successful copy is also compared with the main database.
         """
-        self._wait_for_nightly_copy_end()
+        self._wait_for_copy()
         until, after = self.record.now(), self.status()
-        progress: Values = json.loads(self._read_file_in_copies_folder("progress.json"))
+        progress: Values = json.loads(self._read_state_file("progress.json"))
         self.replica.exec(self.name, ["systemctl", "reset-failed", UNIT], check=False)
         detail = replace(
             NightDetail.from_json(progress),
             alarm=after["alarm"],
             concerns=after["concerns"],
             notice=after["notice"],
-            before=_format_current_copy_schema_and_time(status_before),
-            after=_format_current_copy_schema_and_time(after),
+            before=_name_current_copy(status_before),
+            after=_name_current_copy(after),
             copy=NightlyCopy.from_json(after["current"]) if after["current"] else None,
         )
         self.record.add_timeline_entry(Kind.NIGHT, start_time, detail, name=timeline_name, until=until)
@@ -282,18 +282,18 @@ class EmergencyServer:
             self.audit.compare_new_nightly_copy(after["current"]["schema"])
         return progress
 
-    def _wait_for_nightly_copy_end(self) -> None:
+    def _wait_for_copy(self) -> None:
         def inactive() -> bool:
             result = self.replica.exec(self.name, ["systemctl", "is-active", UNIT], check=False)
             return result.stdout.strip() not in ("activating", "active", "deactivating")
 
         wait_until(inactive, self._copy_timeout_s, _("the nightly copy to finish"), interval=0.3)
 
-    def _read_file_in_copies_folder(self, name: str) -> str:
+    def _read_state_file(self, name: str) -> str:
         return self.replica.exec(self.name, ["cat", f"{COPIES}/{name}"]).stdout
 
 
-def _format_current_copy_schema_and_time(status: Values) -> str:
+def _name_current_copy(status: Values) -> str:
     current = status["current"]
     return f"{current['schema']} of {current['moment']}" if current else ""
 

@@ -33,7 +33,7 @@ SHORT_RETRY_S = 1.0  # once a second entry has failed, the run cannot pass, and 
 
 
 @dataclass
-class FailoverDataLossRecorder:
+class FailoverLosses:
     """A recorder that finds the committed operations that a failover lost, using the clients' request log.
 
     Attributes:
@@ -77,7 +77,7 @@ class FailoverDataLossRecorder:
         A drill has no such checker, so there the first StepFailed or TimedOut is raised at the end.
         """
         url, repeated = app_server_url(self.context.replica, server_name), list[RepeatedOperation]()
-        database = self._database_of_site(self._get_old_and_new_primary()[1], {server_name: url})
+        database = self._database_of_site(self._get_sites()[1], {server_name: url})
         requests = {sent.key: sent.request for sent in self._ledger if sent.phase is ClientRequestState.INVOKE}
         errors: list[LabError] = []
         with httpx.Client(base_url=url, timeout=10, trust_env=False) as client:
@@ -104,12 +104,12 @@ class FailoverDataLossRecorder:
 
         Record the differences, and return a message. The old primary must be open read-only. Raises TimedOut.
         """
-        keys, record = self._read_idempotency_keys(self._get_old_and_new_primary()[0]), self.context.record
+        keys, record = self._read_idempotency_keys(self._get_sites()[0]), self.context.record
         extra, missing = sorted(keys - self._kept_keys), sorted(self._kept_keys - keys)
         record.add_timeline_entry(Kind.OLD_PRIMARY, record.now(), OldPrimaryDetail(extra=extra, missing=missing))
         return _("the old primary has {} operations that the standby lacked").format(len(extra))
 
-    def _get_old_and_new_primary(self) -> tuple[str, str]:
+    def _get_sites(self) -> tuple[str, str]:
         """Return the old and the new primary site. Raises BadInput if no failover was recorded."""
         if self._sites is None:
             raise BadInput(_("No failover to the other site was recorded"))
@@ -130,6 +130,6 @@ class FailoverDataLossRecorder:
 
 
 @once_per_run
-def get_losses(context: RunContext) -> FailoverDataLossRecorder:
+def get_losses(context: RunContext) -> FailoverLosses:
     """Return the run's record of the operations that a failover to the other site has lost."""
-    return FailoverDataLossRecorder(context)
+    return FailoverLosses(context)

@@ -20,12 +20,12 @@ from lab.core.wait import wait_until
 from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.systems.copies.audit import (
     TIMEOUT_S,
-    DatabaseCopyVerifier,
+    CopyAudit,
     UnreadableDatabaseCopy,
     get_copy_audit,
     read_copied_schema,
 )
-from lab.replica.comparison import Contents, CopyVersusSourceResult, compare_second_site_with_main
+from lab.replica.comparison import Contents, CopyComparison, compare_second_site
 from lab.replica.database import LOGON_DENIED, connect_as_schema_owner, connect_as_system, find_dsn_of_site
 from lab.replica.docker.dictionary import USERS
 from lab.replica.queries import fetch_dictionary_rows
@@ -45,15 +45,15 @@ WHERE cycle_flag = 'N' AND sequence_owner IN ({USERS})"""
 class NewPrimaryReader:
     """A reader of the data, sequences and services of each site that becomes the primary during one run."""
 
-    audit: DatabaseCopyVerifier
+    audit: CopyAudit
     _sequences: dict[str, int] | None = None
     _at_start: Contents = field(default_factory=dict)
     _second_site: Contents = field(default_factory=dict)
     _old_primary: Contents = field(default_factory=dict)
 
-    def read_main_site_at_start(self) -> None:
+    def read_baseline(self) -> None:
         """Read the main database before the clients start, so that a failover may lose nothing of this reading."""
-        self._at_start = self.audit.read_main_database(timeout=TIMEOUT_S)
+        self._at_start = self.audit.read_main_database(timeout_s=TIMEOUT_S)
         self._sequences = self._read_sequence_positions(MAIN)
 
     def record_new_primary(self, site: str) -> None:
@@ -80,13 +80,13 @@ class NewPrimaryReader:
         self._sequences = after
 
     def _compare_second_site(self) -> None:
-        def compare() -> CopyVersusSourceResult:
-            allowed = self.audit.read_row_changes_app_can_make()
-            return compare_second_site_with_main(self._at_start, copy, after, allowed, self._old_primary)
+        def compare() -> CopyComparison:
+            allowed = self.audit.read_allowed_changes()
+            return compare_second_site(self._at_start, copy, after, allowed, self._old_primary)
 
         copy, self._second_site = self._second_site, {}
         if copy and (after := self.audit.read_main_database(self._at_start, TIMEOUT_S)):
-            self.audit.run_and_record_comparison(SECOND_SITE_COPY, DR, compare)
+            self.audit.record_comparison(SECOND_SITE_COPY, DR, compare)
 
     def _read_contents(self, site: str) -> Contents:
         if not self._at_start:
@@ -97,8 +97,8 @@ class NewPrimaryReader:
                 replica, lambda: connect_as_schema_owner(replica, find_dsn_of_site(replica, site)), self._at_start
             )
         except UnreadableDatabaseCopy as error:
-            unreadable = partial(CopyVersusSourceResult().add_difference, error.format_one_line(), "unreadable")
-            self.audit.run_and_record_comparison(SECOND_SITE_COPY, site, unreadable)
+            unreadable = partial(CopyComparison().add_difference, error.format_one_line(), "unreadable")
+            self.audit.record_comparison(SECOND_SITE_COPY, site, unreadable)
             return {}
 
     def _read_sequence_positions(self, site: str) -> dict[str, int] | None:

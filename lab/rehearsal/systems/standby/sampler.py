@@ -31,7 +31,7 @@ OPEN_MODE = "SELECT open_mode FROM v$database"
 NOT_OPEN = re.compile(r"Connection refused|DPY-6001|ORA-(01033|01034|01089|01090|01109|12514|12528)")
 
 
-def wait_until_standby_has_earlier_work(replica: SiteReplica, now: Callable[[], float]) -> None:
+def wait_for_standby(replica: SiteReplica, now: Callable[[], float]) -> None:
     """Wait until the standby has applied all that was committed before this call. `now` is a clock in seconds.
 
     Otherwise a failover could lose work of the previous rehearsal, which this run's ledger does not have.
@@ -48,7 +48,7 @@ def wait_until_standby_has_earlier_work(replica: SiteReplica, now: Callable[[], 
         wait_until(has_caught_up, 2 * max_lag_s, _("the steady state"), interval=PERIOD_S)
 
 
-class OpenModeAndLagSampler:
+class SiteSampler:
     """Background threads that ask each database server for its open mode, and the standby's broker for the lag.
 
     The open mode is read by SQL, so it does not depend on the broker. `now` returns the seconds since the run began.
@@ -95,9 +95,7 @@ class OpenModeAndLagSampler:
     def _record_writable_sites(self, running_hosts: tuple[str, ...]) -> None:
         answers = {
             site: [
-                self._poll_is_open_read_write(host)
-                for host in self._replica.topology.group(group)
-                if host.name in running_hosts
+                self._poll_open_mode(host) for host in self._replica.topology.group(group) if host.name in running_hosts
             ]
             for site, group in DATABASE_GROUPS.items()
         }
@@ -109,7 +107,7 @@ class OpenModeAndLagSampler:
         if writable:
             self._standby_site = DR if MAIN in writable else MAIN
 
-    def _poll_is_open_read_write(self, host: Host) -> bool | None:
+    def _poll_open_mode(self, host: Host) -> bool | None:
         """Return whether the server's database was open read-write at its latest query, and start the next query.
 
         Return None if this is unknown, for example because no answer has arrived since the last call.
@@ -145,7 +143,7 @@ def sample_sites(context: RunContext) -> Iterator[None]:
     if not context.record.folder.run.standby:
         yield
         return
-    sampler = OpenModeAndLagSampler(context.replica, context.record.now)
+    sampler = SiteSampler(context.replica, context.record.now)
     context.reads.insert(0, sampler.stop_and_list_samples)
     with sampler.sampling():
         yield

@@ -79,11 +79,11 @@ class StandbySite:
 
         staff: Steps = {
             "dr-failover-A": self._record_failover_decision,
-            "dr-failover-B": self._power_off_main_db_nodes,
+            "dr-failover-B": self._power_off_pair,
             "dr-failover-D": lambda: SEQUENCES_NOT_RAISED,
             "dr-failover-E": set_invoice_numbers,
             "dr-failover-G": redirect_clients,
-            "dr-failover-H": lambda: losses.enter_lost_operations(self._first_host_name_in_group("standby_appservers")),
+            "dr-failover-H": lambda: losses.enter_lost_operations(self._first_host("standby_appservers")),
         }
         try:
             self._run_playbook("dr-failover", {**staff, **(steps or {})}, **variables)
@@ -122,7 +122,7 @@ class StandbySite:
         record.add_timeline_entry(Kind.DECISION, record.now(), detail, name=FAILOVER_DECISION)
         return "done"
 
-    def _power_off_main_db_nodes(self) -> str:
+    def _power_off_pair(self) -> str:
         pair = self.context.faults.resolve(Target.PAIR)
         if powered := [name for name in pair if self.context.replica.container(name).status in ("running", "paused")]:
             self.context.faults.inject("power-loss", Target.PAIR, powered, kind="loss")
@@ -132,10 +132,10 @@ class StandbySite:
         """Redirect all clients to the site `main` or `dr`, wait until their requests succeed, and return a message."""
         replies = []
         for home in list(self.context.clients.process.used):
-            in_second_site = self._first_host_name_in_group("standby" if home == DATABASE else "standby_appservers")
+            in_second_site = self._first_host("standby" if home == DATABASE else "standby_appservers")
             replies.append(self.context.clients.redirect(home, home if site == MAIN else in_second_site))
         self.context.clients.wait_for_service(settle_in_background=True)
         return SEMICOLON.join(replies)
 
-    def _first_host_name_in_group(self, group: str) -> str:
+    def _first_host(self, group: str) -> str:
         return self.context.replica.topology.group(group)[0].name

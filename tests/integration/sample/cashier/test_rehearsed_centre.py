@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from lab.rehearsal.run.ledger import StaffOperationRecorder
+from lab.rehearsal.run.ledger import StaffLedger
 from lab.results.history import LedgerFileWriter
 from lab.sample import centre
 from lab.sample.orders import PaperPrescriptionOrExam, read_patients
@@ -24,7 +24,7 @@ def test_from_the_nights_export_to_a_clean_import(
     office.reset_directory_and_create_keys()
     with closing(LedgerFileWriter(tmp_path / "history.jsonl")) as history, closing(office):
         data = office.run_nightly_export()
-        office.set_up_pcs(1, data, StaffOperationRecorder(history, lambda: 0.0))
+        office.set_up_pcs(1, data, StaffLedger(history, lambda: 0.0))
         office.approve_reference_data_on_pcs()
         (pc,) = office.pcs
         pc.pharmacist = next(employee.staff_no for employee in data.employees if employee.duty == "PHARMACIST")

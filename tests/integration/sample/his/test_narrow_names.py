@@ -15,7 +15,7 @@ from lab.replica.site.export_runner import run_statements_strictly
 from lab.replica.site.loader import read_site
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.change.sql import read_change_script
-from lab.verify.decision import NO_GO, UNDECIDED, BeforeAfterRehearsalPlan, ChangeVerificationReport
+from lab.verify.decision import NO_GO, UNDECIDED, ChangeVerificationReport, RehearsalPlan
 
 from .hospital import hospital_of_its_own
 
@@ -32,7 +32,7 @@ def test_eight_characters_hold_the_names_but_eight_bytes_are_no_go(tmp_path: Pat
         with pytest.raises(StepFailed) as failure:
             run_statements_strictly(connection, read_change_script(change.sql, read_site(None)))
     error = mask_data_in_error(failure.value.format_one_line())
-    report = ChangeVerificationReport(change, LabSettings(), BeforeAfterRehearsalPlan([]), tmp_path, refused=error)
+    report = ChangeVerificationReport(change, LabSettings(), RehearsalPlan([]), tmp_path, refused=error)
     assert report.decision == NO_GO
     assert report.reasons[0].startswith("a column is too narrow for the data: ORA-01441")
     assert replace(report, refused="ORA-00942: table or view does not exist").decision == UNDECIDED

@@ -12,7 +12,7 @@ import oracledb
 import pytest
 
 from lab.core.errors import BadInput
-from lab.rehearsal.systems.copies.audit import DatabaseCopyVerifier
+from lab.rehearsal.systems.copies.audit import CopyAudit
 from lab.rehearsal.systems.standby import readings
 from lab.replica.database import connect_as_system
 from lab.sample.database import SampleDatabase
@@ -88,12 +88,12 @@ def test_the_lab_reads_the_sequences_services_and_rows_of_a_new_primary(
     lab.settings.data_allowance_s = 0
     monkeypatch.setattr(readings, "find_dsn_of_site", lambda lab, site: sample.settings.dsn)
     monkeypatch.setattr(readings, "LOGON_TIMEOUT_S", 0)
-    reader = readings.NewPrimaryReader(DatabaseCopyVerifier(lab, record))
+    reader = readings.NewPrimaryReader(CopyAudit(lab, record))
     with connect_as_system(lab) as session, session.cursor() as cursor:
         session.autocommit = True
         for statement in (*OBJECTS, 'CREATE SEQUENCE lis."down & out" INCREMENT BY -5'):
             cursor.execute(statement)
-        reader.read_main_site_at_start()
+        reader.read_baseline()
         reader.record_raised_sequences(json.dumps(raise_sequences_once(tmp_path / "targets.json")))
         cursor.execute("DELETE FROM his.ward_notes")
         sample.charge(sample.prescribed()["id"])

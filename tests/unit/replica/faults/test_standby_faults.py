@@ -11,7 +11,7 @@ from lab import ShellFault
 from lab.cli import main
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.rehearsal.run.targets import CLASSES, resolve_target_to_host_names
+from lab.rehearsal.run.targets import CLASSES, resolve_target
 from lab.replica.faults import registry
 
 ONE_SITE = read_topology(LabSettings())
@@ -25,11 +25,11 @@ def empty_state(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.mark.parametrize("target", [*CLASSES, "passive", "main-room"])
 def test_the_second_site_adds_no_server_to_a_target(target: str) -> None:
-    assert resolve_target_to_host_names(TWO_SITES, target) == resolve_target_to_host_names(ONE_SITE, target)
+    assert resolve_target(TWO_SITES, target) == resolve_target(ONE_SITE, target)
 
 
 def test_the_main_room_has_its_bmcs_but_not_the_emergency_server() -> None:
-    room = resolve_target_to_host_names(TWO_SITES, "main-room")
+    room = resolve_target(TWO_SITES, "main-room")
     assert {"dbserver-b", "bmc-dbserver-b", "appserver-1", "array-controller-1", "array-disk-2"} <= set(room)
     assert not [name for name in room if "emergency" in name or "standby" in name]
 

@@ -20,7 +20,7 @@ from lab.replica.site.loader import check_site, read_site
 from lab.replica.site.operation import list_bind_names
 from lab.replica.site.scaffold import EXAMPLE, create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.decision import BeforeAfterRehearsalPlan
+from lab.verify.decision import RehearsalPlan
 
 OWN_APPLICATION = PROJECT / "tests" / "replica" / "own_application"
 
@@ -264,11 +264,11 @@ def test_verify_looks_for_the_commit_in_the_sites_own_repository(
 
 
 def test_verify_compares_two_replicas_with_the_sites_clients(chosen: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    asked: list[tuple[BeforeAfterRehearsalPlan, LabSettings]] = []
+    asked: list[tuple[RehearsalPlan, LabSettings]] = []
 
     def asked_for(
         change: PlannedProductionChange,
-        programme: BeforeAfterRehearsalPlan,
+        programme: RehearsalPlan,
         settings: LabSettings,
         *_: object,
         **__: object,
@@ -276,7 +276,7 @@ def test_verify_compares_two_replicas_with_the_sites_clients(chosen: Path, monke
         asked.append((programme, settings))
         raise StepFailed("enough")
 
-    monkeypatch.setattr("lab.cli.commands.verify.verify_change_and_rollback", asked_for)
+    monkeypatch.setattr("lab.cli.commands.verify.verify_change", asked_for)
     (chosen / "change.yml").write_text("variables: {dbservers: {db_cluster_timing_overrides: {token: 6000}}}")
     assert main(["verify", str(chosen / "change.yml"), "--all"]) == StepFailed("enough").exit_status
     ((programme, settings),) = asked

@@ -14,7 +14,7 @@ from lab.core.problems import Code
 from lab.core.settings import LabSettings, runs_root_folder
 from lab.core.topology import read_topology
 from lab.rehearsal.run.people import ManualStepResponder
-from lab.rehearsal.run.targets import resolve_target_to_host_names
+from lab.rehearsal.run.targets import resolve_target
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.status import EmergencyServerStatus, HostStatus, LabStatus
 from lab.results.history import ClientRequestState, LedgerRecord
@@ -45,7 +45,7 @@ class FakeLab:
         self.replica, self.settings, self.site = self, LabSettings(), SAMPLE
         self.topology, self.active, self.off = read_topology(self.settings), [], {"appserver-3"}
         process = SimpleNamespace(used=AREAS, config=SimpleNamespace(client_group=AREAS.get))
-        self.clients = SimpleNamespace(process=process, wait_for_service=self.exec)
+        self.clients = SimpleNamespace(process=process, wait_for_service=self.exec, mark_served=self.exec)
         self.faults = self
 
     def container(self, host):
@@ -65,7 +65,7 @@ class FakeLab:
         return EmergencyServerStatus(3600, (), in_use=False)
 
     def resolve(self, target):
-        return resolve_target_to_host_names(self.topology, target, "dbserver-a")
+        return resolve_target(self.topology, target, "dbserver-a")
 
     def inject_or_undo(self, fault, target, hosts):
         self.active += [(fault, host) for host in hosts]

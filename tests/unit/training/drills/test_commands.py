@@ -90,7 +90,7 @@ def test_status_lights_show_the_location_but_not_the_cause(typed: Typed, begin: 
 
 def test_the_check_begins_with_what_is_red(typed: Typed, begin: Begin, fake: FakeLab) -> None:
     begin("nobody-noticed")
-    fake.inject("port-taken", "active", ["dbserver-a"])
+    fake.inject_or_undo("port-taken", "active", ["dbserver-a"])
     heading, first, *others, last = typed("drill check", 1).splitlines()
     assert (heading, last) == ("Still wrong:", "All departments can work now.")
     assert "no light at all" in first and "amber" in "".join(others)
