@@ -125,7 +125,8 @@ def test_make_with_doctor_only_packs_the_report_and_does_not_rehearse(tmp_path: 
     (tmp_path / "lab").chmod(0o700)
     command = ["make", "-s", "rehearse-oracle", "DOCTOR_ONLY=yes", f"BIN={tmp_path}", "READY="]
     result = subprocess.run(command, cwd=PROJECT, capture_output=True, text=True)
-    assert "rehearse " not in result.stdout and "--bug-report" in result.stdout
+    assert "rehearse " not in result.stdout
+    assert "--bug-report" in result.stdout
     assert bool(result.returncode) == bool(doctor)
 
 
@@ -177,7 +178,8 @@ def test_a_sites_pipelines_upload_runs_only_when_asked() -> None:
     assert {gitlab["variables"][path.removeprefix("$")] for path in paths} == {"verdict.md"}
     assert gitlab["report"]["rules"][0] == {"if": '$LAB_UPLOAD_RUNS != "true"', "when": "never"}
     uploads = re.findall(r".*\b(?:stash|archiveArtifacts) .*", (PLACES[1] / "Jenkinsfile").read_text())
-    assert uploads and all("LAB_UPLOAD_RUNS == 'true'" in line for line in uploads)
+    assert uploads
+    assert all("LAB_UPLOAD_RUNS == 'true'" in line for line in uploads)
 
 
 def test_the_pipelines_publish_the_merged_index() -> None:
@@ -192,13 +194,15 @@ def test_the_pipelines_publish_the_merged_index() -> None:
 def test_every_action_is_pinned_by_commit() -> None:
     workflows = "".join(path.read_text() for path in WORKFLOWS)
     actions = re.findall(r"uses: (\S+)", workflows)
-    assert actions and [action for action in actions if not re.search(r"@[0-9a-f]{40}$", action)] == []
+    assert actions
+    assert [action for action in actions if not re.search(r"@[0-9a-f]{40}$", action)] == []
 
 
 def test_a_workflow_runs_the_readmes_two_commands_word_for_word() -> None:
     commands = re.findall(r"^(.+?) +#", (PROJECT / "README.md").read_text().split("```")[1], re.MULTILINE)
     workflow = (PROJECT / ".github/workflows/readme.yml").read_text()
-    assert len(commands) == 2 and re.findall(r"- run: (.+)", workflow) == commands
+    assert len(commands) == 2
+    assert re.findall(r"- run: (.+)", workflow) == commands
 
 
 @pytest.mark.thorough
@@ -245,4 +249,5 @@ def test_the_full_tests_leave_no_test_file_out() -> None:
     words = " ".join(re.findall(r'pytest -p tests.tiers -m "" (.*)', commands)).split()
     covered = {PROJECT / word for word in words}
     files = [file for folder in ("tests", "lab/standin/src") for file in (PROJECT / folder).rglob("test_*.py")]
-    assert files and [file for file in files if not covered & {file, *file.parents}] == []
+    assert files
+    assert [file for file in files if not covered & {file, *file.parents}] == []

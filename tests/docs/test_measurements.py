@@ -58,8 +58,11 @@ def test_a_benchmark_replaces_its_own_section_only_when_asked(page: Path, monkey
     assert "outdated" in page.read_text()
     CliRunner().invoke(commands.command, [*arguments, "--record"], catch_exceptions=False)
     text = page.read_text()
-    assert text.startswith("title\n") and text.endswith(OTHER_SECTION) and "outdated" not in text
-    assert "`lab bench takeover --runs 1 --production`" in text and "Engine: oracle-xe" in text
+    assert text.startswith("title\n")
+    assert text.endswith(OTHER_SECTION)
+    assert "outdated" not in text
+    assert "`lab bench takeover --runs 1 --production`" in text
+    assert "Engine: oracle-xe" in text
     assert "44.00  over" in text
 
 
@@ -80,8 +83,10 @@ def test_a_section_without_an_end_leaves_the_page_unchanged(page: Path) -> None:
 
 def test_the_newest_run_counts_even_if_it_failed() -> None:
     text = format_newest_runs([make_run("2020-01-01", "pass"), make_run("2020-01-02", "fail", machine="9 processors")])
-    assert "| fail |" in text and "| pass |" not in text
-    assert "Date: 2020-01-02\n" in text and "Machine: 9 processors" in text
+    assert "| fail |" in text
+    assert "| pass |" not in text
+    assert "Date: 2020-01-02\n" in text
+    assert "Machine: 9 processors" in text
 
 
 def test_runs_of_benchmarks_and_sites_do_not_count() -> None:

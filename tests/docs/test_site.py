@@ -39,7 +39,8 @@ def test_lines_are_short() -> None:
         for number, line in enumerate(GENERATED.sub(_keep_line_breaks, page.read_text()).splitlines(), 1)
         if len(line) > (300 if line.lstrip().startswith("|") else 160)
     ]
-    assert pages and not long_lines, " ".join(long_lines)
+    assert pages, " ".join(long_lines)
+    assert not long_lines, " ".join(long_lines)
 
 
 def _keep_line_breaks(match: re.Match[str]) -> str:
@@ -94,7 +95,8 @@ def test_the_reference_is_complete() -> None:
     }
     for page, entries in expected.items():
         text = (DOCS / f"reference/{page}.md").read_text()
-        assert entries and [entry for entry in entries if entry not in text] == [], page
+        assert entries, page
+        assert [entry for entry in entries if entry not in text] == [], page
 
 
 @pytest.mark.thorough
@@ -108,6 +110,8 @@ def test_the_build_reports_broken_links_and_handles_chinese(tmp_path: Path) -> N
     result = subprocess.run(command, capture_output=True, text=True)
     assert (result.returncode, len(set(re.findall(r"index\.md:\d+", result.stderr)))) == (1, len(broken)), result.stderr
     html = (tmp_path / "html/docs/zh/page.html").read_text()
-    assert 'lang="zh-CN"' in html and "切换，<strong>演练</strong>。two\nwords" in html and "甲，\n乙" in html
+    assert 'lang="zh-CN"' in html
+    assert "切换，<strong>演练</strong>。two\nwords" in html
+    assert "甲，\n乙" in html
     assert '"切换"'.encode("unicode_escape") in (tmp_path / "html/searchindex.js").read_bytes()
     assert not re.search(r"<(script|link|img)[^>]*//", html), "the page loads a file from the network"

@@ -31,7 +31,8 @@ def test_both_languages_have_the_same_tested_steps() -> None:
         ]
         for language, page in PAGES.items()
     )
-    assert english and english == chinese
+    assert english
+    assert english == chinese
 
 
 @pytest.mark.parametrize("block", ["```\nls\n```", "```sh\nls\n```", "  ```bash\n  ls\n  ```", "    ls"])

@@ -137,7 +137,8 @@ def test_a_program_in_backoff_gets_no_requests(lab: SiteReplica, desk: httpx.Cli
         wait_until(lambda: served.append(instances(desk)) or thinks(lab, "ce@01") == "UP", 30, "its rest to end")
     finally:
         lab.exec(SERVER, ["rm", "-f", "/run/his-01/ends"])
-    assert len(served) > 1 and all(names == {"CE00"} for names in served[:-1]), served
+    assert len(served) > 1, served
+    assert all(names == {"CE00"} for names in served[:-1]), served
 
 
 def test_the_only_client_of_a_failing_program_is_moved_to_the_other(lab: SiteReplica, desk: httpx.Client) -> None:

@@ -20,7 +20,8 @@ DOCKERS_RESOLVER = "127.0.0.11:"
 @pytest.mark.parametrize("unit", UNITS)
 def test_its_programs_run_and_start_at_boot(host, unit: str) -> None:
     service = host.service(unit)
-    assert service.is_running and service.is_enabled
+    assert service.is_running
+    assert service.is_enabled
 
 
 def test_it_listens_on_its_own_address_and_nowhere_else(host, lab: SiteReplica) -> None:

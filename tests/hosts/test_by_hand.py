@@ -52,21 +52,25 @@ def test_a_procedure_without_the_secrets_changes_nothing(lab: SiteReplica, tmp_p
     active, before = str(lab.find_active_node()), running_since(lab)
     (other,) = (host.name for host in lab.topology.group("dbservers") if host.name != active)
     done = one_node(tmp_path, other)
-    assert done.returncode == 2 and "'bmc_passwords' is undefined" in done.stdout + done.stderr
+    assert done.returncode == 2
+    assert "'bmc_passwords' is undefined" in done.stdout + done.stderr
     assert "stopped before its first step; nothing was changed" in done.stdout
     assert running_since(lab) == before
 
 
 def test_a_procedure_that_is_not_told_the_failed_server_stops_before_its_first_step(lab: SiteReplica) -> None:
     done = typed(f"ansible-playbook -i {lab.settings.inventory} ansible/procedures/3.1-one-node.yml")
-    assert done.returncode == 2 and "failed_server must name one of dbserver-a, dbserver-b" in done.stdout
-    assert "changed=1" not in done.stdout and "3.1-one-B" not in done.stdout
+    assert done.returncode == 2
+    assert "failed_server must name one of dbserver-a, dbserver-b" in done.stdout
+    assert "changed=1" not in done.stdout
+    assert "3.1-one-B" not in done.stdout
 
 
 def test_the_node_with_the_database_is_not_powered_off(lab: SiteReplica) -> None:
     active, before = str(lab.find_active_node()), running_since(lab)
     done = one_node(lab.settings.inventory, active, "--tags C")
-    assert done.returncode == 2 and "The database is not open on" in done.stdout, done.stdout
+    assert done.returncode == 2, done.stdout
+    assert "The database is not open on" in done.stdout, done.stdout
     assert running_since(lab) == before
 
 
@@ -126,7 +130,8 @@ def test_a_table_made_by_hand_outlives_lab_up(lab: SiteReplica) -> None:
     with connect_as_schema_owner(lab) as connection, connection.cursor() as cursor:
         cursor.execute("CREATE TABLE my_own (id NUMBER)")
         try:
-            assert provision.up(lab, new_data=True).started == [] and provision.up(lab).started == []
+            assert provision.up(lab, new_data=True).started == []
+            assert provision.up(lab).started == []
             cursor.execute("SELECT COUNT(*) FROM my_own")
             assert cursor.fetchone() == (0,)
         finally:

@@ -52,7 +52,8 @@ def test_secret_search_finds_a_planted_secret(host, lab: SiteReplica) -> None:
 
 def test_no_secret_is_in_the_clusters_configuration(pair: Pair) -> None:
     text = pair.on_active("cibadmin", "--query").stdout
-    assert text and not [name for name in SECRETS if secret(pair.lab, name) in text]
+    assert text
+    assert not [name for name in SECRETS if secret(pair.lab, name) in text]
 
 
 def test_both_links_connect_both_nodes(host) -> None:
@@ -130,7 +131,8 @@ def apply_configuration(pair: Pair, options: str = "") -> str:
         f"ansible-playbook -i {pair.lab.settings.inventory} {ANSIBLE}/site.yml --limit {pair.active} --tags run "
         f"--start-at-task 'Apply the cluster configuration' {options}"
     )
-    assert result.returncode == 0 and "Apply the cluster configuration]" in result.stdout, result.stdout + result.stderr
+    assert result.returncode == 0, result.stdout + result.stderr
+    assert "Apply the cluster configuration]" in result.stdout, result.stdout + result.stderr
     return result.stdout
 
 
@@ -146,7 +148,8 @@ def test_check_mode_shows_a_manual_change_and_a_real_run_reverts_it(pair: Pair) 
     try:
         output = apply_configuration(pair, "--check --diff")
         (removed,) = (line for line in output.splitlines() if line.startswith("- "))
-        assert "changed=1" in output and 'value="77s"' in removed
+        assert "changed=1" in output
+        assert 'value="77s"' in removed
         assert pair.on_active(*attribute, "--query", "--quiet").stdout.strip() == "77s"
         assert "changed=1" in apply_configuration(pair)
         assert pair.on_active(*attribute, "--query", "--quiet").stdout.strip() == original
@@ -179,4 +182,5 @@ def test_fencing_sends_no_password_to_an_untrusted_bmc(host, trust: str, told: b
     cat heard
     pkill -f 'accept 127.0.0.1:4444'"""
     output = host.run(script).stdout
-    assert "status 0" not in output and ("Authorization: Basic" in output) is told
+    assert "status 0" not in output
+    assert ("Authorization: Basic" in output) is told

@@ -21,7 +21,8 @@ def pair(lab: SiteReplica) -> Pair:
 
 def test_the_active_node_has_the_lun_mounted_and_the_passive_one_nothing(pair: Pair) -> None:
     mounted = pair.on_active("findmnt", "-n", "-o", "FSTYPE,OPTIONS", "/opt/oracle/oradata").stdout.split()
-    assert mounted[0] == "ext4" and "rw" in mounted[1].split(",")
+    assert mounted[0] == "ext4"
+    assert "rw" in mounted[1].split(",")
     assert pair.on_active("stat", "-c", "%u %g", "/opt/oracle/oradata").stdout.strip() == "54321 54321"
     assert pair.on_passive("findmnt", "/opt/oracle/oradata").status == 1
 
@@ -62,7 +63,8 @@ def test_nothing_runs_on_storage_that_this_server_does_not_own(pair: Pair) -> No
 def test_releasing_busy_storage_fails_with_a_message(pair: Pair) -> None:
     """The cluster would fence this server, rather than mount the LUN twice."""
     refused = pair.on_active("lab-storage", "detach")
-    assert refused.status == 1 and "stop the database first" in refused.stderr
+    assert refused.status == 1
+    assert "stop the database first" in refused.stderr
     assert pair.on_active("lab-storage", "status").stdout.strip() == "owned"
 
 

@@ -46,7 +46,8 @@ def test_a_storage_that_starts_nowhere_is_reported_with_its_log(lab: SiteReplica
             lab.container(node).kill()
         with pytest.raises(ServiceFailedPermanently, match="cannot start") as caught:
             provision.up(lab)
-        assert "storage failed on dbserver-a" in caught.value.format_one_line() and "no superblock" in caught.value.log
+        assert "storage failed on dbserver-a" in caught.value.format_one_line()
+        assert "no superblock" in caught.value.log
     finally:
         provision.reset(lab)
 

@@ -14,7 +14,8 @@ testinfra_hosts = ["lab://controllers", "lab://disks"]
 
 
 def test_every_array_part_runs_with_its_own_files(host) -> None:
-    assert host.service("disk-array").is_running and host.service("disk-array").is_enabled
+    assert host.service("disk-array").is_running
+    assert host.service("disk-array").is_enabled
     settings = json.loads(host.check_output("cat /etc/array/array.json"))
     folder = settings.get("folder") or settings["state"]
     assert host.file(folder).mode == 0o700
@@ -32,4 +33,5 @@ def test_the_array_is_healthy(lab: SiteReplica) -> None:
 
 def test_status_shows_the_array_state(lab: SiteReplica) -> None:
     shown = lab.status()
-    assert (shown.array.health, shown.array.concerns) == ("healthy", []) and not shown.problems
+    assert (shown.array.health, shown.array.concerns) == ("healthy", [])
+    assert not shown.problems

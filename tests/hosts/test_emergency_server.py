@@ -20,10 +20,12 @@ KNOWN = ["-o", "UserKnownHostsFile=/etc/emergency/known_hosts"]
 
 
 def test_its_database_runs_and_its_application_does_not(host) -> None:
-    assert host.service("emergency-database").is_running and host.service("emergency-nightly.timer").is_running
+    assert host.service("emergency-database").is_running
+    assert host.service("emergency-nightly.timer").is_running
     for name in ("ce@00", "ce@01", "haproxy"):
         service = host.service(name)
-        assert not service.is_running and not service.is_enabled
+        assert not service.is_running
+        assert not service.is_enabled
     assert host.run("lab-engine probe").rc == 0
 
 
@@ -39,7 +41,8 @@ def test_replica_does_not_catch_up_on_missed_nightly_copies(host) -> None:
 def test_morning_watchdog_does_not_run_on_a_replica(host) -> None:
     timer = host.service("emergency-watch.timer")
     assert "OnCalendar=*-*-* 07:00:00" in host.check_output("systemctl show emergency-watch.timer -p TimersCalendar")
-    assert not timer.is_running and not timer.is_enabled
+    assert not timer.is_running
+    assert not timer.is_enabled
 
 
 @pytest.mark.parametrize("name", ["password", "main-password", "source.key", "known_hosts", "emergency.json"])
@@ -66,9 +69,12 @@ def before_the_first_night(lab: SiteReplica) -> Iterator[None]:
 @pytest.mark.usefixtures("before_the_first_night")
 def test_opening_is_refused_before_the_first_nightly_copy(host) -> None:
     done = host.run("lab-emergency status")
-    assert done.rc == 1 and json.loads(done.stdout)["concerns"] == ["there is no verified copy"]
+    assert done.rc == 1
+    assert json.loads(done.stdout)["concerns"] == ["there is no verified copy"]
     refused = host.run("lab-emergency declare --by Zhao")
-    assert refused.rc == 2 and "There is no verified copy" in refused.stderr and len(refused.stderr.splitlines()) == 1
+    assert refused.rc == 2
+    assert "There is no verified copy" in refused.stderr
+    assert len(refused.stderr.splitlines()) == 1
 
 
 def test_the_application_does_not_start_without_an_opening(host) -> None:
@@ -82,13 +88,16 @@ def test_the_application_does_not_start_without_an_opening(host) -> None:
 def test_ssh_key_allows_only_the_export(lab: SiteReplica, words: list[str]) -> None:
     name = lab.topology.group("emergency")[0].name
     done = lab.exec(name, [*SSH, *KNOWN, "oracle@db-vip", *words], check=False)
-    assert done.status == 2 and "lab-dump-source: " in done.stderr and done.stdout == ""
+    assert done.status == 2
+    assert "lab-dump-source: " in done.stderr
+    assert done.stdout == ""
 
 
 def test_other_logins_are_refused(lab: SiteReplica) -> None:
     name = lab.topology.group("emergency")[0].name
     done = lab.exec(name, [*SSH, *KNOWN, "root@db-vip", "id"], check=False)
-    assert done.status == 255 and "Permission denied" in done.stderr
+    assert done.status == 255
+    assert "Permission denied" in done.stderr
 
 
 def test_no_other_server_reaches_the_closed_copies(lab: SiteReplica) -> None:
@@ -96,7 +105,8 @@ def test_no_other_server_reaches_the_closed_copies(lab: SiteReplica) -> None:
         connect = ["timeout", "2", "bash", "-c", f": </dev/tcp/{address}/1521"]
         return not lab.exec("appserver-1", connect, check=False).status
 
-    assert connects("db-vip") and not any(map(connects, lab.topology.host("emergency-server").addresses.values()))
+    assert connects("db-vip")
+    assert not any(map(connects, lab.topology.host("emergency-server").addresses.values()))
 
 
 @pytest.mark.thorough  # two nights each

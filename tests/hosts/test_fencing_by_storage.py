@@ -51,7 +51,8 @@ def test_a_node_that_is_fenced_alive_restarts_its_cluster_and_rejoins(lab: SiteR
         wait_until(lambda: not lab.exec(pair.passive, restarted, check=False).status, 60, "Pacemaker to restart")
         both = "Online: [ dbserver-a dbserver-b ]"
         wait_until(lambda: both in lab.exec(pair.active, ["crm_mon", "-1"]).stdout, 90, "the node to rejoin")
-        assert lab.find_active_node() == pair.active and can_appserver_commit_transaction(lab.topology, "appserver-1")
+        assert lab.find_active_node() == pair.active
+        assert can_appserver_commit_transaction(lab.topology, "appserver-1")
     finally:
         registry.heal_all(lab)
         provision.up(lab)

@@ -60,14 +60,17 @@ def in_the_image(host, place: str) -> str:
 
 def test_the_database_lies_in_the_encrypted_files(host) -> None:
     assert host.check_output("lab-seal status") == "open"
-    assert host.service("lab-seal").is_running and host.service("lab-seal").is_enabled
+    assert host.service("lab-seal").is_running
+    assert host.service("lab-seal").is_enabled
     needed = host.check_output("systemctl show emergency-database -p Requires -p After")
     assert needed.count("lab-seal.service") == 2, "the database does not start without it, nor before it"
     output = host.check_output("fscrypt status %s", f"{BESIDE}/data")
-    assert "is encrypted with fscrypt" in output and "AES_256_XTS" in output
+    assert "is encrypted with fscrypt" in output
+    assert "AES_256_XTS" in output
     device = host.check_output("losetup --noheadings --output AUTOCLEAR --associated %s", IMAGE)
     assert device.split() == ["1"], "it goes with the mount, also when the server is killed"
-    assert host.file(KEPT).user == "oracle" and host.file(f"{KEPT}/.owner.lock").exists
+    assert host.file(KEPT).user == "oracle"
+    assert host.file(f"{KEPT}/.owner.lock").exists
 
 
 def test_written_data_is_not_plaintext_in_the_image(host) -> None:
@@ -84,18 +87,23 @@ def test_the_key_is_roots_alone_and_not_beside_the_image(host) -> None:
 
 def test_it_is_not_closed_while_the_database_uses_it(host) -> None:
     refused = host.run("lab-seal close")
-    assert refused.rc == 1 and "is in use" in refused.stderr and host.run("lab-seal status").rc == 0
+    assert refused.rc == 1
+    assert "is in use" in refused.stderr
+    assert host.run("lab-seal status").rc == 0
 
 
 def test_a_wrong_key_fails_without_damage(elsewhere: Callable[[str], CommandResult]) -> None:
     done = elsewhere(WRONG_KEY)
-    assert done.rc == 0 and done.stdout.split() == ["closed", "kept"], done.stderr
+    assert done.rc == 0, done.stderr
+    assert done.stdout.split() == ["closed", "kept"], done.stderr
     assert "the key does not open /var/tmp/seal/place/sealed.img" in done.stderr
 
 
 def test_files_that_are_not_encrypted_are_not_covered_by_an_image(elsewhere: Callable[[str], CommandResult]) -> None:
     done = elsewhere(FILES_OF_BEFORE)
-    assert done.rc == 0 and done.stdout.split() == ["plain"] and "move them away" in done.stderr, done.stderr
+    assert done.rc == 0, done.stderr
+    assert done.stdout.split() == ["plain"], done.stderr
+    assert "move them away" in done.stderr, done.stderr
 
 
 def test_bad_usage_is_distinguished_from_a_refusal(host) -> None:

@@ -53,7 +53,8 @@ def at_a_terminal(command: str) -> tuple[int, str, int]:
 def run_to_the_end(command: str) -> None:
     status, output, asked = at_a_terminal(command)
     assert status == 0, output[-3000:]
-    assert "failed=0" in output and "unreachable=0" in output
+    assert "failed=0" in output
+    assert "unreachable=0" in output
     print(f"{command}: a person was asked {asked} times")
 
 
@@ -64,7 +65,8 @@ def assert_stops_without_the_secrets(lab: SiteReplica, procedure, tmp_path: Path
         f".lab/{lab.settings.name}/inventory", str(tmp_path)
     )
     status, output, asked = at_a_terminal(command.replace("NAME", "Dr.Li"))
-    assert (status, asked) == (2, 0) and "'bmc_passwords' is undefined" in output, output[-3000:]
+    assert (status, asked) == (2, 0), output[-3000:]
+    assert "'bmc_passwords' is undefined" in output, output[-3000:]
     assert "stopped before its first step; nothing was changed" in output
     assert running_since(lab) == before
 
@@ -85,9 +87,8 @@ def test_a_procedure_is_run_whole_from_its_headers_command(lab: SiteReplica, pro
         command += " -e main_is_up=true"  # as nothing has failed here; without it, the emergency system stays closed
     run_to_the_end(command)
     provision.up(lab)
-    assert can_appserver_commit_transaction(lab.topology, "appserver-1") and can_appserver_commit_transaction(
-        lab.topology, "appserver-2"
-    )
+    assert can_appserver_commit_transaction(lab.topology, "appserver-1")
+    assert can_appserver_commit_transaction(lab.topology, "appserver-2")
 
 
 def assert_site_serves(lab: SiteReplica, site: str) -> None:

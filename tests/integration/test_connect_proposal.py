@@ -99,4 +99,5 @@ def test_each_retry_tries_every_site(writers: WriterCommands, listeners: list[so
     if driver == "JDBC 11.2":  # it does not retry, as the advice says
         assert "ORA-12514" in errors
     else:
-        assert not errors and times[-1] - times[0] >= 2
+        assert not errors
+        assert times[-1] - times[0] >= 2

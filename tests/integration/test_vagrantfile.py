@@ -97,4 +97,5 @@ def test_a_bad_variable_gets_one_line(setting: str) -> None:
     write(".", {"Vagrantfile": (PROJECT / "Vagrantfile").read_text().replace("\n", "\r\n")})
     result = subprocess.run(["env", setting, "vagrant", "status"], capture_output=True, text=True)
     assert result.returncode == 2
-    assert result.stderr.count("\n") == 1 and setting.partition("=")[0] in result.stderr
+    assert result.stderr.count("\n") == 1
+    assert setting.partition("=")[0] in result.stderr

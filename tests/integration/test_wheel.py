@@ -97,7 +97,8 @@ def test_a_new_site_finds_its_schemas_and_rehearsals(run, tmp_path, package) -> 
     run("lab", "site", "new", "ours")
     assert (package / "_resources/docs/schemas/site.json").as_uri() in (tmp_path / "ours/site.yml").read_text()
     rehearsals = run("lab", "--site", "ours", "rehearse", "--list")
-    assert "3.1-one-node" in rehearsals and "5.1-standby" in rehearsals
+    assert "3.1-one-node" in rehearsals
+    assert "5.1-standby" in rehearsals
     assert hash_directory(package) == before
 
 

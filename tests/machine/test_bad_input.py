@@ -41,7 +41,8 @@ def refused(done: subprocess.CompletedProcess[str], *words: str) -> None:
     """Assert exit status 2 and, apart from progress, one line on stderr that contains this text."""
     lines = [line for line in done.stderr.strip().splitlines() if not line.startswith("[")]
     assert done.returncode == 2, (done.returncode, done.stdout, done.stderr)
-    assert len(lines) == 1 and lines[0].startswith("lab: "), lines
+    assert len(lines) == 1, lines
+    assert lines[0].startswith("lab: "), lines
     for word in words:
         assert word in lines[0], lines[0]
 

@@ -81,7 +81,9 @@ def test_a_truncated_dump_lacks_its_end(struck: SiteReplica) -> None:
 @pytest.mark.parametrize("struck", [("dump-damaged", MAIN)], indirect=True)
 def test_a_damaged_dump_is_as_long_and_has_one_other_byte(struck: SiteReplica) -> None:
     dump = fetched(struck)
-    assert len(dump) == 2 * DUMP_BYTES and dump.count("01") == 1 and set(dump) == {"0", "1"}
+    assert len(dump) == 2 * DUMP_BYTES
+    assert dump.count("01") == 1
+    assert set(dump) == {"0", "1"}
 
 
 @pytest.mark.parametrize("struck", [("export-fails", MAIN)], indirect=True)

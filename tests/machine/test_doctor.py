@@ -46,7 +46,8 @@ def doctor(engine: str) -> dict[str, Any]:
 def test_a_valid_engine_passes_every_step_and_its_warnings_are_reported(engine: str) -> None:
     report = doctor(engine)
     assert report["problems"] == []
-    assert report["skipped"] == [] and report["ready"]
+    assert report["skipped"] == []
+    assert report["ready"]
     assert "backup" in report["seconds"]
     assert report["standby"], report["warnings"]
     assert UNENCRYPTED_DUMPS_WARNING in report["warnings"]
@@ -59,6 +60,10 @@ def test_three_breakages_make_one_report(monkeypatch: pytest.MonkeyPatch) -> Non
     )
     report = doctor("oracle-xe")
     failed = report["failed"]
-    assert "xe_pmon_XE" in failed["status"] and "ORA-00439" in failed["export"] and "ORA-27154" in failed["recover"]
+    assert "xe_pmon_XE" in failed["status"]
+    assert "ORA-00439" in failed["export"]
+    assert "ORA-27154" in failed["recover"]
     assert "ORA-00439" in failed["backup"]
-    assert not report["ready"] and report["skipped"] == ["import"] and "alert_XE.log <==" in str(report["log"])
+    assert not report["ready"]
+    assert report["skipped"] == ["import"]
+    assert "alert_XE.log <==" in str(report["log"])

@@ -160,7 +160,8 @@ def test_a_frozen_server_still_counts_as_open_and_thaws(server: SiteReplica) -> 
     assert registry.describe_detected_faults(server) == [f"freeze on {HOST}"]
     registry.heal_all(server)
     registry.heal(server, "freeze", HOST)
-    assert server.container(HOST).status == "running" and registry.describe_detected_faults(server) == []
+    assert server.container(HOST).status == "running"
+    assert registry.describe_detected_faults(server) == []
 
 
 def test_killed_database_processes_are_gone_and_the_server_lives(server: SiteReplica) -> None:
@@ -190,10 +191,8 @@ def test_pulled_cables_are_pulled_and_plugged_in_again(server: SiteReplica, faul
     assert sum(not cable.plugged for cable in list_network_cables(server, HOST)) == cut
     assert registry.describe_detected_faults(server) == [f"{fault} on {HOST}"]
     registry.heal(server, fault, HOST)
-    assert (
-        all(cable.plugged for cable in list_network_cables(server, HOST))
-        and registry.describe_detected_faults(server) == []
-    )
+    assert all(cable.plugged for cable in list_network_cables(server, HOST))
+    assert registry.describe_detected_faults(server) == []
 
 
 def test_a_server_fenced_during_the_cable_check_has_no_cables(
@@ -233,7 +232,8 @@ def test_lost_storage_is_a_pair_without_power_and_disks_without_cables(server: S
         for name in disks:
             stack.callback(bare_server(server, name).remove, force=True)
         registry.inject(server, "storage-lost", HOST)
-        assert find_nodes_running_database(server) == () and server.container(HOST).status == "exited"
+        assert find_nodes_running_database(server) == ()
+        assert server.container(HOST).status == "exited"
         assert [cable.plugged for name in disks for cable in list_network_cables(server, name)] == [False, False]
         (SETTINGS.state / "faults.json").unlink()
         assert f"storage-lost on {HOST}" in registry.describe_detected_faults(server)
@@ -316,10 +316,8 @@ def test_a_fault_whose_injector_is_killed_at_once_is_on_record(server: SiteRepli
     )
     done = subprocess.run([sys.executable, "-c", code], timeout=60)
     assert done.returncode == -signal.SIGKILL
-    assert (
-        registry.read_unhealed_faults_file(server) == [("freeze", HOST)]
-        and registry.describe_detected_faults(server) == []
-    ), "it never froze"
+    assert registry.read_unhealed_faults_file(server) == [("freeze", HOST)], "it never froze"
+    assert registry.describe_detected_faults(server) == [], "it never froze"
     assert registry.heal_all(server) == [f"freeze on {HOST}"]
 
 

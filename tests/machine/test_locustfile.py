@@ -120,7 +120,8 @@ def test_each_request_is_sent_once_and_recorded_without_secrets(config: LocustCo
         **dict.fromkeys(("PUT /drop", "PUT /broken", "PUT /cut", "POST /hang", "POST /no-json"), "info"),
     }
     RECEIVED.remove("/private")  # the login leads there, too
-    assert len(RECEIVED) == len(set(RECEIVED)) and "/other" not in RECEIVED
+    assert len(RECEIVED) == len(set(RECEIVED))
+    assert "/other" not in RECEIVED
     assert "secret" not in ledger.read_text()
 
 
@@ -140,7 +141,8 @@ def test_a_user_who_is_moved_to_a_program_begins_a_new_session(config: LocustCon
 
     asyncio.run(move())
     users.ledger.close()
-    assert RECEIVED.count("HIS_CE=ce00") == 1 and not users.task_errors
+    assert RECEIVED.count("HIS_CE=ce00") == 1
+    assert not users.task_errors
 
 
 def read_stored_keys() -> list[str]:

@@ -107,7 +107,8 @@ def test_root_and_the_database_user_are_in_the_hospitals_database(server: Server
 
 def test_automatic_maintenance_is_off_in_both_containers(server: Server) -> None:
     containers = server.run(f"cat {ORADATA}/*/no-maintenance").split()
-    assert len(containers) == 2 and "CDB$ROOT" in containers
+    assert len(containers) == 2
+    assert "CDB$ROOT" in containers
 
 
 def test_nobody_else_may_enter_the_images_files(server: Server) -> None:

@@ -86,7 +86,9 @@ def test_switchover_and_back_lose_nothing_even_if_each_verb_is_repeated(sites: S
         run_twice(old, "demote")
         began = int(time.time())
         status = json.loads(old.run(f"{VERB} mount && {SHIP_NOW} && {VERB} status"))
-        assert newest_patient(new) == patient_id and status["applied_at"] >= began and not status["gap"]
+        assert newest_patient(new) == patient_id
+        assert status["applied_at"] >= began
+        assert not status["gap"]
 
 
 def test_failover_after_a_cancelled_switchover_loses_only_unshipped_rows(sites: Sites) -> None:
@@ -158,4 +160,5 @@ def test_a_released_primary_has_the_settings_of_a_new_database(sites: Sites) -> 
     run_twice(primary, "release")
     assert primary.run(f"{HERE}/dbsettings | grep ^SPFILE") == "SPFILE CDB$ROOT.open_cursors\t300\n"
     modes = primary.sql(ROOT_CONTAINER, "SELECT '= ' || log_mode || force_logging FROM v$database;")
-    assert modes.strip() == "= NOARCHIVELOGNO" and newest_patient(primary) == patient_id
+    assert modes.strip() == "= NOARCHIVELOGNO"
+    assert newest_patient(primary) == patient_id

@@ -88,7 +88,8 @@ def unchanged(hospital: Hospital) -> Iterator[None]:
 
     files, processes = seen(FILES), seen(PROCESSES)
     yield
-    assert len(files) > 10_000 and seen(FILES) ^ files == set()
+    assert len(files) > 10_000
+    assert seen(FILES) ^ files == set()
     assert seen(PROCESSES) ^ processes == set()
 
 
@@ -96,7 +97,8 @@ def test_all_is_ready_and_asking_changes_nothing(hospital: Hospital) -> None:
     with unchanged(hospital):
         status, output = ready(hospital)
     print(output)
-    assert status == 0 and "the database is on: ora" in output
+    assert status == 0
+    assert "the database is on: ora" in output
     assert re.findall(r"(\S+) +ready ", output) == ["3.1.2-appservers", "3.2.1-emergency-server", "3.3.1-desktop"]
     # The pair's procedures need a database, which these servers do not have. Nothing else may be missing.
     unchecked = re.findall(r"^not checked: .*?: (.*)", output, re.MULTILINE)
@@ -132,7 +134,8 @@ def test_pytest_runs_the_same_suite(hospital: Hospital) -> None:
         "lab/replica/health/suite",
     ]
     done = subprocess.run([*words, "--inventory", hospital.folder], cwd=PROJECT, capture_output=True, text=True)
-    assert done.returncode == 0 and f"{len(passed)} passed" in done.stdout, done.stdout + done.stderr
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert f"{len(passed)} passed" in done.stdout, done.stdout + done.stderr
 
 
 @pytest.mark.parametrize("reasons", ROUNDS, ids=lambda reasons: reasons[0])
@@ -144,7 +147,8 @@ def test_every_planted_problem_is_reported(hospital: Hospital, reasons: list[str
         status, output = ready(hospital, "--json")
     wanted, kind = (1, "problems") if reasons[0] in BLOCKING else (0, "warnings")
     reported = ["{code}:{subject}".format(**problem) for problem in json.loads(output)[kind]]
-    assert status == wanted and [reason for reason in reasons if not fnmatch.filter(reported, f"{reason}*")] == []
+    assert status == wanted
+    assert [reason for reason in reasons if not fnmatch.filter(reported, f"{reason}*")] == []
 
 
 def test_all_is_ready_again_after_the_repairs(hospital: Hospital) -> None:

@@ -86,8 +86,10 @@ def test_a_backup_taken_while_rows_are_written_is_restored_under_another_name_an
     assert imported.returncode == 0, imported.stdout + imported.stderr
     checked = standin.run("lab-dumpcheck", "dumpfile=busy.dmp", "remap_schema=APP:PROOF")
     answer = json.loads(checked.stdout)
-    assert checked.returncode == 0 and answer["checksums_equal"], answer
-    assert answer["rows_exported"] == answer["rows_restored"] >= 5020 and answer["tables"] == 2
+    assert checked.returncode == 0, answer
+    assert answer["checksums_equal"], answer
+    assert answer["rows_exported"] == answer["rows_restored"] >= 5020
+    assert answer["tables"] == 2
     with standin.connect("system", "system-pw") as connection:
         cursor = connection.cursor()
         assert cursor.execute("select n from proof.full_wards where id = 2").fetchone() == (250,)
@@ -101,7 +103,8 @@ def test_a_changed_row_fails_the_comparison(standin):
         connection.cursor().execute("update changed.wards set name = 'other' where id = 3")
         connection.commit()
     checked = standin.run("lab-dumpcheck", "dumpfile=changed.dmp", "remap_schema=APP:CHANGED")
-    assert checked.returncode == 1 and not json.loads(checked.stdout)["checksums_equal"]
+    assert checked.returncode == 1
+    assert not json.loads(checked.stdout)["checksums_equal"]
 
 
 @pytest.mark.parametrize(
@@ -117,7 +120,8 @@ def test_a_damaged_or_foreign_file_is_refused_before_anything_is_changed(standin
     assert export(standin, "bad.dmp").returncode == 0
     standin.run("sh", "-c", damage.format(f"{DUMPS}/bad.dmp"))
     refused = standin.run("impdp", "dumpfile=bad.dmp", "remap_schema=APP:NEVER")
-    assert refused.returncode == 1 and code in refused.stdout
+    assert refused.returncode == 1
+    assert code in refused.stdout
     with standin.connect("system", "system-pw") as connection, pytest.raises(Exception, match="ORA-"):
         connection.cursor().execute("select * from never.wards")
 
@@ -125,7 +129,8 @@ def test_a_damaged_or_foreign_file_is_refused_before_anything_is_changed(standin
 def test_an_existing_table_is_skipped_with_status_5(standin):
     assert export(standin, "again.dmp").returncode == 0
     skipped = standin.run("impdp", "dumpfile=again.dmp")
-    assert skipped.returncode == 5 and "ORA-39151" in skipped.stdout
+    assert skipped.returncode == 5
+    assert "ORA-39151" in skipped.stdout
     again = standin.run("impdp", "dumpfile=again.dmp", "table_exists_action=replace", "include=TABLE")
     assert "ORA-39151" not in again.stdout
 
@@ -141,14 +146,16 @@ def test_an_existing_table_is_skipped_with_status_5(standin):
 )
 def test_bad_parameters_end_with_status_1(standin, words, message):
     refused = standin.run("expdp", "dumpfile=refused.dmp", *words)
-    assert refused.returncode == 1 and message in refused.stdout + refused.stderr
+    assert refused.returncode == 1
+    assert message in refused.stdout + refused.stderr
 
 
 def test_a_wrong_password_from_a_parfile_is_refused(standin):
     right = standin.run("expdp", "parfile=-", text="userid=system/system-pw\nschemas=APP\ndumpfile=right.dmp\n")
     assert right.returncode == 0, right.stdout + right.stderr
     wrong = standin.run("expdp", "parfile=-", text="userid=system/wrong\nschemas=APP\ndumpfile=wrong.dmp\n")
-    assert wrong.returncode == 1 and "ORA-01017" in wrong.stderr
+    assert wrong.returncode == 1
+    assert "ORA-01017" in wrong.stderr
 
 
 @pytest.mark.parametrize(
@@ -179,7 +186,8 @@ def test_a_stored_copy_is_read_only_where_it_was_written(standin, monkeypatch, s
     try:
         copy = checksums.with_current_checksums(settings, DatabaseCopy("APP", "", 0, 0, "whole", 0, {}))
         monkeypatch.setattr(checksums, "build_row_hash", hashed)
-        assert not checksums.describe_checksum_mismatch(settings, copy) and not hashed.called
+        assert not checksums.describe_checksum_mismatch(settings, copy)
+        assert not hashed.called
         run(sql)
         assert checksums.describe_checksum_mismatch(settings, copy).rpartition(": ")[2] == named
         assert hashed.call_count <= 1

@@ -105,7 +105,8 @@ def test_the_health_check_fails_when_the_database_is_frozen_or_gone(standin):
 def test_variables_that_contradict_are_refused_before_anything_is_made(image, volume, variables, message):
     container = start(image, volume, **variables)
     try:
-        assert container.ended() == 1 and message in container.logs()
+        assert container.ended() == 1
+        assert message in container.logs()
     finally:
         container.container.remove(force=True)
 
@@ -188,8 +189,10 @@ def test_a_random_password_is_reported_and_every_variable_has_a_file(image, volu
 def check_scripts(output):
     place = "/container-entrypoint-initdb.d"
     ran = [output.index(f"script {place}/{name}") for name in ("01.sql", "02/a.sql", "03.sh", "05.sql.gz")]
-    assert ran == sorted(ran) and f"script {place}/04.sh" in output
-    assert "ORA-00942" in output and f"{place}/07.txt is left out" in output
+    assert ran == sorted(ran)
+    assert f"script {place}/04.sh" in output
+    assert "ORA-00942" in output
+    assert f"{place}/07.txt is left out" in output
 
 
 def another_container_finds_it(image, volume, places):
@@ -197,7 +200,8 @@ def another_container_finds_it(image, volume, places):
     second = start(image, volume, places, user="54321", ORACLE_PASSWORD="ignored", APP_USER_PASSWORD="")
     try:
         second.ready()
-        assert "it keeps its passwords" in second.logs() and "initdb.d" not in second.logs()
+        assert "it keeps its passwords" in second.logs()
+        assert "initdb.d" not in second.logs()
         assert steps(second) == [1, 2, 3, 4, 5, 6, 100, 100]
         second.connect("system", "another", "ward").close()
         second.connect("second", "2nd-pw").close()
@@ -216,7 +220,8 @@ def test_a_script_that_fails_stops_the_container_with_its_database_closed(image,
     container = start(image, volume, {"/container-entrypoint-initdb.d": str(tmp_path)})
     try:
         assert container.ended() == 1
-        assert "1.sql failed" in container.logs() and "DATABASE IS READY" not in container.logs()
+        assert "1.sql failed" in container.logs()
+        assert "DATABASE IS READY" not in container.logs()
     finally:
         container.container.remove(force=True)
 
@@ -242,7 +247,8 @@ def test_a_volume_of_another_layout_gives_a_one_line_error(image, volume, spoil,
         docker.from_env().containers.run(image, ["bash", "-c", spoil], volumes=container.mounts, remove=True)
         container.container.start()
         assert container.ended() == 1
-        assert message in container.logs() and "DATABASE STARTUP FAILED!" in container.logs()
+        assert message in container.logs()
+        assert "DATABASE STARTUP FAILED!" in container.logs()
     finally:
         container.container.remove(force=True)
 
@@ -251,6 +257,7 @@ def test_a_full_disk_is_reported_and_the_container_ends(image):
     container = start(image, "")
     try:
         assert container.ended() == 1
-        assert "No space left on device" in container.logs() and "DATABASE STARTUP FAILED!" in container.logs()
+        assert "No space left on device" in container.logs()
+        assert "DATABASE STARTUP FAILED!" in container.logs()
     finally:
         container.container.remove(force=True)

@@ -34,6 +34,7 @@ def container() -> Iterator[StandinContainer]:
 def test_a_killed_container_and_what_runs_in_it_lose_no_acknowledged_commit(container: StandinContainer) -> None:
     victims = victims_of(container)
     figures = run(container.connect_at_once, list(victims.values()), rounds=len(victims), longest_load=0.5)
-    assert figures.bad == [] and figures.kills == dict.fromkeys(victims, 1)
+    assert figures.bad == []
+    assert figures.kills == dict.fromkeys(victims, 1)
     # No client waited for a checkpoint, which takes a second and more on the disk array.
     assert "archive recovery complete" in container.run("cat", "/var/log/standin/postgres.log").stdout

@@ -177,7 +177,8 @@ def test_views_and_alert_log_show_stopped_apply_and_transport(sites: list[Site])
         read_views()
 
     expect(HEALTHY, "")
-    assert main.ask("select count(*) from v$dataguard_stats") == "0" and "error" not in dr.read_alert_log()
+    assert main.ask("select count(*) from v$dataguard_stats") == "0"
+    assert "error" not in dr.read_alert_log()
     dr.shell("STANDBY_DELAY_S=600 dbstandby mount")
     expect("VALID MANAGED NO GAP", "apply lag", "STANDBY_DELAY_S=600")
     dr.shell("STANDBY_APPLY=0 dbstandby mount")
@@ -192,7 +193,8 @@ def test_views_and_alert_log_show_stopped_apply_and_transport(sites: list[Site])
     assert dr.read_alert_log().count("Redo transport error") == 1
     dr.shell("dbkill; dbstandby mount")
     expect(HEALTHY, "")
-    assert main.read_alert_log().endswith("VALID") and dr.read_alert_log().endswith("redo arrives from the primary")
+    assert main.read_alert_log().endswith("VALID")
+    assert dr.read_alert_log().endswith("redo arrives from the primary")
 
     dr.shell("STANDBY_TRANSPORT=0 dbstandby mount")
     expect("ERROR RESOLVABLE GAP", "transport lag apply lag", "STANDBY_TRANSPORT=0")

@@ -116,7 +116,8 @@ def test_node_without_its_vip_serves_no_client(hospital: Hospital, active: Serve
     wait_until(lambda: hospital.find_active() == server, 60, "the database to move")
     hospital.wait_for_outage()
     assert_active(server)
-    assert not has_own_vip(server) and try_new_logon(hospital, "appserver-1")
+    assert not has_own_vip(server)
+    assert try_new_logon(hospital, "appserver-1")
     server.heal()
     hospital.wait_for_service()
 

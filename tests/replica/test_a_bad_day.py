@@ -60,9 +60,8 @@ def test_no_time_limit_is_over_three_times_the_plans(bad_day: list[RunResult]) -
 
 def test_every_rehearsal_has_its_own_run_and_report(bad_day: list[RunResult]) -> None:
     runs = [rehearsed.path for rehearsed in bad_day]
-    assert len(set(runs)) == len(runs) and set(runs) <= {
-        run.path for run in stored_runs() if run.finished_or_unfinished == "finished"
-    }
+    assert len(set(runs)) == len(runs)
+    assert set(runs) <= {run.path for run in stored_runs() if run.finished_or_unfinished == "finished"}
     assert all(rehearsed.report.is_file() for rehearsed in bad_day)
 
 

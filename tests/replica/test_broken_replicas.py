@@ -40,7 +40,8 @@ def test_an_internal_error_gives_unknown_and_leaves_no_fault(lab: SiteReplica) -
     done = rehearse(Hospital(lab), one_node(), stumble, say)
     assert done.verdict.verdict is Outcome.UNKNOWN
     assert "ZeroDivisionError" in (done.path / "logs" / "traceback.txt").read_text()
-    assert registry.describe_detected_faults(lab) == [] and lab.status().has_containers
+    assert registry.describe_detected_faults(lab) == []
+    assert lab.status().has_containers
 
 
 @pytest.mark.catalogue
@@ -52,4 +53,5 @@ def test_a_rehearsal_without_workload_fails(lab: SiteReplica) -> None:
         idle.call_test_function,
         say,
     )
-    assert done.verdict.verdict is Outcome.FAIL and done.verdict.figures["operations"] == 0
+    assert done.verdict.verdict is Outcome.FAIL
+    assert done.verdict.figures["operations"] == 0

@@ -172,7 +172,8 @@ def test_the_nightly_benchmark_gives_every_figure_and_exits_with_its_verdict() -
     result = subprocess.run("lab bench nightly --gigabytes 0.05 --json", shell=True, stdout=subprocess.PIPE)
     figures = json.loads(result.stdout)
     (size,) = figures["sizes"]
-    assert size["bytes"] >= 50_000_000 and size["memory_mib"] > 0
+    assert size["bytes"] >= 50_000_000
+    assert size["memory_mib"] > 0
     assert all(size["seconds"][stage] > 0 for stage in ("export", "copy", "import", "verify"))
     assert size["ratio"].keys() == {"plain", "encrypted"}
     assert size["urgent_s"].keys() == {"status", "declaration"}

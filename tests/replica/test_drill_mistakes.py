@@ -91,9 +91,11 @@ def test_stopping_working_desks_fails(begin: Begin, mistake: str) -> None:
     deliberate_sleep(TOO_LONG_S)
     trainee.do(TraineeAction(**undoing), *trainee.drill.solution)
     result, debriefing = trainee.finish()
-    assert result["solved"] and not result["passed"]
+    assert result["solved"]
+    assert not result["passed"]
     assert debriefing.startswith("Failed: you caused an outage")
-    assert "call: the system is down" in debriefing and "not affected" not in debriefing
+    assert "call: the system is down" in debriefing
+    assert "not affected" not in debriefing
 
 
 def test_the_whole_runbook_passes_where_it_is_not_required(begin: Begin) -> None:
@@ -103,7 +105,8 @@ def test_the_whole_runbook_passes_where_it_is_not_required(begin: Begin) -> None
     deliberate_sleep(TOO_LONG_S)
     trainee.do(*later_steps)
     result, debriefing = trainee.finish()
-    assert result["passed"] and "this drill allows it" in debriefing
+    assert result["passed"]
+    assert "this drill allows it" in debriefing
 
 
 @pytest.mark.parametrize("name", REBOOTED)

@@ -78,7 +78,8 @@ def test_fault_is_verified_and_heals_without_leftovers(replica: SiteReplica, fau
         registry.heal(replica, fault.name, host)
         night_for(replica, fault)
         unsteady = recover(replica)
-    assert proof and not unsteady
+    assert proof
+    assert not unsteady
     assert registry.describe_detected_faults(replica) == []
     wait_for_status(replica, lambda problems: not problems, "to find nothing wrong")
 
@@ -93,7 +94,8 @@ def test_fault_that_is_healed_while_the_standby_is_off_is_gone_after_its_start(r
     finally:
         registry.heal_all(replica)
         unsteady = recover(replica)
-    assert not unsteady and registry.describe_detected_faults(replica) == []
+    assert not unsteady
+    assert registry.describe_detected_faults(replica) == []
 
 
 def work_for(lab: SiteReplica, fault: Fault, host: str) -> None:

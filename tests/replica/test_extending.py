@@ -40,8 +40,10 @@ def test_the_example_is_judged_and_the_replica_healed(
     (tmp_path / "test_cables.py").write_text(STORY.replace("rto=10", "rto=600") + body)
     command = [sys.executable, "-m", "pytest", "--lab", lab.settings.name]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True)
-    assert done.returncode == bool(ending) and re.search(expected_text, done.stdout), done.stdout
-    assert registry.describe_detected_faults(lab) == [] and not run_replica_health_checks(lab).errors
+    assert done.returncode == bool(ending), done.stdout
+    assert re.search(expected_text, done.stdout), done.stdout
+    assert registry.describe_detected_faults(lab) == []
+    assert not run_replica_health_checks(lab).errors
 
 
 def test_the_example_check_finds_the_example_fault(lab: SiteReplica) -> None:

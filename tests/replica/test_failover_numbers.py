@@ -22,5 +22,6 @@ def test_a_failover_without_a_reset_hands_out_numbers_twice(lab: SiteReplica, co
     finally:
         lab.exec("standby-server", ["sh", "-c", UNWRAP])
     finding = run.verdict.finding_of_checker("numbers-unique")
-    assert finding and finding.verdict is run.verdict.verdict is Outcome.FAIL
+    assert finding
+    assert finding.verdict is run.verdict.verdict is Outcome.FAIL
     assert any(number in problem for problem in finding.details)

@@ -116,14 +116,17 @@ def test_kill_9_in_the_middle_is_healed_by_the_next_command(lab: SiteReplica, st
     wait_said(tmp_path, process, "freeze on")
     ((fault, host),) = wait_until(lambda: registry.read_unhealed_faults_file(lab), 60, "the fault to be on record")
     second = subprocess.run(command(lab, "rehearse"), capture_output=True, text=True, cwd=PROJECT)
-    assert second.returncode == 2 and "in use" in second.stderr.splitlines()[-1], second.stderr
+    assert second.returncode == 2, second.stderr
+    assert "in use" in second.stderr.splitlines()[-1], second.stderr
     assert "Traceback" not in second.stderr
     process.kill()
     process.wait()
     wait_until(all_gone, 30, "every process of the rehearsal to be gone")
     healed = subprocess.run(command(lab, "heal", "--all"), capture_output=True, text=True, cwd=PROJECT)
-    assert healed.returncode == 0 and f"healed {fault} on {host}" in healed.stdout, healed
-    assert registry.describe_detected_faults(lab) == [] and wait_for_steady_state(lab) == []
+    assert healed.returncode == 0, healed
+    assert f"healed {fault} on {host}" in healed.stdout, healed
+    assert registry.describe_detected_faults(lab) == []
+    assert wait_for_steady_state(lab) == []
 
 
 @pytest.mark.catalogue

@@ -60,7 +60,8 @@ def test_a_planted_loss_is_found(lab: SiteReplica, runs: Path) -> None:
 def test_errors_inside_http_200_are_an_outage_and_no_loss(lab: SiteReplica, runs: Path) -> None:
     run = rehearsed(lab, "3.1-one-node", "power-loss", "active")
     assert any(str(record.error).startswith("HTTP 200") for record in read_ledger(run.path / "history.jsonl"))
-    assert run.verdict.figures["lost"] == 0 and run.verdict.figures["outage_s"] > 1
+    assert run.verdict.figures["lost"] == 0
+    assert run.verdict.figures["outage_s"] > 1
 
 
 def test_users_log_in_again_at_the_other_server(lab: SiteReplica, runs: Path) -> None:

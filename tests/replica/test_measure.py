@@ -94,13 +94,16 @@ def test_the_log_has_only_the_guides_statements_and_one_wrong_logon(lab: SiteRep
 def test_a_stopped_and_continued_command_reports_no_outage(lab: SiteReplica, command: Command) -> None:
     command.start(connect_string(lab), *OPTIONS)
     command.pause(6)
-    assert command.interrupt() == 0 and "no outage" in command.output and "not measured for" in command.output
+    assert command.interrupt() == 0
+    assert "no outage" in command.output
+    assert "not measured for" in command.output
 
 
 def test_ten_quiet_minutes_show_no_outage(lab: SiteReplica, command: Command) -> None:
     command.start(connect_string(lab, "main"), "or", connect_string(lab, "dr"), *OPTIONS, "--for=10m")
     deliberate_sleep(600)
-    assert command.wait() == 0 and command.finding("outage")["figures"]["outage_s"] == 0
+    assert command.wait() == 0
+    assert command.finding("outage")["figures"]["outage_s"] == 0
 
 
 @pytest.mark.parametrize("fault", ["kill-database", "power-loss"])
@@ -112,7 +115,8 @@ def test_a_failure_in_the_pair_loses_nothing_but_a_client(lab: SiteReplica, comm
         registry.inject(lab, fault, active)
     with suppress(oracledb.Error, OSError):
         client.close()
-    assert command.assert_loss_is_what_a_select_finds(dsn) == 0 and command.process.returncode == 0
+    assert command.assert_loss_is_what_a_select_finds(dsn) == 0
+    assert command.process.returncode == 0
     assert "pharmacy.exe (WARD-3)" in command.finding("clients")["details"]
     assert_agreement(figures)
 
@@ -138,5 +142,6 @@ def test_a_failover_with_lag_loses_what_a_select_misses(lab: SiteReplica, comman
         run_broker(lab, "failover --to dr --fenced")
         run_broker(lab, "open")
     assert command.assert_loss_is_what_a_select_finds(connect_string(lab, "dr")) > 0
-    assert command.process.returncode == 1 and command.finding("outage")["verdict"] == "pass"
+    assert command.process.returncode == 1
+    assert command.finding("outage")["verdict"] == "pass"
     assert_agreement(figures)

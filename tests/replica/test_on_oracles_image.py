@@ -82,7 +82,8 @@ def test_one_run_names_three_surprises_and_judges_the_independent_rehearsals(tmp
     summary = output.partition("\nConfiguration\n")[2].lower()
     names = ("dba_col_privs", "ora-00942", "result_cache_max_size", "activate standby database", "not tried")
     assert [name for name in names if name not in summary] == []
-    assert status != 0 and verdicts == {"3.1-one-node": "pass", "dr-switchover": "pass"}
+    assert status != 0
+    assert verdicts == {"3.1-one-node": "pass", "dr-switchover": "pass"}
 
 
 @pytest.mark.catalogue
@@ -93,7 +94,8 @@ def test_a_dropped_index_fails_despite_noise_and_surprises(runs: Path) -> None:
             own, {"INDEX HIS.CHARGES_INVOICE_IX": ("sql", "DROP INDEX his.charges_invoice_ix")}
         )
     assert verdict.verdict is finding.verdict is Outcome.FAIL
-    assert "database: INDEX HIS.CHARGES_INVOICE_IX is gone" in finding.details and ": 1 difference," in finding.summary
+    assert "database: INDEX HIS.CHARGES_INVOICE_IX is gone" in finding.details
+    assert ": 1 difference," in finding.summary
 
 
 @pytest.fixture(scope="module", params=EDITIONS)

@@ -66,4 +66,5 @@ def test_the_jar_reconnects_and_loses_nothing_when_the_database_server_loses_its
     lab: SiteReplica, runs: Path
 ) -> None:
     counted = rehearsed(lab, "3.1-one-node", "power-loss", "active").verdict.finding_of_checker("workload-ran")
-    assert counted and {"appserver-1 POST posting", "appserver-2 POST posting"} <= set(counted.figures)
+    assert counted
+    assert {"appserver-1 POST posting", "appserver-2 POST posting"} <= set(counted.figures)

@@ -76,7 +76,8 @@ def test_nothing_is_lost_when_the_server_loses_its_power(run: RunResult) -> None
     assert run.verdict.figures["outage_s"] > 0
     counted = run.verdict.finding_of_checker("workload-ran")
     asked = {f"database {name}" for name in OPERATIONS[:2]} | {f"appserver-{number} POST posting" for number in (1, 2)}
-    assert counted and set(counted.figures) == asked
+    assert counted
+    assert set(counted.figures) == asked
 
 
 @pytest.mark.catalogue
@@ -84,7 +85,8 @@ def test_the_clients_of_an_application_server_that_fails_move_to_the_other_one(
     lab: SiteReplica, run: RunResult
 ) -> None:
     moved = rehearsed(lab, "3.1.2-appservers", "power-loss", "appserver-1").verdict.finding_of_checker("desks-moved")
-    assert moved and moved.figures["moves"]
+    assert moved
+    assert moved.figures["moves"]
 
 
 @pytest.mark.catalogue
@@ -96,7 +98,8 @@ def test_emergency_data_is_merged_into_the_main_database(lab: SiteReplica, run: 
         if record.server == "emergency-server"
     ]
     assert {record.operation for record in there} >= {*OPERATIONS[:2], "POST posting"}
-    assert (opened := done.verdict.finding_of_checker("emergency-opened")) and opened.figures["opening_s"] > 0
+    assert (opened := done.verdict.finding_of_checker("emergency-opened"))
+    assert opened.figures["opening_s"] > 0
 
 
 @pytest.mark.catalogue

@@ -55,7 +55,8 @@ def verified(folder: Path, there: str, back: str, runs: Path) -> ChangeVerificat
 
 def test_a_harmless_migration_is_not_refused(folder: Path, runs: Path) -> None:
     report = verified(folder, "CREATE INDEX by_name ON employees (name);", "DROP INDEX by_name;", runs)
-    assert report.reasons_to_reject_change == [] and report.compared_count > 100
+    assert report.reasons_to_reject_change == []
+    assert report.compared_count > 100
     assert report.decision == GO, report.reasons
     made = (run for series in report.compared[0].series.values() for run in series)
     assert all('"own-checks"' in Path(run.folder, "verdict.json").read_text() for run in made)
@@ -64,9 +65,8 @@ def test_a_harmless_migration_is_not_refused(folder: Path, runs: Path) -> None:
 def test_a_migration_that_breaks_a_site_rule_is_refused_by_rule_name(folder: Path, runs: Path) -> None:
     moved = "UPDATE employees SET department_id = MOD(department_id, 8) + 1;"
     report = verified(folder, moved, moved, runs)
-    assert report.decision == NO_GO and "half-done.sql" in report.reasons_to_reject_change[0], (
-        report.reasons_to_reject_change
-    )
+    assert report.decision == NO_GO, report.reasons_to_reject_change
+    assert "half-done.sql" in report.reasons_to_reject_change[0], report.reasons_to_reject_change
     assert not any("own-checks" in run.failures for step in (report.latency, *report.compared) for run in step.before)
 
 
@@ -87,7 +87,8 @@ def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, ru
     report = verify_change(
         change, RehearsalPlan(scenarios), site.apply_to_settings(make_settings(NAME, size="tiny")), say
     )
-    assert report.decision == NO_GO and "posting" in report.reasons_to_reject_change[0], report.reasons_to_reject_change
+    assert report.decision == NO_GO, report.reasons_to_reject_change
+    assert "posting" in report.reasons_to_reject_change[0], report.reasons_to_reject_change
 
 
 def test_a_vendors_migration_without_a_way_back_is_go(tmp_path: Path, monkeypatch, capfd) -> None:
@@ -101,8 +102,10 @@ def test_a_vendors_migration_without_a_way_back_is_go(tmp_path: Path, monkeypatc
     status = main(["verify", "--lab", NAME, str(change)])
     answer = capfd.readouterr()
     print(*answer)
-    assert status == 0 and answer.out.startswith("GO  the change has no way back")
-    assert "ACT_FK_TASK_WARD" in answer.out and re.search("not tried: .*REPORTING", answer.out)
+    assert status == 0
+    assert answer.out.startswith("GO  the change has no way back")
+    assert "ACT_FK_TASK_WARD" in answer.out
+    assert re.search("not tried: .*REPORTING", answer.out)
     assert re.search(r"3\.2\.1-emergency-server.* works", answer.out)
 
 
@@ -119,4 +122,5 @@ def test_a_pull_request_that_slows_the_failover_is_refused(tmp_path: Path, monke
     monkeypatch.setenv("LAB_SITE", str(site))
     status, answer = main(["verify", "--lab", NAME, "--changed-since", "HEAD~2"]), capfd.readouterr()
     print(*answer)
-    assert status == 1 and answer.out.startswith("NO-GO  the outage is too long")
+    assert status == 1
+    assert answer.out.startswith("NO-GO  the outage is too long")

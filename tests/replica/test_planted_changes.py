@@ -47,9 +47,8 @@ def verified(
 
 def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: str) -> None:
     report = verified(change, procedure, trigger)
-    assert report.decision == NO_GO and re.search(why, report.reasons_to_reject_change[0]), (
-        report.reasons_to_reject_change
-    )
+    assert report.decision == NO_GO, report.reasons_to_reject_change
+    assert re.search(why, report.reasons_to_reject_change[0]), report.reasons_to_reject_change
 
 
 @pytest.mark.parametrize("name", FIRST_LINES)
@@ -75,7 +74,8 @@ def test_a_harmless_migration_is_go(tool: str, tmp_path: Path, capfd) -> None:
 def test_a_new_table_and_index_are_not_refused() -> None:
     report = verified(read_planned_change_file(CHANGES / "new-table.yml"), "3.1-one-node", "power-loss")
     assert "TABLE RECALLS" in report.unexercised[0]
-    assert report.reasons_to_reject_change == [] and report.compared_count > 100
+    assert report.reasons_to_reject_change == []
+    assert report.compared_count > 100
     assert report.decision == GO, report.reasons
 
 
@@ -99,7 +99,9 @@ def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> No
     report = verified(
         read_planned_change_file(tmp_path / f"{name}.yml"), "3.1-one-node", "power-loss", time_limits=False
     )
-    assert report.compared_count and not report.leftovers and NO_TRACE not in report.unexercised, report.reasons
+    assert report.compared_count, report.reasons
+    assert not report.leftovers, report.reasons
+    assert NO_TRACE not in report.unexercised, report.reasons
 
 
 @pytest.mark.parametrize(
@@ -115,6 +117,6 @@ def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> No
 def test_a_change_that_cannot_be_made_is_blamed_for_nothing(key: str, text: str, first: str, tmp_path: Path) -> None:
     (tmp_path / "it").write_text(text)
     report = verified(PlannedProductionChange("a mistake", **{key: tmp_path / "it"}), "3.1-one-node", "power-loss")
-    assert report.decision == UNDECIDED and report.reasons[0].startswith(first) and not report.latency.after, (
-        report.reasons
-    )
+    assert report.decision == UNDECIDED, report.reasons
+    assert report.reasons[0].startswith(first), report.reasons
+    assert not report.latency.after, report.reasons

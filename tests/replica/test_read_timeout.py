@@ -48,7 +48,8 @@ def test_the_read_timeout_that_the_report_names_gets_a_go(site: Path) -> None:
     command += ["--rehearse", "3.1-one-node", "--trigger", "power-loss"]
     environment = {**os.environ, "LAB_NAME": f"{NAME[:10]}-pool", "LAB_RUNS": str(site / "runs")}
     answer = json.loads(subprocess.run(command, env=environment, stdout=subprocess.PIPE, check=False).stdout)
-    assert answer["decision"] == "GO" and "may repair a failure" in answer["reasons"][0], answer["reasons"]
+    assert answer["decision"] == "GO", answer["reasons"]
+    assert "may repair a failure" in answer["reasons"][0], answer["reasons"]
     before, after, _control = (
         {Path(run): json.loads(Path(run, "verdict.json").read_text()) for run in runs}
         for runs in answer["compared"][0]["runs"].values()
@@ -57,5 +58,6 @@ def test_the_read_timeout_that_the_report_names_gets_a_go(site: Path) -> None:
     assert red_reports
     assert all(f"HikariCP: {SETTING}); no such setting was found" in report for report in red_reports)
     for run, verdict in after.items():
-        assert verdict["verdict"] == "pass" and verdict["diagnosis"][0].startswith("the database was back after")
+        assert verdict["verdict"] == "pass"
+        assert verdict["diagnosis"][0].startswith("the database was back after")
         assert f"{SETTING} (" in (run / "run.json").read_text()

@@ -89,7 +89,8 @@ def lab(replica: SiteReplica, needs_reset: Event) -> Iterator[SiteReplica]:
 
 @pytest.fixture(autouse=True)
 def _starts_healthy(lab: SiteReplica) -> None:
-    assert wait_for_steady_state(lab, 60) == [] and find_primary_site(lab.topology) == "main"
+    assert wait_for_steady_state(lab, 60) == []
+    assert find_primary_site(lab.topology) == "main"
 
 
 def assert_named(lab: SiteReplica, host: str | None, symptom: str) -> None:

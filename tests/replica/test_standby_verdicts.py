@@ -46,7 +46,8 @@ def lose_main_room(hospital: Hospital) -> None:
 
 def require_finding(verdict: Verdict, checker: str, outcome: Outcome) -> Finding:
     finding = verdict.finding_of_checker(checker)
-    assert finding and finding.verdict is outcome, finding
+    assert finding, finding
+    assert finding.verdict is outcome, finding
     return finding
 
 
@@ -69,14 +70,17 @@ def test_missing_rows_forgotten_wards_and_a_low_sequence_are_named(lab: SiteRepl
     deliberate_sleep(15)  # by then every engine has shipped them
     lab.exec("standby-server", ["touch", "/etc/planted.conf"])
     run = rehearse(Hospital(lab), first_rehearsal_of_procedure("dr-failover").without_time_limits(), body, say)
-    assert run.error is None and run.verdict.verdict is Outcome.FAIL
+    assert run.error is None
+    assert run.verdict.verdict is Outcome.FAIL
     (rows,) = require_finding(run.verdict, "copy-contents", Outcome.FAIL).details
     assert "ward_notes: 20 rows of the source are missing" in rows
     wards, sequence = require_finding(run.verdict, "new-primary", Outcome.FAIL).details
-    assert wards.startswith("inpatient") and "dr-failover-G" in wards
+    assert wards.startswith("inpatient")
+    assert "dr-failover-G" in wards
     assert "LIS.FORGOTTEN_SEQ" in sequence
     caveats = str(run.verdict.caveats)
-    assert "LIS.SHORT_SEQ" in caveats and "LIS.RAISED_SEQ" not in caveats
+    assert "LIS.SHORT_SEQ" in caveats
+    assert "LIS.RAISED_SEQ" not in caveats
     assert "standby-server differed from its image" in caveats
 
 
@@ -89,7 +93,8 @@ def test_a_failover_that_fails_half_way_has_a_data_verdict(lab: SiteReplica) -> 
     wrap("standby", "lab-failover", '[ "$1" = raise-sequences ] || exec "$real" "$@"; exit 2')(lab)
     scenario = replace(first_rehearsal_of_procedure("dr-failover").without_time_limits(), healthy_timeout_s=60.0)
     run = rehearse(Hospital(lab), scenario, body, say)
-    assert isinstance(run.error, StepFailed) and run.verdict.verdict is Outcome.FAIL
+    assert isinstance(run.error, StepFailed)
+    assert run.verdict.verdict is Outcome.FAIL
     assert require_finding(run.verdict, "lost-operations", Outcome.PASS).figures["lost"] > 0
     require_finding(run.verdict, "right-data", Outcome.PASS)
     assert "was not entered again" in require_finding(run.verdict, "failover-losses", Outcome.FAIL).details[0]

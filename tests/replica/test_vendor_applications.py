@@ -112,7 +112,8 @@ def running_replica(folder: Path) -> Iterator[SiteReplica]:
 
 def assert_measured_and_logged(run: RunResult, logged_at_start: str) -> None:
     assert run.verdict.figures["outage_s"] > 0
-    assert (lost := run.verdict.finding_of_checker("lost-operations")) and lost.verdict is Outcome.PASS
+    assert (lost := run.verdict.finding_of_checker("lost-operations"))
+    assert lost.verdict is Outcome.PASS
     assert logged_at_start in (run.path / "application" / f"{SERVER}.log").read_text()
 
 
@@ -155,7 +156,8 @@ def test_a_war_runs_on_last_nights_copy_and_its_merge_script_is_judged(
     red = {item.checker for item in run.verdict.findings if item.prevents_pass}
     assert red == ({"emergency-merged", "lost-operations"} if expected is Outcome.FAIL else set())
     assert run.verdict.figures["lost"] == (expected is Outcome.FAIL)
-    assert (merged := run.verdict.finding_of_checker("emergency-merged")) and merged.verdict is expected
+    assert (merged := run.verdict.finding_of_checker("emergency-merged"))
+    assert merged.verdict is expected
     assert "Apache Tomcat/9" in (run.path / "application/emergency-server.log").read_text()
 
 

@@ -96,7 +96,8 @@ def rehearse_with(lab: SiteReplica, changes: dict[str, tuple[str, str]]) -> tupl
                 plant(lab, *change)
 
     verdict = rehearse(Hospital(lab), scenario, body, print).verdict
-    assert (finding := verdict.finding_of_checker("as-before")) and not verdict.finding_of_checker("completed")
+    assert (finding := verdict.finding_of_checker("as-before"))
+    assert not verdict.finding_of_checker("completed")
     print(finding.summary, *finding.details, sep="\n")
     assert [name for name in changes if name not in "\n".join(finding.details)] == []
     return verdict, finding

@@ -42,7 +42,8 @@ def run(capsys: pytest.CaptureFixture[str]):
 
 
 def test_equivalent_configuration_is_not_written(run, cibadmin: Mock) -> None:
-    assert not run(EQUIVALENT)["changed"] and cibadmin.call_count == 1
+    assert not run(EQUIVALENT)["changed"]
+    assert cibadmin.call_count == 1
 
 
 def test_change_is_written_and_keeps_pacemakers_own_entries(run, cibadmin: Mock) -> None:
@@ -54,7 +55,8 @@ def test_change_is_written_and_keeps_pacemakers_own_entries(run, cibadmin: Mock)
 
 def test_check_mode_shows_the_diff_and_writes_nothing(run, cibadmin: Mock) -> None:
     result = run(REORDERED, check=True)
-    assert result["changed"] and cibadmin.call_count == 1
+    assert result["changed"]
+    assert cibadmin.call_count == 1
     assert result["diff"]["after"].index("vip") < result["diff"]["before"].index("vip")
 
 
@@ -71,14 +73,16 @@ def test_check_mode_shows_the_diff_and_writes_nothing(run, cibadmin: Mock) -> No
 def test_failure_names_its_cause(run, cibadmin: Mock, content: str, answers: list, message: str) -> None:
     cibadmin.side_effect = answers
     result = run(content)
-    assert result["failed"] and message in result["msg"]
+    assert result["failed"]
+    assert message in result["msg"]
 
 
 def test_initialization_needs_no_cluster_and_never_overwrites(run, cibadmin: Mock, tmp_path: Path, monkeypatch) -> None:
     file = tmp_path / "cib.xml"
     monkeypatch.setitem(MAIN.__globals__, "CIB_FILE", file)
     monkeypatch.setattr("shutil.chown", Mock())
-    assert run(EQUIVALENT, check=True, state="initialized")["changed"] and not file.exists()
+    assert run(EQUIVALENT, check=True, state="initialized")["changed"]
+    assert not file.exists()
     assert run(EQUIVALENT, state="initialized")["changed"]
     assert not run(REORDERED, state="initialized")["changed"]
     assert file.read_text().index("storage") < file.read_text().index("vip")

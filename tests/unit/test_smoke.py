@@ -28,4 +28,5 @@ def test_without_docker_the_last_line_says_what_did_not_run(
     parts = [smoke.Part("quick", ["test_it.py"], needs_docker=False), smoke.Part("a failover", ["nowhere"])]
     assert smoke.run_parts(parts) == status
     last_line = capsys.readouterr().out.splitlines()[-1]
-    assert total in last_line and last_line.endswith("not run: a failover. No root.")
+    assert total in last_line
+    assert last_line.endswith("not run: a failover. No root.")

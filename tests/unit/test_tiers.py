@@ -64,4 +64,5 @@ def test_a_failed_case_is_named_if_it_passes_without_a_change(tmp_path: Path) ->
     status, chosen, _output = run_tier(tmp_path, BROKEN="1")
     assert status == 1
     _status, repeated, output = run_tier(tmp_path)
-    assert repeated == chosen and output.count("failed earlier") == 2
+    assert repeated == chosen
+    assert output.count("failed earlier") == 2

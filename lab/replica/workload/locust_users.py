@@ -130,7 +130,8 @@ class LocustUsers:
             process = await asyncio.create_subprocess_exec(
                 *self._build_docker_command(folder), stdin=pipe, stdout=asyncio.subprocess.DEVNULL, stderr=pipe
             )
-            assert process.stdin and process.stderr
+            assert process.stdin
+            assert process.stderr
             watcher = asyncio.create_task(self._report_exit(process.stderr))
             try:
                 yield

@@ -19,7 +19,8 @@ async def attach_loop_device(file: Path) -> tuple[str, asyncio.subprocess.Proces
     """
     command = ["sh", str(ATTACH_SCRIPT), str(file)]
     keeper = await asyncio.create_subprocess_exec(*command, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
-    assert keeper.stdout is not None and keeper.stderr is not None
+    assert keeper.stdout is not None
+    assert keeper.stderr is not None
     if device := (await keeper.stdout.readline()).decode().strip():
         return device, keeper
     problem = (await keeper.stderr.read()).decode().strip()

@@ -158,7 +158,8 @@ class MainServerDumpClient:
             stdout=subprocess.PIPE,
             stderr=subprocess.PIPE,
         ) as process:
-            assert process.stdout is not None and process.stderr is not None
+            assert process.stdout is not None
+            assert process.stderr is not None
             with open(partial_file, "wb", opener=_open_with_mode_0600) as file:
                 while piece := process.stdout.read(CHUNK):
                     file.write(piece)

@@ -172,7 +172,8 @@ class Command:
             if r["server"] == target and int(first) <= int(r["key"]) <= int(last)
         }
         assert reported == {int(r["key"]) for r in acknowledged} - there
-        assert finding["figures"]["lost"] == len(reported) and there
+        assert finding["figures"]["lost"] == len(reported)
+        assert there
         return len(reported)
 
 
@@ -252,4 +253,5 @@ def compared_with_plain_loops(command: Command, dsn: str, *words: str) -> Iterat
 
 
 def assert_agreement(figures: dict[str, tuple[float, float]]) -> None:
-    assert figures and all(ours > 0 and abs(ours - plain) <= 0.5 for ours, plain in figures.values()), figures
+    assert figures, figures
+    assert all(ours > 0 and abs(ours - plain) <= 0.5 for ours, plain in figures.values()), figures

@@ -25,7 +25,9 @@ def test_a_crash_takes_as_long_as_for_a_plain_loop(command, main, relay) -> None
         deliberate_sleep(3)
         relay.port = main.port
     assert_agreement(figures)
-    assert command.process.returncode == 1 and "NOT SERVED" in command.output and "DPY-4011" in command.output
+    assert command.process.returncode == 1
+    assert "NOT SERVED" in command.output
+    assert "DPY-4011" in command.output
     assert command.assert_loss_is_what_a_select_finds(main.dsn) == 0
     assert "cable &lt;pulled&gt;" in (command.path / "report.html").read_text()
 
@@ -46,7 +48,8 @@ def test_a_commit_without_an_answer_is_in_doubt_and_not_lost(command, relay) -> 
     wait_until(lambda: "open session: NOT SERVED" in command.output, 30, "the hang")
     assert command.interrupt() == 1
     figures = command.finding("lost-rows")["figures"]
-    assert figures["lost"] == 0 and figures["in_doubt"] >= 1
+    assert figures["lost"] == 0
+    assert figures["in_doubt"] >= 1
 
 
 def test_a_failover_names_the_lost_rows_and_the_client_that_stayed_away(
@@ -84,13 +87,17 @@ def test_a_read_only_standby_is_not_served_and_gets_no_insert(command, second_re
     with start_database(standby=True) as standby:
         second_relay.port = standby.port
         assert command.measure(second_relay.dsn, *TABLE, "--for=3", "--rto=60").wait() == 1
-    assert "READ ONLY" in command.output and "NOT ENDED" in command.output and b"INSERT" not in second_relay.sent
+    assert "READ ONLY" in command.output
+    assert "NOT ENDED" in command.output
+    assert b"INSERT" not in second_relay.sent
 
 
 def test_a_stopped_and_continued_command_reports_no_outage(command, main) -> None:
     command.start(main.dsn, *TABLE, "--rto=60")
     command.pause(6)
-    assert command.interrupt() == 0 and "no outage" in command.output and "not measured for" in command.output
+    assert command.interrupt() == 0
+    assert "no outage" in command.output
+    assert "not measured for" in command.output
 
 
 def test_a_mistyped_second_string_does_not_rule_out_a_split_brain(command, main) -> None:
@@ -101,22 +108,29 @@ def test_a_mistyped_second_string_does_not_rule_out_a_split_brain(command, main)
 
 def test_a_killed_run_is_judged_later_but_not_while_it_runs_or_twice(command, main) -> None:
     command.start(main.dsn, *TABLE, "--rto=60")
-    assert command.finish_later() == 2 and "still runs" in command.output
+    assert command.finish_later() == 2
+    assert "still runs" in command.output
     command.processes[0].kill()
     command.processes[0].wait()
-    assert command.lab("report", "--check", str(command.path)).wait() == 2 and "--finish" in command.output
-    assert command.finish_later() == 2 and "was killed" in command.output
-    assert command.lab("report", "--check").wait() == 2 and "sealed with this machine's key" in command.output
-    assert command.finish_later() == 2 and "Not an unfinished" in command.output
+    assert command.lab("report", "--check", str(command.path)).wait() == 2
+    assert "--finish" in command.output
+    assert command.finish_later() == 2
+    assert "was killed" in command.output
+    assert command.lab("report", "--check").wait() == 2
+    assert "sealed with this machine's key" in command.output
+    assert command.finish_later() == 2
+    assert "Not an unfinished" in command.output
 
 
 def test_without_a_database_at_the_end_the_loss_is_judged_later(command, main, relay) -> None:
     command.start(relay.dsn, *TABLE, "--rto=60")
     relay.port = None
     wait_until(lambda: "DPY-" in command.output, 30, "the error")
-    assert command.interrupt() == 1 and command.finding("lost-rows")["verdict"] == "unknown"
+    assert command.interrupt() == 1
+    assert command.finding("lost-rows")["verdict"] == "unknown"
     relay.port = main.port
-    assert command.finish_later() == 1 and command.finding("lost-rows")["verdict"] == "pass"
+    assert command.finish_later() == 1
+    assert command.finding("lost-rows")["verdict"] == "pass"
 
 
 def test_a_url_is_a_group_of_clients_and_its_query_is_not_stored(command, main, tmp_path) -> None:

@@ -61,7 +61,8 @@ def test_slow_logons_past_a_dark_site_are_named_and_pass(command, main, relay, s
     with relay.dark():
         wait_until(lambda: second_relay.accepted >= 2, 90, "two slow logons")
         deliberate_sleep(7)
-        assert command.interrupt() == 0 and "slow logons" in command.output
+        assert command.interrupt() == 0
+        assert "slow logons" in command.output
 
 
 @thorough
@@ -69,7 +70,8 @@ def test_a_server_whose_logons_outlast_the_time_out_is_only_slow(command, relay)
     command.start(relay.dsn, *TABLE, "--rto=60")
     relay.logon_s = 4
     deliberate_sleep(20)
-    assert command.interrupt() == 0 and "slow logons" in command.output
+    assert command.interrupt() == 0
+    assert "slow logons" in command.output
 
 
 @thorough
@@ -82,7 +84,8 @@ def test_the_failure_of_either_load_balanced_instance_is_seen(command, main, rel
     wait_until(lambda: "XE X2, XE XE" in command.output, 30, "a session on each instance")
     with (relay, second_relay)[victim].dark():
         deliberate_sleep(15)
-        assert command.interrupt() == 0 and command.longest_outage_s("open session") >= 2
+        assert command.interrupt() == 0
+        assert command.longest_outage_s("open session") >= 2
     assert command.assert_loss_is_what_a_select_finds(main.dsn) == 0
     assert len({record["request"].get("session") for record in command.ledger} - {None}) == 3
 
@@ -91,7 +94,8 @@ def test_the_failure_of_either_load_balanced_instance_is_seen(command, main, rel
 def test_an_instance_that_no_logon_reaches_is_named_before_the_drill(command, relay) -> None:
     relay.instance = b"X2"
     assert command.measure(relay.dsn, "--rto=60", "--for=9").wait() == 2
-    assert "instance XE has no session yet" in command.output and "instance XE was not reached" in command.output
+    assert "instance XE has no session yet" in command.output
+    assert "instance XE was not reached" in command.output
 
 
 @thorough
@@ -103,7 +107,8 @@ def test_cuts_in_quick_succession_are_one_outage(command, main, relay) -> None:
         relay.port = main.port
         deliberate_sleep(0.8)
     command.wait_for_service()
-    assert command.interrupt() == 1 and command.longest_outage_s("open session") > 40
+    assert command.interrupt() == 1
+    assert command.longest_outage_s("open session") > 40
 
 
 @thorough
@@ -115,7 +120,8 @@ def test_a_loss_within_the_rpo_passes(command, main, other, relay) -> None:
     run_sql(other.dsn, *(f"INSERT INTO lab_probe VALUES {row}" for row in shipped))
     relay.port = other.port
     command.wait_for_service()
-    assert command.interrupt() == 0 and command.assert_loss_is_what_a_select_finds(other.dsn) > 0
+    assert command.interrupt() == 0
+    assert command.assert_loss_is_what_a_select_finds(other.dsn) > 0
 
 
 @thorough
@@ -128,7 +134,8 @@ def test_the_measurement_goes_on_when_its_terminal_hangs_up(command, main) -> No
         os.close(terminal)
         with open(ssh, "rb") as screen:
             next(line for line in screen if b"served for 2 s" in line)
-    assert process.returncode == 0 and command.lab("report", "--check").wait() == 0
+    assert process.returncode == 0
+    assert command.lab("report", "--check").wait() == 0
 
 
 @thorough
@@ -137,15 +144,18 @@ def test_a_run_that_could_not_be_written_is_no_pass(command, main) -> None:
     command.start(main.dsn, *TABLE, "--rto=60", "--for=30m")
     size = (command.path / "history.jsonl").stat().st_size + 5000
     resource.prlimit(command.process.pid, resource.RLIMIT_FSIZE, (size, size))
-    assert command.wait() == 2 and "cannot be written" in command.output
-    assert command.finish_later() == 2 and "verdict: unknown" in command.output
+    assert command.wait() == 2
+    assert "cannot be written" in command.output
+    assert command.finish_later() == 2
+    assert "verdict: unknown" in command.output
 
 
 @thorough
 def test_a_redirect_is_named_before_the_drill_and_the_other_targets_go_on(command, main, url) -> None:
     assert command.measure(main.dsn, f"{url}/private", "or", url, "--rto=60", "--for=3").wait() == 0
     assert "HTTP 302" in command.output.partition("Type a line")[0]
-    assert "/private never answered" in command.output and "targets (not checked)" in command.output
+    assert "/private never answered" in command.output
+    assert "targets (not checked)" in command.output
 
 
 @thorough
@@ -167,15 +177,18 @@ def test_a_measurement_and_its_report_need_nothing_that_windows_lacks(command, r
     for line in ("report --lang zh", "report --check measure"):
         assert command.lab(*line.split()).wait() == 0
     assert command.lab("rehearse").wait() == 2
-    assert "needs Linux" in command.output and command.output.count("\n") == 1
+    assert "needs Linux" in command.output
+    assert command.output.count("\n") == 1
 
 
 def test_oracle_11g_is_explained_and_the_option_loads_a_client(command, monkeypatch, capsys) -> None:
     monkeypatch.setattr(oracledb, "connect", Mock(side_effect=oracledb.Error("DPY-6005: no\nDPY-3010: not supported")))
     monkeypatch.setattr(oracledb, "init_oracle_client", Mock(side_effect=oracledb.Error("DPI-1047")))
     words = ["measure", "127.0.0.1/HIS", "--user=probe", f"--password-file={command.password_file}"]
-    assert lab(words) == 2 and "11g or older. Install an Oracle client" in capsys.readouterr().err
-    assert lab([*words, "--oracle-client"]) == 2 and "Instant Client" in capsys.readouterr().err
+    assert lab(words) == 2
+    assert "11g or older. Install an Oracle client" in capsys.readouterr().err
+    assert lab([*words, "--oracle-client"]) == 2
+    assert "Instant Client" in capsys.readouterr().err
 
 
 @thorough
@@ -194,5 +207,6 @@ def test_lab_ready_leaves_only_a_slow_view_unchecked(command, relay, slow: bytes
     (command.folder / "tnsnames.ora").write_bytes(f"# 生产库\nHIS = {relay.dsn}".encode("gbk"))
     server = {"ssh": False, "database": {"dsn": "HIS", "user": "system", "password_file": "probe.password"}}
     (command.folder / "hosts.yml").write_text(json.dumps({"dbservers": {"hosts": {"db1": server}}}))
-    assert command.lab("ready", "--inventory=hosts.yml").wait() == status and expected in command.output
+    assert command.lab("ready", "--inventory=hosts.yml").wait() == status
+    assert expected in command.output
     assert b"dba_sequences" in relay.sent

@@ -46,7 +46,8 @@ def test_only_the_guides_statements_are_sent_and_no_secret_is_stored(command, re
     )
     assert command.finding("lost-rows")["verdict"] == ("pass" if table else "not checked")
     files = [path for path in command.folder.rglob("*") if path.is_file() and PASSWORD in path.read_text()]
-    assert files == [command.password_file] and "typed *** by mistake" in command.output
+    assert files == [command.password_file]
+    assert "typed *** by mistake" in command.output
 
 
 def test_the_databases_log_has_only_the_guides_statements(command, other) -> None:
@@ -63,14 +64,16 @@ def test_the_databases_log_has_only_the_guides_statements(command, other) -> Non
 def test_another_table_is_refused_with_the_ddl(command, main, relay, name) -> None:
     as_dba(main, *OTHER_TABLES[name])
     assert command.measure(relay.dsn, "--table", name, "--for=1").wait() == 2
-    assert "CREATE TABLE" in command.output and b"INSERT" not in relay.sent
+    assert "CREATE TABLE" in command.output
+    assert b"INSERT" not in relay.sent
 
 
 def test_a_new_primarys_table_is_checked_too(command, relay, other) -> None:
     as_dba(other, "ALTER TABLE probe.lab_probe ADD fee NUMBER")
     command.start(relay.dsn, *TABLE)
     relay.port = other.port
-    assert command.wait() != 0 and "other columns" in command.output
+    assert command.wait() != 0
+    assert "other columns" in command.output
     assert run_sql(other.dsn, "SELECT * FROM lab_probe") == []
 
 
@@ -78,7 +81,8 @@ def test_a_wrong_password_is_sent_once_for_all_targets_and_commands(command, rel
     command.password_file.write_text("wrong")
     for message in ("ORA-01017", "not tried again"):
         assert command.measure(f"{relay.dsn}?retry_count=3", relay.dsn).wait() == 2
-        assert message in command.output and relay.accepted == 1
+        assert message in command.output
+        assert relay.accepted == 1
     command.password_file.write_text(PASSWORD)
     assert command.measure(relay.dsn, "--for=3", "--rto=60").wait() == 0
 
@@ -92,7 +96,8 @@ def test_a_target_that_refuses_later_gets_one_logon_and_the_others_go_on(
     second_relay.port = other.port
     wait_until(lambda: "not tried again" in command.output, 30, "the refusal")
     command.wait_for_service()
-    assert command.interrupt() == 0 and f"{second_relay.dsn} was not measured after" in command.output
+    assert command.interrupt() == 0
+    assert f"{second_relay.dsn} was not measured after" in command.output
     assert command.measure(relay.dsn, "or", second_relay.dsn, *TABLE, "--for=2").wait() == 0
     assert second_relay.sent.count(b"AUTH_PID") == 1
 
@@ -101,12 +106,14 @@ def test_the_refusal_of_a_target_that_served_is_no_pass(command, other, second_r
     second_relay.port = other.port
     command.start(other.dsn, second_relay.dsn, "--rto=60")
     as_dba(other, "ALTER USER probe IDENTIFIED BY changed1")
-    assert command.wait() == 2 and command.finding("targets")["verdict"] == "unknown"
+    assert command.wait() == 2
+    assert command.finding("targets")["verdict"] == "unknown"
 
 
 def test_a_first_logon_without_an_answer_is_not_repeated(command, relay) -> None:
     relay.hangs_at = b"AUTH_PASSWORD"
-    assert command.measure(relay.dsn, relay.dsn).wait() == 2 and relay.accepted == 1
+    assert command.measure(relay.dsn, relay.dsn).wait() == 2
+    assert relay.accepted == 1
 
 
 @pytest.mark.parametrize("call", [b"AUTH_PASSWORD", b"INSERT"])
@@ -127,13 +134,14 @@ def test_an_aliass_own_retries_are_used(command, relay) -> None:
     entry = f"HIS=(DESCRIPTION=(RETRY_COUNT=2)(RETRY_DELAY=1){relay.address}(CONNECT_DATA=(SERVICE_NAME=ABSENT)))"
     (command.folder / "tnsnames.ora").write_text(entry)
     relay.port = None
-    assert command.measure("HIS").wait() == 2 and relay.accepted == 3
+    assert command.measure("HIS").wait() == 2
+    assert relay.accepted == 3
 
 
 def test_missing_grants_are_named(command, other) -> None:
     as_dba(other, "REVOKE SELECT ON sys.gv_$session FROM probe")
-    assert (
-        command.measure(other.dsn, "--for=3", "--rto=60").wait() == 0 and "clients (not checked): GV$" in command.output
-    )
+    assert command.measure(other.dsn, "--for=3", "--rto=60").wait() == 0
+    assert "clients (not checked): GV$" in command.output
     as_dba(other, "REVOKE SELECT ON sys.v_$database FROM probe")
-    assert command.measure(other.dsn, "--for=3").wait() == 2 and "GRANT SELECT" in command.output
+    assert command.measure(other.dsn, "--for=3").wait() == 2
+    assert "GRANT SELECT" in command.output

@@ -67,7 +67,8 @@ def test_one_command_measures_a_switchover_and_the_switch_back(command, standby,
         Application.site = site
         command.wait_for_service(second)
         assert command.interrupt() == 0
-        assert command.output.count("served instead") == 3 and "must serve" not in command.output
+        assert command.output.count("served instead") == 3
+        assert "must serve" not in command.output
 
 
 def test_a_standbys_application_that_never_starts_fails(command, main, urls) -> None:
@@ -89,14 +90,16 @@ def test_clients_that_stay_on_the_new_standby_fail(command, main, standby, relay
     deliberate_sleep(1)
     second_relay.port = main.port
     command.wait_for_service("#3")
-    assert command.interrupt() == 1 and "NOT ENDED" in command.output
+    assert command.interrupt() == 1
+    assert "NOT ENDED" in command.output
 
 
 def test_a_standby_that_has_received_nothing_is_no_pass(command, other, relay) -> None:
     command.start(relay.dsn, *TABLE, "--rto=60", "--rpo=5m")
     relay.port = other.port
     command.wait_for_service()
-    assert command.interrupt() == 2 and "the loss spans at least" in command.output
+    assert command.interrupt() == 2
+    assert "the loss spans at least" in command.output
 
 
 def test_a_slow_page_does_not_prolong_the_outage(command, main, urls) -> None:
@@ -108,7 +111,8 @@ def test_a_slow_page_does_not_prolong_the_outage(command, main, urls) -> None:
     Application.seconds = 1.4
     Application.site = "/main"
     deliberate_sleep(19)
-    assert command.interrupt() == 0 and "slow answers" in command.output
+    assert command.interrupt() == 0
+    assert "slow answers" in command.output
 
 
 def test_a_return_to_the_untouched_primary_is_no_pass(command, main, other, relay) -> None:
@@ -116,7 +120,8 @@ def test_a_return_to_the_untouched_primary_is_no_pass(command, main, other, rela
     for database in (other, main):
         relay.port = database.port
         command.wait_for_service()
-    assert command.interrupt() == 2 and "verdict: unknown; the primary may have moved" in command.output
+    assert command.interrupt() == 2
+    assert "verdict: unknown; the primary may have moved" in command.output
 
 
 def test_the_verdicts_line_shows_an_abandoned_switchover(command, main, relay) -> None:
@@ -125,11 +130,13 @@ def test_the_verdicts_line_shows_an_abandoned_switchover(command, main, relay) -
     deliberate_sleep(1)
     relay.port = main.port
     command.wait_for_service()
-    assert command.interrupt() == 0 and "verdict: pass; the primary did not move" in command.output
+    assert command.interrupt() == 0
+    assert "verdict: pass; the primary did not move" in command.output
 
 
 def test_a_page_with_some_slow_answers_has_no_outage(command, main, urls, monkeypatch) -> None:
     seconds = cycle([0] * 9 + [2])
     monkeypatch.setattr(Application, "seconds", property(lambda _self: next(seconds)))
     assert command.measure(main.dsn, urls[0], "--rto=5", "--timeout=5", "--for=11").wait() == 0
-    assert "slow answers" in command.output and "GET: NOT SERVED for 1" not in command.output
+    assert "slow answers" in command.output
+    assert "GET: NOT SERVED for 1" not in command.output

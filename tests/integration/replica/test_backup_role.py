@@ -132,15 +132,21 @@ def count_copies(name: str) -> int:
 def test_a_proved_backup_is_encrypted_and_replaces_the_old_one(settings: EmergencySettings) -> None:
     install_data_pump("expdp", after="echo ORA-39127: unexpected >&2; exit 5")
     done = run_role("localhost")
-    assert done.returncode == 0 and "is proved, without job" in done.stdout, done.stdout[-3000:]
-    assert "Warnings: ORA-39127" in done.stdout and "hush" not in done.stdout and "manager" not in done.stdout
+    assert done.returncode == 0, done.stdout[-3000:]
+    assert "is proved, without job" in done.stdout, done.stdout[-3000:]
+    assert "Warnings: ORA-39127" in done.stdout
+    assert "hush" not in done.stdout
+    assert "manager" not in done.stdout
     (kept,) = settings.dumps.glob("*.dmp")
-    assert kept.read_bytes() == Path(kept.name).read_bytes() and count_copies(OLD) == 0
+    assert kept.read_bytes() == Path(kept.name).read_bytes()
+    assert count_copies(OLD) == 0
     with pytest.raises(JobFailed):
         DumpReader(kept, "", 1)
     assert 'Job "SYSTEM"' in Path(kept.name).with_suffix(".log").read_text()
     log = (settings.dumps / "import.log").read_text()
-    assert 'Job "HIS_PROOF"' in log and "TRIGGER" not in log and "ORA-" not in log
+    assert 'Job "HIS_PROOF"' in log
+    assert "TRIGGER" not in log
+    assert "ORA-" not in log
 
 
 def test_the_figures_have_the_warnings_of_the_export_and_of_the_import(settings: EmergencySettings) -> None:
@@ -155,15 +161,19 @@ def test_the_figures_have_the_warnings_of_the_export_and_of_the_import(settings:
 @pytest.mark.parametrize("keeper", ["", "down"])
 def test_without_a_second_server_the_role_says_not_proved(settings: EmergencySettings, keeper: str) -> None:
     done = run_role(keeper)
-    assert done.returncode == 0 and "is not proved" in done.stdout, done.stdout[-3000:]
-    assert count_copies("backup-2*.dmp") == 1 and count_copies(OLD) == 2
+    assert done.returncode == 0, done.stdout[-3000:]
+    assert "is not proved" in done.stdout, done.stdout[-3000:]
+    assert count_copies("backup-2*.dmp") == 1
+    assert count_copies(OLD) == 2
 
 
 @pytest.mark.parametrize(("tool", "keeper"), [("expdp", ""), ("impdp", "localhost")])
 def test_an_error_about_a_table_fails_the_role(settings: EmergencySettings, tool: str, keeper: str) -> None:
     install_data_pump(tool, after="echo ORA-31693: lost >&2; exit 5")
     done = run_role(keeper)
-    assert done.returncode == 2 and "ORA-31693" in done.stdout.partition("fatal:")[2] and count_copies(OLD) == 2
+    assert done.returncode == 2
+    assert "ORA-31693" in done.stdout.partition("fatal:")[2]
+    assert count_copies(OLD) == 2
 
 
 @pytest.mark.parametrize("option", ["exclude=table:\"='VISITS'\"", "content=metadata_only", "exclude=grant"])
@@ -227,7 +237,8 @@ def test_only_the_refused_types_are_removed_from_the_exclusions(settings: Emerge
     refuse = '[[ $* =~ job|db_link ]] && echo "ORA-39168: Object path ${BASH_REMATCH^^} was not found." && exit 1'
     install_data_pump("impdp", before=refuse)
     Path("backup-newer.dmp").touch()
-    assert "not_proved" not in prove(settings) and Path("backup-newer.dmp").exists()
+    assert "not_proved" not in prove(settings)
+    assert Path("backup-newer.dmp").exists()
     log = (settings.dumps / "import.log").read_text()
     assert "exclude=procobj,trigger,materialized_view,refresh_group,ref_constraint" in log
 

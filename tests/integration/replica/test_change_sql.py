@@ -127,7 +127,8 @@ def test_one_change_with_the_usual_habits_is_made_and_rolled_back(make_site: Mak
     names = read_names(database)
     scripts, rollbacks, rows, expected_notes = zip(*TAKEN.values(), strict=True)
     change, notes = apply(database, "\n".join(scripts), "\n".join(reversed(rollbacks)))
-    assert {count(database, source) for source in rows} == {1} and all(note in notes for note in expected_notes)
+    assert {count(database, source) for source in rows} == {1}
+    assert all(note in notes for note in expected_notes)
     roll_back(Mock(database=database, site=database.site), change, {})
     assert read_names(database) == names
 
@@ -138,7 +139,9 @@ def test_a_change_is_read_as_the_schema_is_but_may_not_fail(make_site: MakeSite)
     names = read_names(database)
     for case, (sql, back, rows, note) in VARIANTS.items():
         change, notes = apply(database, sql, back)
-        assert count(database, rows) == 1 and note in notes and bool(note) == bool(notes), case
+        assert count(database, rows) == 1, case
+        assert note in notes, case
+        assert bool(note) == bool(notes), case
         roll_back(Mock(database=database, site=database.site), change, {})
         assert read_names(database) == names, case
     for sql, error in REFUSED.items():
@@ -154,7 +157,8 @@ def test_a_tool_can_grant_to_accounts_that_the_replica_lacks(make_site: MakeSite
     with database.connect() as connection, temporary_grantees(lab, connection.cursor(), ";".join(grants)) as created:
         for sql in grants:
             connection.cursor().execute(sql)
-    assert created == ["LIS", "PACS"] and count(database, "all_users WHERE username IN ('LIS', 'PACS', 'HIS')") == 1
+    assert created == ["LIS", "PACS"]
+    assert count(database, "all_users WHERE username IN ('LIS', 'PACS', 'HIS')") == 1
     assert count(database, "user_tab_privs WHERE table_name = 'WARDS'") == 2
 
 
@@ -208,7 +212,8 @@ def test_against_refuses_a_new_ambiguous_slash_and_a_new_alter_of_an_incomplete_
         "ALTER TABLE scans ADD taken DATE;": "alters SCANS, which was loaded without ALTER TABLE SCANS",
     }.items():
         refused, _notes = check_new_version(old, load_version(migration))
-        assert refusal in refused and bool(refusal) == bool(refused), migration
+        assert refusal in refused, migration
+        assert bool(refusal) == bool(refused), migration
 
 
 def test_an_alter_of_an_incomplete_table_is_refused(make_site: MakeSite) -> None:

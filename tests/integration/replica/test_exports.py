@@ -200,7 +200,8 @@ def count(database: SiteDatabase, rows: str) -> int:
 def test_the_usual_tools_exports_load_but_fail_as_a_change(make_site: MakeSite) -> None:
     database = make_site(FIELD_CASES, "character_set: ZHS16GBK", "gbk")
     summary = database.ensure_schema(recreate_outdated=False)
-    assert summary.count("\nnote:") == 3 and "LIS_READER" in summary
+    assert summary.count("\nnote:") == 3
+    assert "LIS_READER" in summary
     assert count(database, "user_objects WHERE object_name IN ('CODE_LIST', 'WARDS', 'SHIFTS', 'SPECIMENS')") == 4
     assert count(database, "user_indexes WHERE table_name = 'BEDS'") == 1
     assert count(database, "user_tab_comments WHERE comments = '诊室'") == 1
@@ -215,7 +216,9 @@ def test_a_habit_of_export_tools_loads(make_site: MakeSite, habit: str) -> None:
     script, rows, note = HABITS[habit]
     database = make_site({"export.sql": TABLE + script})
     summary = database.ensure_schema(recreate_outdated=False)
-    assert note in summary and "tiger" not in summary and "left out" not in summary
+    assert note in summary
+    assert "tiger" not in summary
+    assert "left out" not in summary
     assert count(database, rows) == 1
 
 
@@ -254,7 +257,8 @@ def test_what_is_left_out_is_an_error_only_for_sql_that_needs_it(make_site: Make
         try_operation(database, "DELETE FROM scans", "SCANS")
     left_out = database.read_schema_load().left_out
     (problem,) = database.site.find_unmet_needs(left_out, {"application/": None})
-    assert "TRIGGER AUDITED" in problem and "PROCEDURE PURGE_ALL" in problem
+    assert "TRIGGER AUDITED" in problem
+    assert "PROCEDURE PURGE_ALL" in problem
     accepting = replace(database.site, accept_missing=["AUDITED", "OF_PATIENT", "T", "PURGE_ALL"])
     assert not accepting.find_unmet_needs(left_out, {"application/": None})
 
@@ -270,7 +274,8 @@ def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSit
     }.items():
         script.write_text(sql)
         refused = find_unmet_need(PlannedProductionChange(sql=script), database)
-        assert name in refused and bool(name) == bool(refused)
+        assert name in refused
+        assert bool(name) == bool(refused)
     lab = Mock(database=database, site=database.site)
     for sql, error in {
         "ALTER TABLE orders ADD (a DATE, b DATE); ALTER TABLE orders MODIFY n NUMBER(20)": "",
@@ -303,7 +308,8 @@ def test_every_error_that_leaves_something_missing_is_named_without_values(make_
     database = make_site({"0.sql": TABLE} | {f"{number}.sql": sql for number, sql in enumerate(wrong, 1)})
     summary = database.ensure_schema(recreate_outdated=False)
     assert [item.title for item in database.read_schema_load().left_out] == list(wrong.values())
-    assert "unimplemented feature: type SDO_GEOMETRY" in summary and "Chen" not in summary
+    assert "unimplemented feature: type SDO_GEOMETRY" in summary
+    assert "Chen" not in summary
 
 
 @pytest.mark.thorough
@@ -321,7 +327,8 @@ def test_commands_of_sqlplus_are_named_without_their_passwords(make_site: MakeSi
     database = make_site({"a.sql": "conn scott/tiger@production\nDEFINE password=tiger\nHOST echo tiger\n" + TABLE})
     summary = database.ensure_schema(recreate_outdated=False)
     assert [item.title for item in database.read_schema_load().left_out] == ["DEFINE a.sql:2", "HOST a.sql:3"]
-    assert "all statements run as `owner`" in summary and "tiger" not in summary
+    assert "all statements run as `owner`" in summary
+    assert "tiger" not in summary
 
 
 @pytest.mark.thorough
@@ -397,7 +404,8 @@ def test_every_new_statement_must_succeed_and_leave_nothing_invalid(make_site: M
     refused, notes = check_new_version(
         before, load({"V1.sql": "\n" + old, "V2.sql": TABLE + "CREATE ROLE clerk; GRANT SELECT ON t TO clerk;"})
     )
-    assert not refused and "ROLE clerk" in notes[0]
+    assert not refused
+    assert "ROLE clerk" in notes[0]
     refused, notes = check_new_version(before, load({"V2.sql": "\n".join(mistakes)}))
     assert [word for word in mistakes.values() if word not in refused] == []
 

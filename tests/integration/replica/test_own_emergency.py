@@ -114,7 +114,9 @@ def test_emergency_data_is_merged_completely_and_once(main: SiteDatabase, copy: 
 
     done = worked(main, tmp_path)
     first, again = merged(copy, main), merged(copy, main)
-    assert first.conflicts == () and first.new == again.already >= len(done) >= 2 * ENOUGH and again.new == 0
+    assert first.conflicts == ()
+    assert first.new == again.already >= len(done) >= 2 * ENOUGH
+    assert again.new == 0
     there = {row["op_key"] for row in main.final_rows({}, {})["operations"]}
     assert {record.key for record in done} <= there
     assert asked(main, "SELECT COUNT(*) FROM postings WHERE file_no <> 'initial'") == [(first.new,)]
@@ -128,7 +130,8 @@ def test_rejected_rows_are_listed_as_conflicts(main: SiteDatabase, copy: SiteDat
         cursor.execute("ALTER TABLE employees ADD CONSTRAINT nobody_new CHECK (id < 1000)")
     first = merged(copy, main)
     hired = {record.key for record in done if record.operation == "hire"}
-    assert hired <= {conflict.op_key for conflict in first.conflicts} and "ORA-02290" in first.conflicts[0].why
+    assert hired <= {conflict.op_key for conflict in first.conflicts}
+    assert "ORA-02290" in first.conflicts[0].why
     assert asked(main, f"SELECT COUNT(*) FROM {LEDGER} WHERE kind = 'hire'") == [(0,)], "and nothing half-done"
     assert first.new >= ENOUGH
 

@@ -304,7 +304,8 @@ def test_an_export_is_taken_and_a_package_that_does_not_compile_is_blamed_on_its
     )
     exported = with_file(with_file(database, "schema/030_pay.sql", EXPORT), "operations/name.sql", chinese)
     summary = exported.ensure_schema(recreate_outdated=False)
-    assert summary.count("left out") == 1 and "PACKAGE BODY PAY" in summary
+    assert summary.count("left out") == 1
+    assert "PACKAGE BODY PAY" in summary
     exported.check_operations(print)
     with pytest.raises(BadInput, match="030_pay.sql.*ORA-00904"):
         with_file(exported, "operations/pay.sql", "/* every: 1 */ BEGIN pay.run; END;").check_operations(print)

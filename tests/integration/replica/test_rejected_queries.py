@@ -78,9 +78,9 @@ def test_a_missing_view_is_named_and_a_dropped_index_is_still_found(system, hide
     system.cursor().execute("DROP INDEX ward.beds_ix")
     (change,) = diff_replica_snapshots(before, {"database": dictionary.read_data_dictionary(system)})
     (unread,) = list_unread_views(before)
-    assert (
-        unread.startswith(f"{view.upper()}: ORA-00942") and change.name == "INDEX WARD.BEDS_IX" and not change.harmless
-    )
+    assert unread.startswith(f"{view.upper()}: ORA-00942")
+    assert change.name == "INDEX WARD.BEDS_IX"
+    assert not change.harmless
 
 
 def test_the_columns_of_an_invalid_view_are_not_compared(system) -> None:
@@ -131,7 +131,8 @@ def test_a_lock_is_reported_with_its_instance(system, check, monkeypatch) -> Non
     monkeypatch.setattr(database, "LOCK_HELD_S", 0)
     system.cursor().execute("LOCK TABLE ward.beds IN EXCLUSIVE MODE")
     (problem,) = check()
-    assert problem.matches("lock-held:WARD.BEDS") and problem.text.endswith("in instance 1")
+    assert problem.matches("lock-held:WARD.BEDS")
+    assert problem.text.endswith("in instance 1")
 
 
 def test_a_row_lock_is_reported_once_it_blocks_a_session(system, connect, check, monkeypatch) -> None:
@@ -152,7 +153,8 @@ def test_a_limit_of_thin_mode_is_explained(check, monkeypatch, code: str, cause:
     error = oracledb.OperationalError(f"DPY-6005: cannot connect to database\nDPY-{code}: not supported")
     monkeypatch.setattr(oracledb, "connect", Mock(side_effect=error))
     (problem,) = check()
-    assert cause in problem.text and "--oracle-client" in problem.text
+    assert cause in problem.text
+    assert "--oracle-client" in problem.text
 
 
 def test_a_long_statement_is_named_and_an_idle_session_is_not(system, connect, check) -> None:
@@ -166,7 +168,8 @@ def test_a_long_statement_is_named_and_an_idle_session_is_not(system, connect, c
             (problem,) = wait_until(check, 30, "the report", interval=2)
         finally:
             session.cancel()
-    assert problem.matches("long-running:statistics") and "1 of SYSTEM" in problem.text
+    assert problem.matches("long-running:statistics")
+    assert "1 of SYSTEM" in problem.text
 
 
 def test_the_queries_of_the_databases_limits_give_figures_or_say_not_checked(standin, monkeypatch) -> None:

@@ -77,4 +77,6 @@ def test_an_unreadable_table_fails_the_count(tmp_path: Path, monkeypatch: pytest
     sqlplus.chmod(0o755)
     monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
     done = subprocess.run(["bash", SCRIPT, "count", "HIS"], capture_output=True, text=True)
-    assert done.returncode == 1 and "BEDS" in done.stderr and answer in done.stderr
+    assert done.returncode == 1
+    assert "BEDS" in done.stderr
+    assert answer in done.stderr

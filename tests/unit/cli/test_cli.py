@@ -68,7 +68,8 @@ def test_a_command_suggested_in_output_names_the_same_lab(capsys: pytest.Capture
     for name, expected in (("training", "`lab heal freeze dbserver-a --lab training` ends it"), (None, line)):
         Options(name).print_json_or_text({}, line)
         output = capsys.readouterr().out
-        assert expected in output and "`lab plan list` names them" in output
+        assert expected in output
+        assert "`lab plan list` names them" in output
         # Its commands are for the servers of one lab: pasted, another's would stop the wrong hospital.
         assert f"`lab plan runbook 3.1-one-node{f' --lab {name}' if name else ''}`" in output
 
@@ -77,13 +78,15 @@ def test_a_servers_command_keeps_its_own_options() -> None:
     from lab.cli.commands.shell import command
 
     asked = command.make_context("shell", ["appserver-1", "df", "-h", "/", "--lab", "second"]).params
-    assert asked["words"] == ("df", "-h", "/") and asked["host"] == "appserver-1"
+    assert asked["words"] == ("df", "-h", "/")
+    assert asked["host"] == "appserver-1"
 
 
 def test_the_help_imports_no_command() -> None:
     words = [sys.executable, "-c", "import sys, lab.cli; lab.cli.main(['--help']); print(*sys.modules)"]
     output = subprocess.run(words, capture_output=True, text=True, check=True).stdout
-    assert "Practise:" in output and not set(COMMANDS.values()) & set(output.split())
+    assert "Practise:" in output
+    assert not set(COMMANDS.values()) & set(output.split())
 
 
 @pytest.mark.parametrize("group", ["drill", "evidence", "exercise", "faults", "plan", "site"])
@@ -97,18 +100,22 @@ def test_an_unforeseen_error_gives_a_one_line_error_and_a_private_log(tmp_path: 
     monkeypatch.setattr("lab.cli.cli.main", lambda *_, **__: int("two\nlines"))
     assert main(["status"]) == 2
     (line,), (log,) = capsys.readouterr().err.splitlines(), tmp_path.glob("*.log")
-    assert str(log) in line and "Traceback" in log.read_text() and log.stat().st_mode & 0o777 == 0o600
+    assert str(log) in line
+    assert "Traceback" in log.read_text()
+    assert log.stat().st_mode & 0o777 == 0o600
 
 
 def test_a_full_disk_is_not_a_failed_rehearsal() -> None:
     with Path("/dev/full").open("w") as full:
         done = subprocess.run([Path(sys.executable).with_name("lab"), "faults"], stdout=full, stderr=subprocess.PIPE)
-    assert (done.returncode, done.stderr.count(b"\n")) == (2, 1) and b"No space" in done.stderr
+    assert (done.returncode, done.stderr.count(b"\n")) == (2, 1)
+    assert b"No space" in done.stderr
 
 
 @pytest.mark.parametrize("words", [["report", "x" * 5000], ["report", "\0"], ["site", "check", "\0"]], ids=range(3))
 def test_an_odd_argument_gets_one_line(words: list[str], capsys) -> None:
-    assert main(words) == 2 and len(capsys.readouterr().err.splitlines()) == 1
+    assert main(words) == 2
+    assert len(capsys.readouterr().err.splitlines()) == 1
 
 
 def test_site_can_follow_the_command_like_lab(tmp_path, monkeypatch, capsys) -> None:
@@ -117,7 +124,8 @@ def test_site_can_follow_the_command_like_lab(tmp_path, monkeypatch, capsys) -> 
     monkeypatch.setattr("lab.cli.options.load_saved_lab_settings", lambda _: make_settings())
     with pytest.raises(pytest.fail.Exception, match=tmp_path.name):
         main(["shell", "--site", str(tmp_path), "dbserver-a"])
-    assert main(["status", "--site", str(tmp_path / "missing")]) == 2 and "does not exist" in capsys.readouterr().err
+    assert main(["status", "--site", str(tmp_path / "missing")]) == 2
+    assert "does not exist" in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(
@@ -135,4 +143,5 @@ def test_a_misspelt_name_gets_a_short_hint(line: str, hint: str, tmp_path: Path,
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
     assert main(line.split()) == 2
     last = capsys.readouterr().err.splitlines()[-1]
-    assert hint in last and len(last) < 160
+    assert hint in last
+    assert len(last) < 160

@@ -41,7 +41,9 @@ def run_doctor(monkeypatch: pytest.MonkeyPatch, engine: str, available_gib: floa
 @pytest.mark.parametrize("engine", ["oracle-xe", "oracle-free"])
 def test_the_doctor_fits_a_free_runner_and_says_that_a_replica_does_not(monkeypatch, engine: str) -> None:
     output = run_doctor(monkeypatch, engine, FREE_RUNNER_GIB).stdout
-    assert "yes: " in output and "`lab up` needs 8 GiB" in output and "can begin" not in output
+    assert "yes: " in output
+    assert "`lab up` needs 8 GiB" in output
+    assert "can begin" not in output
     settings = LabSettings(engine=engine)
     needs = preflight.estimate_remaining_needs(SiteReplica.client, settings)
     with pytest.raises(MachineNotReady, match="8 GiB needed"):

@@ -67,7 +67,8 @@ def test_progress_shows_at_once_and_the_rows_fit(start_rehearsals: Start, langua
     screen = read_screen(terminal)
     for target in ("active", "passive"):
         (row,) = (line for line in screen if line.startswith(f"3.1-one-node: freeze, {target} "))
-        assert passed in row and "6.52 / 10" in row
+        assert passed in row
+        assert "6.52 / 10" in row
         assert cell_len(row) <= 80
 
 
@@ -82,7 +83,9 @@ def test_a_dumb_terminal_gets_progress_and_ctrl_c_says_how_to_go_on(start_rehear
     terminal = start_rehearsals("--lab second", term="dumb")
     terminal.sendintr()
     last = read_screen(terminal)[-2]
-    assert last.startswith("lab: interrupted") and "The same command" in last and "`lab stop --lab second`" in last
+    assert last.startswith("lab: interrupted")
+    assert "The same command" in last
+    assert "`lab stop --lab second`" in last
     assert terminal.wait() == 130
 
 

@@ -21,4 +21,5 @@ def test_the_log_shows_steps_and_no_secret(tmp_path: Path, monkeypatch: pytest.M
     wait_until(lambda: True, 5, "a tiger")
     log = capsys.readouterr().err
     assert "wait: waiting up to 5 s for the cluster" in log
-    assert log.count("***") == 4 and "tiger" not in log
+    assert log.count("***") == 4
+    assert "tiger" not in log

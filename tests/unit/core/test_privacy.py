@@ -99,12 +99,14 @@ ORA-01918 (a.sql: ALTER USER a IDENTIFIED BY ***): the change cannot be made
 @pytest.mark.parametrize("line", SPELLINGS.strip().splitlines())
 def test_a_secret_is_masked_and_the_next_lines_are_not(line: str) -> None:
     masked = mask_secrets(line.replace("⏎", "\n") + HARMLESS)
-    assert "hush" not in masked and masked.endswith(HARMLESS)
+    assert "hush" not in masked
+    assert masked.endswith(HARMLESS)
 
 
 def test_a_known_secret_is_masked_anywhere_in_both_languages() -> None:
     masked = mask_secrets(Text("a hush aHVzaA==", "甲hush"), known=["hush", ""])
-    assert isinstance(masked, Text) and (masked.en, masked.zh) == ("a *** ***", "甲***")
+    assert isinstance(masked, Text)
+    assert (masked.en, masked.zh) == ("a *** ***", "甲***")
 
 
 @pytest.mark.parametrize("padding", range(25, 45, 4))

@@ -30,7 +30,10 @@ def test_timeout_reports_condition_last_value_and_context() -> None:
     with pytest.raises(TimedOut) as caught:
         wait_until(probe, 0.01, "the listener", interval=0.001, context=lambda: "host is off")
     line = caught.value.format_one_line()
-    assert "the listener" in line and "connection refused" in line and "host is off" in line and "\n" not in line
+    assert "the listener" in line
+    assert "connection refused" in line
+    assert "host is off" in line
+    assert "\n" not in line
 
 
 def test_the_coroutine_form_waits_and_fails_alike() -> None:

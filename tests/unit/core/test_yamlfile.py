@@ -37,4 +37,7 @@ def test_a_mistake_is_reported(tmp_path: Path, written: str, english: str, chine
     with pytest.raises(BadInput) as refused:
         read_and_validate_yaml(path, Example)
     line = refused.value.format_one_line()
-    assert english in line and chinese in line.zh and str(path) in line and "tiger" not in refused.value.what
+    assert english in line
+    assert chinese in line.zh
+    assert str(path) in line
+    assert "tiger" not in refused.value.what

@@ -61,7 +61,8 @@ def test_every_command_of_the_hospital_has_a_guarantee() -> None:
         for command in clause.list_commands("servers"):
             if REPLICA_ONLY.search(command.run) or "lab.sample" in command.run:
                 guarantee = find_guarantee(command.run)
-                assert guarantee and guarantee.en != guarantee.zh, command.run
+                assert guarantee, command.run
+                assert guarantee.en != guarantee.zh, command.run
                 assert guarantee in print_step(EXAMPLE, clause.id)
 
 
@@ -93,7 +94,8 @@ def test_a_hanging_application_is_restarted_before_the_backup() -> None:
 def test_every_check_names_its_otherwise() -> None:
     for clause in PLAN.clauses.values():
         for check in clause.checks:
-            assert check.otherwise and check.otherwise.en != check.otherwise.zh, clause.id
+            assert check.otherwise, clause.id
+            assert check.otherwise.en != check.otherwise.zh, clause.id
 
 
 @pytest.mark.parametrize("name", PLAN.procedures)

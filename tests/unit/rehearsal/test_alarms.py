@@ -27,14 +27,18 @@ class Quiet:
 
 def test_lost_heartbeat_is_an_alarm_and_a_successful_probe_is_not() -> None:
     alarms = alarms_since(Quiet(), 1797842400.0)  # type: ignore[arg-type]
-    assert len(alarms) == 1 and alarms[0].startswith("dbserver-a: ") and "A processor failed" in alarms[0]
+    assert len(alarms) == 1
+    assert alarms[0].startswith("dbserver-a: ")
+    assert "A processor failed" in alarms[0]
 
 
 def test_any_event_is_reported_and_is_not_quiet() -> None:
     good = Watch(60.0, 2, (), 0.3, (), "run")
-    assert good.quiet and lines(good) == ["60 min beside 2 busy programs: 0 false alarms, longest outage 0.3 s"]
+    assert good.quiet
+    assert lines(good) == ["60 min beside 2 busy programs: 0 false alarms, longest outage 0.3 s"]
     bad = Watch(60.0, 2, ("dbserver-a: A processor failed",), None, ("lost-operations: 1 lost",), "run")
-    assert not bad.quiet and len(lines(bad)) == 3
+    assert not bad.quiet
+    assert len(lines(bad)) == 3
 
 
 def test_the_busy_programs_are_ended_with_the_measurement() -> None:

@@ -39,7 +39,8 @@ def test_a_run_that_never_came_back_has_no_median_and_is_over_the_budget() -> No
 
 def test_one_slow_run_is_over_the_budget_though_the_median_is_within() -> None:
     takeovers = Takeovers("freeze", (3.0, 3.1, 10.5))
-    assert takeovers.median_s == 3.1 and not takeovers.within_budget
+    assert takeovers.median_s == 3.1
+    assert not takeovers.within_budget
     assert "over" in lines([takeovers])[1]
 
 
@@ -52,7 +53,8 @@ def test_an_interrupted_benchmark_keeps_its_results(monkeypatch: pytest.MonkeyPa
     monkeypatch.setattr(bench, "_replica", lambda *_: nullcontext((None, None)))
     monkeypatch.setattr(takeover, "measure", measured)
     heading, *text = CliRunner().invoke(bench.command, ["takeover"]).stdout.splitlines()
-    assert heading.startswith("trigger") and [line.split()[0] for line in text] == ["kill-database", "hang-database"]
+    assert heading.startswith("trigger")
+    assert [line.split()[0] for line in text] == ["kill-database", "hang-database"]
 
 
 def test_the_figures_are_kept(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -67,11 +69,13 @@ def test_each_moment_counts_once_and_from_the_fault() -> None:
     fault = run_data.faults[0].time
     marks = [make_entry(fault + at, "started", detail={"resource": "database"}) for at in (2.5, 3.5)]
     moments = seconds_from_fault_to_each_event(replace(run_data, timeline=(*run_data.timeline, *marks)))
-    assert moments["database started"] == 2.5 and FIRST_COMMIT in moments
+    assert moments["database started"] == 2.5
+    assert FIRST_COMMIT in moments
 
 
 def test_the_seed_determines_the_faults() -> None:
-    assert drawn(20, 7) == drawn(20, 7) != drawn(20, 8) and len(drawn(20, 7)) == 20
+    assert drawn(20, 7) == drawn(20, 7) != drawn(20, 8)
+    assert len(drawn(20, 7)) == 20
 
 
 def test_every_fault_that_a_soak_may_draw_is_there() -> None:
@@ -90,11 +94,9 @@ def _night(gigabytes: float, seconds: float, memory: float, ratio: float | None 
 
 def test_a_night_is_projected_from_the_largest_size() -> None:
     projection = nightly.project([_night(0.1, 5, 100), _night(4, 36, 110)])
-    assert (
-        projection["hours"]["export"] == 0.1
-        and projection["hours"]["import"] == 0.2
-        and projection["hours"]["copy"] == 0.05
-    )
+    assert projection["hours"]["export"] == 0.1
+    assert projection["hours"]["import"] == 0.2
+    assert projection["hours"]["copy"] == 0.05
     assert projection["from_gb"] == 4
 
 
@@ -121,7 +123,9 @@ def test_size_figures_are_medians_and_paired_ratios() -> None:
         return {"seconds": stages, "urgent_s": {}, "dump_bytes": 7, "by_hand_s": {"plain": plain}, "memory_mib": memory}
 
     summary = nightly.of_rounds(10**8, [one(4.0, 2.0, 60.0), one(1.0, 1.0, 70.0), one(2.0, 1.8, 65.0)])
-    assert summary["seconds"]["export"] == 2.0 and summary["mb_per_s"] == 25.0 and summary["ratio"] == {"plain": 0.9}
+    assert summary["seconds"]["export"] == 2.0
+    assert summary["mb_per_s"] == 25.0
+    assert summary["ratio"] == {"plain": 0.9}
     assert (summary["by_hand_mb_per_s"], summary["memory_mib"], summary["rounds"]) == ({"plain": 27.8}, 70.0, 3)
     assert nightly.of_rounds(10**8, [{**one(1.0, 1.0, 60.0), "by_hand_s": {}}])["ratio"] == {}
 

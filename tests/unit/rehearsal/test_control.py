@@ -117,7 +117,8 @@ def test_a_failed_restart_is_reported_and_its_ban_is_lifted(lab) -> None:
 def test_an_index_that_the_experiment_loses_is_a_problem_and_no_noise(lab) -> None:
     lab.dropped = INDEX
     result = prepare(lab).control
-    assert INDEX not in result.noise and INDEX in result.problems[0]
+    assert INDEX not in result.noise
+    assert INDEX in result.problems[0]
 
 
 def test_only_what_belongs_to_the_engine_can_be_noise() -> None:
@@ -169,4 +170,5 @@ def test_a_failover_is_proved_only_within_one_measured_restart(procedure: str, r
 def test_the_jobs_use_an_scn_and_new_oids_and_an_error_about_rows_is_a_problem(lab) -> None:
     lab.failing = "impdp in part"
     assert "ORA-01555" in str(prepare(lab).control.problems)
-    assert "flashback_scn=42" in str(lab.exec.mock_calls) and "transform=oid:n" in str(lab.exec.mock_calls)
+    assert "flashback_scn=42" in str(lab.exec.mock_calls)
+    assert "transform=oid:n" in str(lab.exec.mock_calls)

@@ -116,7 +116,8 @@ def test_one_byte_of_data_on_one_disk_is_a_difference(tmp_path: Path, offset: in
             disk.seek(offset)
             disk.write(b"y" if name == "b" else b"")
     blocks, differing = compare_blocks(tmp_path / "a", tmp_path / "b", timeout_s=0)
-    assert blocks and differing == different
+    assert blocks
+    assert differing == different
 
 
 def test_a_copy_passes_only_if_it_was_compared_and_is_equal() -> None:

@@ -28,5 +28,6 @@ def test_the_samples_time_outs_are_read_from_its_servers() -> None:
 def test_a_site_with_sql_and_an_application_has_both_clients() -> None:
     lab = Mock(database=Mock(SiteDatabase, site=Mock(), logon_config={"timeout_s": 20}))
     sql, application = read_database_clients(lab, RateAndTimeouts(request_timeout=5))
-    assert application.is_site_application and not sql.is_site_application
+    assert application.is_site_application
+    assert not sql.is_site_application
     assert (sql.timeouts_s["request_timeout"], sql.timeouts_s["transport_connect_timeout"]) == (4, 20)

@@ -42,7 +42,8 @@ def server(lab: FakeLab) -> EmergencyServer:
 @pytest.mark.parametrize("opening", [None, {"merged": "2026-11-23T09:00:00+00:00"}])
 def test_a_day_that_was_merged_or_never_begun_is_left_alone(opening: dict[str, Any] | None) -> None:
     lab = FakeLab(opening)
-    assert not server(lab).deactivate_without_merging_data() and lab.done == []
+    assert not server(lab).deactivate_without_merging_data()
+    assert lab.done == []
 
 
 def test_a_day_that_is_open_is_closed_and_forgotten() -> None:

@@ -62,4 +62,5 @@ def test_ctrl_c_says_how_to_continue(tmp_path: Path) -> None:
 
 def test_a_completed_procedure_prints_no_resume_hint(tmp_path: Path) -> None:
     output = run(procedure(tmp_path, "true", "true", "true", "true"))
-    assert "failed=0" in output and "continue with" not in output
+    assert "failed=0" in output
+    assert "continue with" not in output

@@ -44,14 +44,19 @@ def render(run: Path | None = None, errors: tuple[str, ...] = ()) -> str:
 def test_a_row_has_a_timeline_a_relative_link_and_proved_clauses() -> None:
     write_report(run := ended(recording("site-failover")))
     page = render(run)
-    assert "<title>pass" in page and '<rect class="outage"' in page and "SHA256:" in page
-    assert '<b>dr-failover-A</b> <a href="site-failover/recorded/report.html">covered' in page and "not covered" in page
+    assert "<title>pass" in page
+    assert '<rect class="outage"' in page
+    assert "SHA256:" in page
+    assert '<b>dr-failover-A</b> <a href="site-failover/recorded/report.html">covered' in page
+    assert "not covered" in page
 
 
 def test_a_failure_is_explained_and_escaped() -> None:
     page = render(store_run(1, "<script>"))
-    assert "<title>fail" in page and "&lt;script&gt;" in page
-    assert "<script>" not in page and "<i>name" not in page
+    assert "<title>fail" in page
+    assert "&lt;script&gt;" in page
+    assert "<script>" not in page
+    assert "<i>name" not in page
 
 
 def test_a_missing_run_or_an_error_prevents_a_pass() -> None:
@@ -62,7 +67,8 @@ def test_a_missing_run_or_an_error_prevents_a_pass() -> None:
 def test_other_rehearsals_are_listed_but_count_only_after_a_rebuild() -> None:
     store_run(1, "too slow", trigger="other")
     page = render(store_run(2))
-    assert "<title>pass" in page and "too slow" in page
+    assert "<title>pass" in page
+    assert "too slow" in page
     assert main(["report", "--index"]) == 1
 
 
@@ -76,7 +82,8 @@ def test_the_trend_has_only_the_last_comparable_runs(monkeypatch: pytest.MonkeyP
     for day, values in enumerate([{}, {}, {"engine": "oracle-xe"}, {"hospital": "B"}, {"machine": "large"}], 1):
         store_run(day, **values)
     page = render(store_run(9))
-    assert page.count("<circle") == 2 and "7.0 s longer" in page
+    assert page.count("<circle") == 2
+    assert "7.0 s longer" in page
 
 
 @pytest.mark.parametrize("name", ["run.json", "verdict.json", "history.jsonl"])
@@ -84,7 +91,8 @@ def test_a_damaged_run_fails_and_is_shown_once(name: str, capsys: pytest.Capture
     (store_run(1) / name).write_text("[")
     assert main(["report", "--index", "--json"]) == 1
     page = Path(json.loads(capsys.readouterr().out)["index"]).read_text()
-    assert "changed after it was recorded" in page and page.count('scope="row"') == 1
+    assert "changed after it was recorded" in page
+    assert page.count('scope="row"') == 1
 
 
 def test_all_linked_reports_get_the_overviews_language(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -68,10 +68,12 @@ def listed(checkout: Path) -> dict[str, str]:
 @pytest.mark.parametrize("path", PLAYBOOKS, ids=lambda path: path.stem)
 def test_the_commands_in_a_playbooks_header_work_as_they_are_written(path: Path, listed: dict[str, str]) -> None:
     commands = commands_of(path)
-    assert commands and all(f" {path.relative_to(PROJECT)}" in command for command in commands)
+    assert commands
+    assert all(f" {path.relative_to(PROJECT)}" in command for command in commands)
     for command in commands:
         assert listed[command].endswith("status 0\n"), listed[command]
-        assert "hosts (0)" not in listed[command] and "Could not match" not in listed[command], listed[command]
+        assert "hosts (0)" not in listed[command], listed[command]
+        assert "Could not match" not in listed[command], listed[command]
 
 
 @pytest.mark.parametrize("path", PROCEDURES, ids=lambda path: path.stem)

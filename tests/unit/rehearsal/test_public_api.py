@@ -33,7 +33,8 @@ def internal_uses(source: str) -> list[str]:
 @pytest.mark.style
 def test_rehearsals_use_only_the_public_api(folder: str) -> None:
     uses = {path: internal_uses(path.read_text(encoding="utf-8")) for path in (PROJECT / folder).rglob("*.py")}
-    assert uses and not {path: found for path, found in uses.items() if found}, "see docs/reference/api.md"
+    assert uses, "see docs/reference/api.md"
+    assert not {path: found for path, found in uses.items() if found}, "see docs/reference/api.md"
 
 
 @pytest.mark.parametrize(

@@ -77,4 +77,5 @@ def test_a_refused_password_is_not_tried_until_the_account_is_locked() -> None:
     audit.replica.database.configure_mock(dsn="db:1521/XEPDB1", account=("his", "old"))
     with patch.object(oracledb, "connect", side_effect=oracledb.DatabaseError("ORA-01017: denied")) as connect:
         errors = NewPrimaryReader(audit)._log_on_to_services("dr")
-    assert connect.call_count == len(errors) and all("ORA-01017" in error for error in errors.values())
+    assert connect.call_count == len(errors)
+    assert all("ORA-01017" in error for error in errors.values())

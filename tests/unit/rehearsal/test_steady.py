@@ -52,7 +52,8 @@ def test_a_failed_unit_ends_the_first_wait_and_no_wait_is_silent(monkeypatch, er
     messages: list[str] = []
     reasons = steady_state.wait_unless_broken(MagicMock(), messages.append, lambda error: False, print)
     assert [call.args[1] for call in wait.call_args_list] == timeouts_s
-    assert errors[-1].text in reasons[0] and errors[-1].text in messages[0]
+    assert errors[-1].text in reasons[0]
+    assert errors[-1].text in messages[0]
 
 
 def test_a_warning_of_the_quick_checks_is_not_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -67,7 +68,8 @@ def test_a_run_on_an_unhealthy_replica_reports_only_that() -> None:
     health = make_entry(1, "steady", detail={"when": "before", "healthy": False, "reasons": ["chrony has failed"]})
     run = RunData(replace(sound_run().run, problem="no steady state"), sound_run().limits, timeline=(health,))
     cause, advice = list_notes(compute_run_verdict(run))
-    assert "chrony has failed" in cause and "no steady state" in advice
+    assert "chrony has failed" in cause
+    assert "no steady state" in advice
 
 
 def test_a_fault_that_could_not_be_injected_is_the_only_complaint() -> None:

@@ -89,11 +89,13 @@ def test_a_planned_stop_lasts_until_every_server_that_stopped_serves_again(watch
         planned(watch, "begin", server)
     planned(watch, "end", "appserver-1")
     (mark,) = watch.record.folder.timeline
-    assert mark.kind == "planned_stop" and mark.until is None
+    assert mark.kind == "planned_stop"
+    assert mark.until is None
     planned(watch, "end", "appserver-2")
     (mark,) = watch.record.folder.timeline
     assert mark.as_kind(Kind.PLANNED_STOP).detail.servers == ["appserver-1", "appserver-2"]
-    assert mark.until is not None and mark.until >= mark.time
+    assert mark.until is not None
+    assert mark.until >= mark.time
 
 
 def test_a_planned_stop_ends_with_the_playbook_at_the_latest(watch: PlaybookStepRecorder) -> None:
@@ -136,7 +138,8 @@ def test_rehearsal_performs_the_manual_steps_of_a_playbook() -> None:
     asked -= {clause.id for clause in read_emergency_plan().clauses.values() if clause.person}
     places = ("lab/rehearsal", "lab/sample", "tests/rehearsals")
     sources = "".join(path.read_text() for place in places for path in (PROJECT / place).rglob("*.py"))
-    assert asked and [clause for clause in sorted(asked) if f'"{clause}": ' not in sources] == []
+    assert asked
+    assert [clause for clause in sorted(asked) if f'"{clause}": ' not in sources] == []
 
 
 def test_the_log_tells_skipped_steps_from_performed_ones(watch: PlaybookStepRecorder) -> None:

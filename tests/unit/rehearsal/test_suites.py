@@ -100,7 +100,8 @@ def test_plain_pytest_chooses_by_keywords_and_finds_a_tests_site(site: Path) -> 
         [sys.executable, "-m", "pytest", *words], cwd=PROJECT, env=alone, capture_output=True, text=True
     )
     frozen, own = (line for line in done.stdout.splitlines() if "::" in line)
-    assert frozen.endswith("[freeze-active]") and "test_5_1_standby.py" in own
+    assert frozen.endswith("[freeze-active]")
+    assert "test_5_1_standby.py" in own
 
 
 def test_claimed_steps_are_required_unless_a_comparison_omits_them() -> None:
@@ -138,7 +139,8 @@ def test_every_rehearsal_is_in_one_shard(capsys: pytest.CaptureFixture[str]) -> 
 @pytest.mark.parametrize("words", ["nonsense", "--trigger earthquake", "--shard 5/4", "-k (", "--lf"])
 def test_an_empty_selection_is_bad_input(words: str, findings: dict, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["rehearse", *words.split()]) == 2
-    assert not findings["done"] and "Traceback" not in capsys.readouterr().err
+    assert not findings["done"]
+    assert "Traceback" not in capsys.readouterr().err
 
 
 @pytest.mark.parametrize(
@@ -170,7 +172,8 @@ def test_each_rehearsal_runs_once_and_its_result_is_final(red: list, status: int
     for name in ("index.html", "junit.xml", "pytest.log", "summary.txt"):
         assert (tmp_path / "runs" / name).stat().st_mode & 0o077 == 0, name  # $LAB_RUNS may be a shared folder
     junit = ElementTree.parse(tmp_path / "runs" / "junit.xml")
-    assert len(junit.findall(".//failure")) == bool(status) and junit.find(".//property[@name='engine']") is not None
+    assert len(junit.findall(".//failure")) == bool(status)
+    assert junit.find(".//property[@name='engine']") is not None
     if status:
         assert listed(capsys, "rehearse", "--lf") == ["3.1-one-node: freeze, active"]
 
@@ -192,7 +195,8 @@ def test_the_summary_ends_with_seal_problems_the_overview_and_lab_stop(
     assert main([*TWO, *["--json"] * as_json]) == 0
     output = capsys.readouterr()
     seal, overview, last = (output.err if as_json else output.out).splitlines()[-3:]
-    assert seal.startswith("NOT SEALED") and overview == f"overview: {tmp_path}/runs/index.html"
+    assert seal.startswith("NOT SEALED")
+    assert overview == f"overview: {tmp_path}/runs/index.html"
     assert "still runs. `lab stop`" in last
     assert not as_json or len(json.loads(output.out)) == 2
 
@@ -232,7 +236,8 @@ def test_a_mistake_in_a_suite_gives_a_one_line_error_with_its_file(
     (site / "rehearsals" / "test_mine.py").write_text(f"from lab import rehearses\n{test}\n")
     assert main(["--site", str(site), "rehearse", "--list"]) == 2
     (line,) = capsys.readouterr().err.splitlines()
-    assert expected_text in line and "test_mine.py" in line
+    assert expected_text in line
+    assert "test_mine.py" in line
 
 
 def test_a_skipped_rehearsal_prevents_a_suite_pass(site: Path, findings: dict, capsys) -> None:

@@ -70,8 +70,10 @@ def test_one_suite_names_three_surprises_without_a_reset(suite, tmp_path, step: 
     (LabSettings().state / "doctor.json").write_text(json.dumps({"image": image, "failed": {step: "ORA-00439"}}))
     assert main(["rehearse", "-k", "daily and (kill-ce00 or nightly-copy or dr-)"]) == 2
     summary = (tmp_path / "runs" / "summary.txt").read_text()
-    assert suite.done == tried.split() and summary.count("not tried") == 4 - len(suite.done)
-    assert summary.count(MISSING) == summary.count("drifting") == 1 and ("ORA-00439" in summary) == (image == "present")
+    assert suite.done == tried.split()
+    assert summary.count("not tried") == 4 - len(suite.done)
+    assert summary.count(MISSING) == summary.count("drifting") == 1
+    assert ("ORA-00439" in summary) == (image == "present")
 
 
 def test_a_backup_that_failed_in_the_doctor_stops_only_the_rehearsals_that_take_one(suite, capsys) -> None:
@@ -80,21 +82,26 @@ def test_a_backup_that_failed_in_the_doctor_stops_only_the_rehearsals_that_take_
     (LabSettings().state / "doctor.json").write_text(json.dumps(report))
     assert main(["rehearse", "-k", "daily and (nightly-copy or escalation or (power-loss and active))"]) == 2
     output = capsys.readouterr().out
-    assert suite.done == ["3.2.1-nightly-copy"] and "not tried" in output and "ORA-01940" in output
+    assert suite.done == ["3.2.1-nightly-copy"]
+    assert "not tried" in output
+    assert "ORA-01940" in output
 
 
 def test_a_standby_that_cannot_be_added_is_tried_once(suite, capsys) -> None:
     suite.standby_error = StepFailed("ORA-00439")
     assert main(["rehearse", "-k", "daily and dr-"]) == 2
     output = capsys.readouterr().out
-    assert suite.done == ["dr-switchover"] and output.count("not tried") == 2 and "ORA-00439" in output
+    assert suite.done == ["dr-switchover"]
+    assert output.count("not tried") == 2
+    assert "ORA-00439" in output
 
 
 def test_a_missing_view_hides_no_difference(suite, capsys) -> None:
     assert suite.verdict.finding_of_checker("as-before").verdict is Outcome.NOT_CHECKED
     assert MISSING in str(suite.verdict.caveats)
     suite.verdict = compute_run_verdict(fact("dbserver-a", "time zone", "+0000")(surprised_run()))
-    assert main(["rehearse", "-k", "daily and dr-"]) == 1 and "reset" in suite.done
+    assert main(["rehearse", "-k", "daily and dr-"]) == 1
+    assert "reset" in suite.done
     assert "time zone" in capsys.readouterr().out.partition("\nConfiguration\n")[2].partition("own SQL")[0]
 
 

@@ -58,7 +58,8 @@ def play(folder: Path, task: dict, hosts: str = "dbserver-a") -> str:
 
 def assert_refused(printed: list[str], folder: Path) -> None:
     for text in printed:
-        assert text.count(REFUSED) == 1 and text.endswith("status 1\n"), text
+        assert text.count(REFUSED) == 1, text
+        assert text.endswith("status 1\n"), text
         assert not re.search("^(ok|changed):|continue with", text, re.MULTILINE), text
     assert not (folder / "contacted").exists()
 
@@ -97,7 +98,8 @@ def test_a_sites_playbook_without_roles_is_guarded_as_the_lab_runs_it(run: Run, 
         **ansible_mitogen_env_variables(),
     )
     assert_refused([plain], tmp_path)
-    assert f"dbserver-a {REFUSED}" in delegated and delegated.endswith("status 2\n")
+    assert f"dbserver-a {REFUSED}" in delegated
+    assert delegated.endswith("status 2\n")
 
 
 def test_a_role_without_the_guard_would_be_noticed(run: Run, tmp_path: Path) -> None:
@@ -176,7 +178,8 @@ def test_the_labs_own_power_role_reaches_no_real_bmc(run: Run, tmp_path: Path) -
         task = {"include_role": {"name": "server_power", "tasks_from": "preflight"}, "vars": variables}
         (tmp_path / "ours.ini").write_text("ours-a ansible_connection=docker lab_name=ours")
         (output,) = run(f"{play(tmp_path, task, 'ours-a')} -i ours.ini")
-        assert "is not an address of this lab" in output and not select.select([bmc], [], [], 0)[0]
+        assert "is not an address of this lab" in output
+        assert not select.select([bmc], [], [], 0)[0]
 
 
 @pytest.mark.parametrize(

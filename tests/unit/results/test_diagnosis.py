@@ -62,7 +62,8 @@ def make_run(outage_s: int, connections: dict[str, int] | None, *more: TimelineE
 )
 def test_only_settings_with_evidence_are_named(outage_s, connections, expected, unexpected) -> None:
     text = "\n".join(diagnose_recovery(make_run(outage_s, connections)))
-    assert expected in text and unexpected not in text, text
+    assert expected in text, text
+    assert unexpected not in text, text
 
 
 def test_the_pool_is_not_blamed_while_a_runbook_holds_the_application_back() -> None:
@@ -159,4 +160,5 @@ def test_a_weak_connect_string_is_not_blamed_for_a_hanging_call() -> None:
     run = make_run(60, {"waiting": 2})
     run = with_metadata(run, connect_string_weaknesses=["connect string [no-retry]"])  # as in older runs
     verdict = compute_run_verdict(run, checkers=["outage"])
-    assert verdict.verdict == "fail" and "connect string" not in repr(verdict)
+    assert verdict.verdict == "fail"
+    assert "connect string" not in repr(verdict)

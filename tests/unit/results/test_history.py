@@ -71,7 +71,8 @@ def test_a_growing_ledger_is_read_on_from_its_last_whole_line(tmp_path: Path) ->
         file.flush()
         assert len(growing.records) == 1
         file.write(line[20:])
-    assert growing.records == load_write_request_records(path) and len(growing.records) == 2
+    assert growing.records == load_write_request_records(path)
+    assert len(growing.records) == 2
     writer.close()
     assert len(growing.records) == 2, "its end is no record"
 

@@ -36,4 +36,5 @@ def test_a_run_is_measured_sealed_and_reported(tmp_path: Path) -> None:
 def test_the_real_drivers_logon_to_a_silent_server_times_out(tmp_path: Path) -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         result = run(tmp_path, f"measure 127.0.0.1:{server.getsockname()[1]}/HIS {OPTIONS}")
-    assert result.returncode == 2 and b"logon timed out" in result.stderr, result
+    assert result.returncode == 2, result
+    assert b"logon timed out" in result.stderr, result

@@ -201,7 +201,8 @@ def test_a_loss_is_judged_against_the_rpo(losses: list, rpo_s: int, verdict: str
 )
 def test_what_was_not_judged_or_not_watched_is_no_pass(values: dict, reason: str) -> None:
     verdict = compute_run_verdict(make_run(served(1, 0, 60), **values))
-    assert verdict.verdict == "unknown" and reason in repr(verdict.findings)
+    assert verdict.verdict == "unknown"
+    assert reason in repr(verdict.findings)
 
 
 def test_the_stall_of_a_surviving_instance_says_nothing_about_an_unwatched_one() -> None:
@@ -246,7 +247,8 @@ def test_a_racs_last_commits_are_lost_and_a_commit_in_doubt_is_not() -> None:
     errors = failure(21, row="9"), failure(22, "ORA-12514", LOGON), failure(23, "ORA-01033", LOGON)
     verdict = compute_run_verdict(make_run(*parts, *errors, lost=lambda record: 17 < record.time < 25))
     _outage, loss, split_brain, _clients, _targets, events = verdict.findings
-    assert loss.figures == {"lost": 62, "lost_span_s": 3.0, "in_doubt": 1} and "is not there" in loss.details[-1]
+    assert loss.figures == {"lost": 62, "lost_span_s": 3.0, "in_doubt": 1}
+    assert "is not there" in loss.details[-1]
     assert (loss.verdict, split_brain.verdict) == ("fail", "pass")
     assert [line.split()[-2] for line in events.details if "ORA-" in line] == ["ORA-03113", "ORA-12514", "ORA-01033"]
 
@@ -293,7 +295,9 @@ def test_bad_input_gets_one_line_before_any_logon(words: list[str], folder: Path
     (folder / "password").write_text("hidden9")
     assert main(["measure", "--user", "probe", "--password-file", str(folder / "password"), *words]) == 2
     output, error = capsys.readouterr()
-    assert (output, error.count("\n")) == ("", 1) and "hidden9" not in error and "Unexpected" not in error
+    assert (output, error.count("\n")) == ("", 1)
+    assert "hidden9" not in error
+    assert "Unexpected" not in error
 
 
 @pytest.mark.thorough

@@ -64,12 +64,16 @@ def test_a_loss_is_not_called_staged_allowed_or_entered_without_a_record(failove
         limits=replace(failover.limits, rpo_s=1),
     )
     text = judge(other, "lost-operations").summary["lost"]
-    assert STAGED not in text and ALLOWED not in text and "not allowed" in text and "entered 0 of" in text
+    assert STAGED not in text
+    assert ALLOWED not in text
+    assert "not allowed" in text
+    assert "entered 0 of" in text
 
 
 def test_what_was_not_judged_is_not_called_zero(failover: RunData) -> None:
     summary = judge(failover, "one-primary").summary
-    assert "not judged" in summary["noticed"] and "not checked" in summary["lost"]
+    assert "not judged" in summary["noticed"]
+    assert "not checked" in summary["lost"]
 
 
 def test_a_fallback_says_when_outpatients_could_work_and_that_the_wards_waited() -> None:
@@ -111,7 +115,8 @@ def test_every_table_shows_whole_figures_with_their_limit(width: int) -> None:
     print_runs(runs, console)
     print_trends(trends_by_rehearsal(runs, with_milestones=False), console)
     text = console.export_text()
-    assert text.count("40.00 / 60") == 3 and "…" not in text
+    assert text.count("40.00 / 60") == 3
+    assert "…" not in text
 
 
 @pytest.mark.parametrize(("language", "words"), [("en", "staged loss"), ("zh", "有意制造")])
@@ -131,7 +136,8 @@ def test_a_restore_says_if_no_client_worked_after_the_backup(stopped_at: float, 
     run_data = run(down(OUT, stopped_at, 50), *entries)
     owed = {"procedure": [], "inside": [], "backup": "C"}
     text = judge(with_metadata(run_data, owed=owed)).summary["lost"]
-    assert "restored from its backup" in text and ("would have been lost" in text) is idle
+    assert "restored from its backup" in text
+    assert ("would have been lost" in text) is idle
 
 
 def test_a_changed_run_loses_its_stored_sentences() -> None:

@@ -31,7 +31,9 @@ def written(folder: Path, text: str) -> Path:
 def test_a_change_names_its_files_from_its_own_folder(tmp_path: Path) -> None:
     (tmp_path / "new.sql").write_text("CREATE TABLE x (id NUMBER);")
     change = read_planned_change_file(written(tmp_path, "{sql: new.sql, back: none}"))
-    assert change.sql == tmp_path / "new.sql" and change.title == "change" and change.is_irreversible
+    assert change.sql == tmp_path / "new.sql"
+    assert change.title == "change"
+    assert change.is_irreversible
 
 
 @pytest.mark.parametrize(
@@ -57,7 +59,9 @@ def test_bad_input_is_reported_with_what_is_allowed(tmp_path: Path, text: str, m
     with pytest.raises(BadInput) as refused:
         read_planned_change_file(written(tmp_path, text))
     line = refused.value.format_one_line()
-    assert message in line and str(tmp_path) in line and "\n" not in line
+    assert message in line
+    assert str(tmp_path) in line
+    assert "\n" not in line
 
 
 def test_the_next_release_of_the_sites_application_is_a_change_of_its_servers(tmp_path: Path) -> None:
@@ -73,7 +77,9 @@ def test_the_next_release_of_the_sites_application_is_a_change_of_its_servers(tm
         variables["appservers"]["app_server_own"]
         for variables in (site.apply_to_settings(STORED).variables, change.variables)
     )
-    assert change.release is None and wanted["settings"] == used["settings"] and wanted["version"] != used["version"]
+    assert change.release is None
+    assert wanted["settings"] == used["settings"]
+    assert wanted["version"] != used["version"]
     with pytest.raises(BadInput, match="no application of its own"):
         read_planned_change_file(tmp_path / "change.yml", replace(site, application={}))
 

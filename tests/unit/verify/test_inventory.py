@@ -38,7 +38,8 @@ def test_an_unknown_group_is_refused_before_anything_is_built(tmp_path: Path, mo
     change = write_change(tmp_path, "oracle_rac", earlier_plays="- {hosts: appserver-2, tasks: [ping: {}]}\n")
     assert main(["verify", str(change), "--undecided", "0"]) == 2
     first_line = capfd.readouterr().out.splitlines()[0]
-    assert first_line.startswith("CANNOT TELL  `hosts: oracle_rac`") and "dbservers, controllers" in first_line
+    assert first_line.startswith("CANNOT TELL  `hosts: oracle_rac`")
+    assert "dbservers, controllers" in first_line
 
 
 @pytest.mark.thorough

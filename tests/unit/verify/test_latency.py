@@ -60,7 +60,8 @@ def measured(folder: Path, charge_s: float = 0.03, **after: int) -> LatencyCompa
 
 def test_the_interval_holds_the_true_difference(tmp_path: Path) -> None:
     charge, register = (operation.as_dict() for operation in measured(tmp_path, 0.08).operations)
-    assert 40 < charge["interval_ms"][0] < 50 < charge["interval_ms"][1] < 60 and charge["answers"] == [19, 19]
+    assert 40 < charge["interval_ms"][0] < 50 < charge["interval_ms"][1] < 60
+    assert charge["answers"] == [19, 19]
     assert register["interval_ms"][0] < 0 < register["interval_ms"][1]
 
 
@@ -128,7 +129,8 @@ def test_the_longest_wait_is_counted_from_the_first_attempt(tmp_path: Path) -> N
                 ledger.write(json.dumps({"time": time, "phase": what, "attempt": attempt, **record}) + "\n")
     write_cpu_samples(run, (0, 110, 0.1), (110, 125, 0.9), (125, 200, 0.1))
     result = read_measurement(run)
-    assert result.outage_s == 15 and result.reason.startswith("a client waited 15.0 s for `dispense`")
+    assert result.outage_s == 15
+    assert result.reason.startswith("a client waited 15.0 s for `dispense`")
     assert result.overloaded, "the load during that wait counts"
 
 
@@ -149,13 +151,15 @@ def test_an_operation_that_the_change_removes_is_named(tmp_path: Path) -> None:
 
 def test_a_single_error_is_only_a_doubt(tmp_path: Path) -> None:
     comparison = measured(tmp_path, errors=1)
-    assert not comparison.reason_to_reject and "`charge` fails without a fault" in comparison.doubt
+    assert not comparison.reason_to_reject
+    assert "`charge` fails without a fault" in comparison.doubt
 
 
 def test_the_usual_errors_of_more_runs_are_not_more_errors(tmp_path: Path) -> None:
     runs = measured(tmp_path, errors=3).after
     comparison = LatencyComparison(WITHOUT_FAULT, runs, runs * 3)
-    assert not (comparison.reason_to_reject or comparison.doubt)
+    assert not (comparison.reason_to_reject)
+    assert not (comparison.doubt)
 
 
 def test_without_samples_for_the_period_the_whole_runs_pressure_counts(tmp_path: Path, monkeypatch) -> None:

@@ -20,7 +20,8 @@ def read(folder: Path, keys: str, back: str = "back: none") -> PlannedProduction
 
 def test_applied_versions_are_compared_as_numbers(tmp_path: Path) -> None:
     migration = read(tmp_path, "tool: tool, applied: '1.9'").migration
-    assert migration and [path.name for path in migration.list_scripts()] == ["V1.10__b.sql"]
+    assert migration
+    assert [path.name for path in migration.list_scripts()] == ["V1.10__b.sql"]
 
 
 def test_only_flyway_needs_a_rollback_script(tmp_path: Path) -> None:

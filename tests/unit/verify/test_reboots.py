@@ -53,7 +53,8 @@ def test_a_unit_is_reported_if_the_reboot_stopped_it(values: str, missing: int) 
     ],
 )
 def test_the_pair_is_not_redundant_if_the_database_cannot_move(old: str, new: str) -> None:
-    assert can_cluster_fail_over(STATUS) and not can_cluster_fail_over(STATUS.replace(old, new, 1))
+    assert can_cluster_fail_over(STATUS)
+    assert not can_cluster_fail_over(STATUS.replace(old, new, 1))
 
 
 def test_a_rollback_that_leaves_a_server_off_has_failed(monkeypatch: pytest.MonkeyPatch) -> None:

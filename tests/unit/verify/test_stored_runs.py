@@ -87,14 +87,17 @@ def test_runs_that_broke_off_decide_nothing(verify, tmp_path: Path, states: str)
         for side, state in zip(("before", "after"), states.split(), strict=True)
     }
     status, answer = verify(lambda side, scenario: runs[side])
-    assert status == 2 and answer.startswith("CANNOT TELL  Waited 120 s; so") and " 0.0 s" not in answer, answer
+    assert status == 2, answer
+    assert answer.startswith("CANNOT TELL  Waited 120 s; so"), answer
+    assert " 0.0 s" not in answer, answer
 
 
 def test_a_denied_logon_comes_first_and_ends_the_comparison(verify, tmp_path: Path) -> None:
     problem = f"Waited 60 s for the final reads (last seen: DatabaseError: {DENIED})"
     runs = {"before": store_run(tmp_path / "green"), "after": store_run(tmp_path / "red", problem=problem)}
     status, answer = verify(lambda side, scenario: runs[side])
-    assert status == 1 and answer.startswith(f"NO-GO  {DENIED} [applying it]\n"), answer
+    assert status == 1, answer
+    assert answer.startswith(f"NO-GO  {DENIED} [applying it]\n"), answer
     assert "serving without a fault; 3.1-one-node: power-loss, active; rolling it back" in answer
 
 
@@ -144,7 +147,8 @@ def test_without_a_way_back_all_is_rehearsed_and_nothing_is_rolled_back(verify, 
     monkeypatch.setattr(verification, "query_foreign_keys", MagicMock(side_effect=[set(), {BARE}] * 2))
     monkeypatch.setattr(verification, "apply_change", MagicMock())
     status, answer = verify(note_run, fallbacks=True)
-    assert status == 0 and re.match("GO  the change has no way back; .*\nnote: .*EMPLOYEES_GRADE_FK", answer), answer
+    assert status == 0, answer
+    assert re.match("GO  the change has no way back; .*\nnote: .*EMPLOYEES_GRADE_FK", answer), answer
     assert events[:4] == ["build", "after: power-loss", "after: power-loss", "build"]
     assert events[-2:] == ["after: serving without a fault", "after: power-loss"]
     assert ROLLING_BACK not in answer

@@ -55,8 +55,10 @@ def test_an_overloaded_baseline_ends_the_trial_at_once(tmp_path: Path, run: str)
     report = ChangeVerificationReport(PlannedProductionChange(), make_settings("v"), PLAN, tmp_path)
     with patch.multiple(verification, ServerStateTracker=Mock(), read_schema=Mock(), measure=lambda _: make_run(run)):
         verification.ChangeTrial(report, Mock(), print).run()
-    assert report.decision == "CANNOT TELL" and "stop other work" in report.reasons[-1]
-    assert not report.compared[0].before and not report.applied
+    assert report.decision == "CANNOT TELL"
+    assert "stop other work" in report.reasons[-1]
+    assert not report.compared[0].before
+    assert not report.applied
 
 
 @pytest.mark.parametrize(("cores", "decision"), [(0.7, "CANNOT TELL"), (1.8, "NO-GO"), (None, "CANNOT TELL")])
@@ -107,12 +109,16 @@ def test_the_page_shows_the_changes_text_without_passwords(tmp_path: Path) -> No
     report = decide(parse(PASSING), iter([*served.before, *served.after]), folder=tmp_path)
     report = replace(report, change=PlannedProductionChange(sql=sql, playbook=playbook))
     page = write_decision_html(report, "").read_text()
-    assert "WHERE n &lt; 3" in page and "hosts: all" in page and "95 % interval" in page and "tiger" not in page
+    assert "WHERE n &lt; 3" in page
+    assert "hosts: all" in page
+    assert "95 % interval" in page
+    assert "tiger" not in page
 
 
 def test_the_first_line_and_the_table_show_the_same_figures() -> None:
     first, _empty, _head, row, *_rest = format_report_for_terminal(decide(parse("4.6 | 15.2 13.6 | | 5")))
-    assert "4.6 s before, 14.4 s after" in first and row.split()[2:6] == ["4.6", "s", "14.4", "s"]
+    assert "4.6 s before, 14.4 s after" in first
+    assert row.split()[2:6] == ["4.6", "s", "14.4", "s"]
 
 
 def test_a_longer_outage_is_shown_before_its_control(capsys) -> None:
@@ -143,7 +149,8 @@ def test_no_output_has_the_password_of_a_failed_statement(tmp_path: Path, monkey
     (tmp_path / "change.yml").write_text("{sql: it.sql, playbook: it.yml, back: none}")
     assert main(["verify", str(tmp_path / "change.yml")]) == 2
     outputs = ["".join(capfd.readouterr()), *(path.read_text() for path in tmp_path.glob("runs/verify/*/decision.*"))]
-    assert len(outputs) == 3 and all("IDENTIFIED BY ***" in text and "tiger" not in text for text in outputs)
+    assert len(outputs) == 3
+    assert all("IDENTIFIED BY ***" in text and "tiger" not in text for text in outputs)
 
 
 @pytest.mark.parametrize(
@@ -200,7 +207,8 @@ def test_a_failed_task_shows_the_servers_error(event: str, result: dict, expecte
 def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
     usual, seen = os.nice(0), []
     run_at_low_priority(lambda: seen.append(int(subprocess.check_output(["nice"]))))
-    assert seen == [min(usual + NICENESS, 19)] and os.nice(0) == usual
+    assert seen == [min(usual + NICENESS, 19)]
+    assert os.nice(0) == usual
 
 
 def test_other_labs_are_named_and_a_kept_replica_is_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -209,7 +217,8 @@ def test_other_labs_are_named_and_a_kept_replica_is_removed(tmp_path: Path, monk
     with patch("lab.replica.provision.down") as down:
         verification.prepare_machine(decide(parse(PASSING)), (said := list[str]()).append)
     assert [call.args[0].settings.name for call in down.call_args_list] == ["verified-after"]
-    assert "removing verified-after" in said[0] and "the lab drills is running too" in said[1]
+    assert "removing verified-after" in said[0]
+    assert "the lab drills is running too" in said[1]
 
 
 WORKER = """
@@ -236,4 +245,5 @@ def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: py
     report = ChangeVerificationReport(PlannedProductionChange(), settings, plan, tmp_path)
     versions.compare_site_versions(report, settings, print)
     expected = [f"{event} v-{side}" for side in ("before", "after", "before") for event in ("up", "down")]
-    assert events.read_text().splitlines() == expected and report.decision == "NO-GO"
+    assert events.read_text().splitlines() == expected
+    assert report.decision == "NO-GO"

@@ -24,7 +24,8 @@ def test_a_pc_charges_what_the_main_system_charges(tmp_path: Path, monkeypatch: 
             insured = insurance_of(connection, hospital.desks["patients"][0])
         charged = hospital.charge(hospital.prescribed(1, 2, 3, quantity=7)["id"]).json()
     data = parse_signed_reference_file(world.source.read_bytes(), world.key.public_key())
-    assert made.items == len(data.items) > 50 and all(item.pinyin for item in data.items)
+    assert made.items == len(data.items) > 50
+    assert all(item.pinyin for item in data.items)
     desk = world.desk()
     desk.log_on("centre", PASSWORD)
     roll = data.rolls[0]

@@ -18,7 +18,8 @@ def test_repeated_import_adds_charges_once(day: Day) -> None:
     written = [day.entered("C1", 1, 2), day.entered("C2", 3)]
     kept = [day.sell("C1", 1, 2), day.sell("C2", 3)]
     first, again = day.imported(), day.imported()
-    assert (first.new, first.already, first.conflicts) == (2, 0, ()) and first.totals_match_without_conflicts
+    assert (first.new, first.already, first.conflicts) == (2, 0, ())
+    assert first.totals_match_without_conflicts
     assert (again.new, again.already, again.totals_match_without_conflicts) == (0, 2, True)
     source = kept[0]["source"]
     rows = day.asked(f"SELECT invoice_no, patient_share FROM invoices WHERE source = '{source}' ORDER BY invoice_no")
@@ -42,7 +43,8 @@ def test_imported_charges_no_longer_need_their_price_list(day: Day) -> None:
     collected, papers = day.collected(), day.papers()
     with day.hospital.connect() as connection:
         refused = import_transactions(connection, collected, {}, papers)
-    assert refused.new == 0 and "none of those approved" in refused.conflicts[0].why
+    assert refused.new == 0
+    assert "none of those approved" in refused.conflicts[0].why
     assert day.imported(collected).totals_match_without_conflicts
     with day.hospital.connect() as connection:
         again = import_transactions(connection, collected, {}, papers)
@@ -78,7 +80,8 @@ def test_an_import_killed_half_way_is_finished_by_the_next_run(day: Day) -> None
     with day.hospital.connect() as connection, pytest.raises(RuntimeError, match="killed"):
         import_transactions(Dying(connection, 2), day.collected(), prices, ValuesFromPaperPrintouts())  # type: ignore[arg-type]
     rest = day.imported()
-    assert (rest.new, rest.already, rest.conflicts) == (2, 1, ()) and rest.totals_match_without_conflicts
+    assert (rest.new, rest.already, rest.conflicts) == (2, 1, ())
+    assert rest.totals_match_without_conflicts
 
 
 def test_conflicts_are_listed_and_the_rest_is_imported(day: Day) -> None:
@@ -89,7 +92,8 @@ def test_conflicts_are_listed_and_the_rest_is_imported(day: Day) -> None:
     for number, drug in (("C5", 1), ("C6", 1), ("C7", 1), ("C8", 1)):
         day.sell(number, drug)
     done = day.imported()
-    assert done.new == 1 and not done.totals_match_without_conflicts
+    assert done.new == 1
+    assert not done.totals_match_without_conflicts
     endings = ["other drugs or quantities than were charged", "is charged already", "is not in the main system"]
     assert len(done.conflicts) == 3
     assert all(ending in conflict.why for ending, conflict in zip(endings, done.conflicts, strict=True)), done.conflicts
@@ -110,7 +114,8 @@ def test_an_examination_needs_no_prescription_but_a_card(day: Day) -> None:
     day.sell("S1", lines=((service, 1),), prescription_kind="request", card_no=card)
     day.sell("S2", lines=((service, 1),), prescription_kind="request", card_no="no such card")
     done = day.imported()
-    assert done.new == 1 and ["no patient with card" in conflict.why for conflict in done.conflicts] == [True]
+    assert done.new == 1
+    assert ["no patient with card" in conflict.why for conflict in done.conflicts] == [True]
 
 
 def test_a_refund_on_the_pc_takes_the_imported_charge_back(day: Day) -> None:
@@ -172,4 +177,5 @@ def test_takings_that_differ_are_not_clean(day: Day) -> None:
     collected = day.collected()
     shifts = [{**record, "cash": "0.01"} if record["record"] == "shift" else record for record in collected.records]
     done = day.imported(replace(collected, records=shifts))
-    assert not done.conflicts and not done.totals_match_without_conflicts
+    assert not done.conflicts
+    assert not done.totals_match_without_conflicts

@@ -118,6 +118,7 @@ def test_dispensed_drugs_must_be_returned_before_a_refund(day: Day) -> None:
     assert f"prescription {prescription} is handed out: take the drugs back" in conflict.why
     body = {"prescription_id": prescription, "pharmacist_id": day.hospital.desks["pharmacists"][0]}
     assert day.hospital.post("/api/drug-returns", body).status_code == 201
-    assert day.imported().totals_match_without_conflicts and stock_of(day, 1) == shelf
+    assert day.imported().totals_match_without_conflicts
+    assert stock_of(day, 1) == shelf
     books(day)
     assert day.asked(f"SELECT status FROM prescriptions WHERE id = {prescription}") == [("CANCELLED",)]

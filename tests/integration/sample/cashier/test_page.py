@@ -37,16 +37,20 @@ def test_cashier_workflow_works_over_http(program: CashierProgram, world: World)
     assert page.get("/api/state").status_code == 401
     assert page.post("/api/logon", json={"user": "li", "password": "wrong wrong"}).status_code == 401
     state = page.post("/api/logon", json={"user": "li", "password": PASSWORD}).json()
-    assert state["base"]["version"] == 1 and state["base"]["items"] == ITEMS and state["batch"] is None
+    assert state["base"]["version"] == 1
+    assert state["base"]["items"] == ITEMS
+    assert state["batch"] is None
     assert (
         page.post("/api/shift", json={"invoice_no": 1005, "cash_before": "0"}).json()["error"]["code"] == "not_approved"
     )
     wrong = page.post("/api/approve", json={"code": "1", "told_by": "Zhao"}).json()["error"]
-    assert wrong["code"] == "wrong_code" and wrong["zh"]
+    assert wrong["code"] == "wrong_code"
+    assert wrong["zh"]
     assert page.post("/api/approve", json={"code": world.code(), "told_by": "Zhao"}).json()["batch"]
     assert page.post("/api/shift", json={"invoice_no": 1005, "cash_before": "10.00"}).json()["shift"]["next_no"] == 1005
     answer = sell(page, 1, 1005)
-    assert answer["job"] is None and answer["state"]["shift"]["next_no"] == 1006
+    assert answer["job"] is None
+    assert answer["state"]["shift"]["next_no"] == 1006
     assert (world.directory / "printed" / "1005.pdf").read_bytes().startswith(b"%PDF")
     rollback_run = {"kind": "void", "reason": "typo", "witness": "P21"}
     assert page.post("/api/invoices/1005/reverse", json=rollback_run).json()["patient_share"] == "-0.60"
@@ -54,7 +58,8 @@ def test_cashier_workflow_works_over_http(program: CashierProgram, world: World)
     for text in ("amxl4", "C0012", "c004999", "西林499"):
         assert page.get("/api/search", params={"q": text}).json()
     closed = page.post("/api/shift/close", json={"counted": "0.00"}).json()
-    assert (closed["difference"], closed["problem"]) == ("0.00", "") and closed["trail"]
+    assert (closed["difference"], closed["problem"]) == ("0.00", "")
+    assert closed["trail"]
     assert page.post(f"/api/shifts/{closed['shift']}/print").json() == {"problem": ""}
     assert len(list((world.directory / "printed").glob("shift-1-*.pdf"))) == 2
     assert page.post("/api/batch/close", json={}).json()["batch"] is None

@@ -20,7 +20,8 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
 def test_kills_while_charging_lose_nothing(world: World, rounds: int) -> None:
     tally = kill_rounds(world, rounds, seed=7)
     assert tally.problems == []
-    assert tally.rounds == rounds and tally.acknowledged
+    assert tally.rounds == rounds
+    assert tally.acknowledged
     assert max(originals(world).values(), default=1) == 1  # a slow machine may not get to print any
 
 

@@ -23,7 +23,8 @@ def test_an_underpriced_sale_is_not_imported(day: Day) -> None:
     invoice = day.sell("T1", 1)["invoice_no"]
     forged = verify_and_parse_transaction_file(thief_at(day).file(cheap), day.world.public)
     done = day.imported(forged)
-    assert done.new == 0 and not done.totals_match_without_conflicts
+    assert done.new == 0
+    assert not done.totals_match_without_conflicts
     assert done.conflicts[0].why.startswith(f"charge of invoice {invoice}: 0.01 of 0.01 yuan were charged")
 
 
@@ -40,7 +41,8 @@ def test_an_invoice_of_the_main_system_stays_paid(day: Day) -> None:
     for source in ("MAIN", day.parts.identity.source_column_value):
         refund = adding(**{**own, **entry, **money, "source": source})
         done = day.imported(verify_and_parse_transaction_file(thief_at(day).file(refund), day.world.public))
-        assert done.new == 0 and str(taken["invoice_no"]) in done.conflicts[0].why
+        assert done.new == 0
+        assert str(taken["invoice_no"]) in done.conflicts[0].why
     assert day.asked(f"SELECT status FROM invoices WHERE op_key = '{op_key}'") == [("PAID",)]
 
 

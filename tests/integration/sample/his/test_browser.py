@@ -131,7 +131,8 @@ def test_a_visit_from_card_issue_to_dispensing(clerk: Clerk, hospital: Hospital)
     clerk.sit_down("cashier")
     charged = clerk.fill(1, prescribed[identity], str(desks["cashiers"][0]))
     clerk.photograph()
-    assert float(charged[clerk.column("patient_share")]) > 0 and charged[clerk.column("invoice_no")]
+    assert float(charged[clerk.column("patient_share")]) > 0
+    assert charged[clerk.column("invoice_no")]
     clerk.sit_down("pharmacy")
     given = clerk.fill(1, prescribed[identity], str(desks["pharmacists"][0]))
     clerk.photograph()

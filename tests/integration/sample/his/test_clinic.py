@@ -138,7 +138,8 @@ def test_wrong_technician_and_unknown_ids_are_refused(hospital: Hospital, staff:
 def test_bad_input_gets_one_clear_message(hospital: Hospital, bad: dict[str, Any]) -> None:
     body = {"registration_id": 1, "nurse_id": 1, "urgency": 1, **bad}
     refused = hospital.post("/api/triages", body)
-    assert code(refused) == (422, "bad_request") and next(iter(bad)) in refused.json()["error"]["message"]
+    assert code(refused) == (422, "bad_request")
+    assert next(iter(bad)) in refused.json()["error"]["message"]
 
 
 def test_the_schema_itself_allows_one_result_an_examination(hospital: Hospital, staff: dict[str, int]) -> None:

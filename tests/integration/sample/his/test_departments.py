@@ -200,7 +200,8 @@ def test_an_examination_is_charged_once_and_refundable_until_it_begins(hospital:
 
     first, second = asked(), asked()
     paid = hospital.post("/api/charges", {"examination_id": first["id"], "cashier_id": cashier}).json()
-    assert paid["examination_id"] == first["id"] and Decimal(paid["total"]) == Decimal(first["price"])
+    assert paid["examination_id"] == first["id"]
+    assert Decimal(paid["total"]) == Decimal(first["price"])
     assert answer("/api/charges", examination_id=first["id"], cashier_id=cashier) == (409, "already_charged")
     assert answer("/api/charges", examination_id=999_999, cashier_id=cashier) == (404, "not_found")
     assert answer("/api/charges", cashier_id=cashier)[0] == 422

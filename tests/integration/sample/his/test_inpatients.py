@@ -182,7 +182,8 @@ def test_unknown_ids_and_wrong_staff_are_refused(hospital: Hospital, ids: dict[s
 @pytest.mark.parametrize("amount", ["0", "-5", "1.001", "NaN", "Infinity", "1e9", "x"])
 def test_an_invalid_amount_gets_a_clear_message(hospital: Hospital, ids: dict[str, int], amount: str) -> None:
     refused = deposit(hospital, ids, 1, amount)
-    assert code(refused) == (422, "bad_request") and "amount" in refused.json()["error"]["message"]
+    assert code(refused) == (422, "bad_request")
+    assert "amount" in refused.json()["error"]["message"]
 
 
 def test_a_transaction_keeps_its_day_when_midnight_passes(

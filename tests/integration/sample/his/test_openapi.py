@@ -149,7 +149,8 @@ def test_invalid_json_gets_a_clear_message(hospital: Hospital, raw: bytes) -> No
 
 
 def test_every_department_is_in_the_document() -> None:
-    assert len(POSTS) >= 15 and len(READS) >= 13
+    assert len(POSTS) >= 15
+    assert len(READS) >= 13
 
 
 @pytest.mark.parametrize(

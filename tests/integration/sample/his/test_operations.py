@@ -174,7 +174,9 @@ def test_a_schema_file_changed_after_it_was_applied_is_refused(session: oracledb
 def test_stored_code_that_the_engine_lacks_is_left_out_and_a_table_is_not(session: oracledb.Connection) -> None:
     odd = "CREATE INDEXTYPE odd FOR f (NUMBER) USING t;"
     applied, refused = apply_missing_schema_files(session, [SchemaMigrationFile(902, "902_stored", odd)])
-    assert applied == [] and "902_stored" in refused[0] and "ORA-03001" in refused[0]
+    assert applied == []
+    assert "902_stored" in refused[0]
+    assert "ORA-03001" in refused[0]
     with pytest.raises(SchemaSetupError, match="ORA-03001"):
         apply_missing_schema_files(session, [SchemaMigrationFile(71, "071_table", odd)])
 
@@ -195,6 +197,8 @@ def test_a_statement_that_the_database_refuses_fails_without_a_trace_of_it(
         failed = hospital.charge(prescription, key="no-table")
     finally:
         session.cursor().execute("ALTER TABLE invoices_away RENAME TO invoices")
-    assert code(failed) == (500, "failed") and "ORA" not in failed.text
-    assert "ORA-00942" in caplog.text and "Traceback" not in caplog.text
+    assert code(failed) == (500, "failed")
+    assert "ORA" not in failed.text
+    assert "ORA-00942" in caplog.text
+    assert "Traceback" not in caplog.text
     assert hospital.charge(prescription, key="no-table").status_code == 201

@@ -157,7 +157,8 @@ def test_a_slow_disk_is_dropped(array: Array, disk: str) -> None:
             async with Traffic(db_server):
                 await asyncio.sleep(2.5)
             (left_out,) = [member for member in (await array.owner())["disks"] if member["state"] == "failed"]
-            assert left_out["slot"] == int(disk[-1]) - 1 and "lags" in left_out["why"]
+            assert left_out["slot"] == int(disk[-1]) - 1
+            assert "lags" in left_out["why"]
             assert await db_server.lost() == []
             await array.ask_disk(disk, "delay", seconds=0)
             await array.ask("replace", slot=left_out["slot"])
@@ -180,7 +181,8 @@ def test_a_brief_stall_does_not_fail_a_disk(array: Array, disk: str) -> None:
                 array.thaw(disk)
             status = await array.owner()
             assert status["health"] == "healthy", [member["why"] for member in status["disks"]]
-            assert db_server.longest > HICCUP / 2 and await db_server.lost() == []
+            assert db_server.longest > HICCUP / 2
+            assert await db_server.lost() == []
         assert array.platters("disk-1") == array.platters("disk-2")
 
     asyncio.run(story())
@@ -230,13 +232,16 @@ def test_a_late_read_is_served_from_the_mirror(array: Array) -> None:
 def test_console_reports_the_latency_breakdown(array: Array) -> None:
     async def story() -> None:
         async with server(array) as db_server:
-            assert await db_server.write(0, bytes(BLOCK)) and await db_server.io(ArrayRequestType.FLUSH) == b""
+            assert await db_server.write(0, bytes(BLOCK))
+            assert await db_server.io(ArrayRequestType.FLUSH) == b""
             disks = (await array.owner())["disks"]
             media = (await array.ask_disk("disk-2", "status"))["io"]
             times = db_server.multipath.report()["io"]
         for kind in ("write", "flush"):
-            assert times[kind]["count"] >= 1 and all(disk["io"][kind]["count"] >= 1 for disk in disks)
-            assert media[kind]["count"] >= disks[1]["io"][kind]["count"] and media[kind]["seconds"] > 0
+            assert times[kind]["count"] >= 1
+            assert all(disk["io"][kind]["count"] >= 1 for disk in disks)
+            assert media[kind]["count"] >= disks[1]["io"][kind]["count"]
+            assert media[kind]["seconds"] > 0
 
     asyncio.run(story())
 
@@ -313,7 +318,8 @@ def test_silent_corruption_is_read_from_the_mirror_and_corrected(array: Array) -
     async def story() -> None:
         async with server(array) as db_server:
             body = os.urandom(BLOCK)
-            assert await db_server.write(3 * BLOCK, body) and await db_server.write(9 * BLOCK, body)
+            assert await db_server.write(3 * BLOCK, body)
+            assert await db_server.write(9 * BLOCK, body)
             await array.healthy()
             for block in (3, 9):
                 spoil(array.folder / "disk-1" / "platters", DATA_OFFSET + block * BLOCK)
@@ -341,7 +347,8 @@ def test_corruption_on_both_disks_returns_an_error(array: Array) -> None:
             for disk in ("disk-1", "disk-2"):
                 spoil(array.folder / disk / "platters", DATA_OFFSET)
             assert await db_server.read(0) is None
-            assert await db_server.write(0, bytes(BLOCK)) and await db_server.read(0) == bytes(BLOCK)
+            assert await db_server.write(0, bytes(BLOCK))
+            assert await db_server.read(0) == bytes(BLOCK)
             assert (await array.owner())["health"] == "healthy", "rot is no reason to leave a disk out"
 
     asyncio.run(story())
@@ -379,7 +386,8 @@ def test_passive_controller_is_not_trusted_on_owner_state(array: Array) -> None:
             array.kill(first)
             with pytest.raises(ArrayError) as nobody:
                 await owner_status(array.controllers)
-            assert nobody.value.code == ReplyStatus.NOT_OWNER and str(nobody.value).count(LOCALHOST) >= 2
+            assert nobody.value.code == ReplyStatus.NOT_OWNER
+            assert str(nobody.value).count(LOCALHOST) >= 2
 
     asyncio.run(story())
 

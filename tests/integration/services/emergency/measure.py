@@ -130,7 +130,9 @@ def measure(operations: int, kills: int, seed: int) -> dict[str, Any]:
         last = child(emergency, main, "last")
         figures: dict[str, Any] = json.loads(last.communicate()[0])
         wrong = differences(emergency, main)
-        assert figures["new"] + figures["already"] == operations and not figures["conflicts"] and not wrong, wrong
+        assert figures["new"] + figures["already"] == operations, wrong
+        assert not figures["conflicts"], wrong
+        assert not wrong, wrong
     figures["rows_per_s"] = round(rows * figures["new"] / operations / figures["seconds"])
     return {"operations": operations, "rows": rows, "killed_after_s": killed, **figures}
 

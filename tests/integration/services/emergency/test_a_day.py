@@ -146,7 +146,8 @@ def test_a_batch_can_be_undone_and_merged_again(emergency: Hospital, main: Hospi
         assert (len(done.undone), done.patients, done.left) == (4, 1, ())
         assert undo_merge(connection, "B1").undone == ()
     assert asked(main, "SELECT COUNT(*) FROM merged_operations WHERE batch = 'B1'") == [(0,)]
-    assert asked(main, counts[0]) == [(0,)] and asked(main, questions[-1])[0][0] == with_it[-1][0][0] + 3
+    assert asked(main, counts[0]) == [(0,)]
+    assert asked(main, questions[-1])[0][0] == with_it[-1][0][0] + 3
     assert merged(emergency, main, "B1").new == 4
     assert state() == with_it
 
@@ -160,7 +161,8 @@ def test_undo_keeps_rows_that_the_main_system_depends_on(emergency: Hospital, ma
     assert main.post("/api/refunds", body).status_code == 201
     with main.connect() as connection:
         done = undo_merge(connection, "U1")
-    assert done.undone == () and len(done.left) == 3
+    assert done.undone == ()
+    assert len(done.left) == 3
     assert "depend on it" in done.left[0].why
     assert merged(emergency, main, "U2").new == 0
 
@@ -294,7 +296,8 @@ def test_commands_run_and_report_missing_input(emergency: Hospital, main: Hospit
         return CliRunner().invoke(cli, ["--settings", str(path), *words], input=types)
 
     refused = say("declare", "--by", "Zhao")
-    assert isinstance(refused.exception, BadInput) and "two systems" in refused.exception.format_one_line()
+    assert isinstance(refused.exception, BadInput)
+    assert "two systems" in refused.exception.format_one_line()
     assert isinstance(say("merge", "--batch", "B6").exception, BadInput)
     assert json.loads(say("declare", "--by", "Zhao", "--main-is-up").stdout)["schema"] == "HIS"
     assert isinstance(say("open").exception, BadInput), "this copy was opened before"
@@ -306,8 +309,10 @@ def test_commands_run_and_report_missing_input(emergency: Hospital, main: Hospit
         assert say(step).exit_code == 0, step
     assert "HIS_USER=HIS" in (settings.state / "application.env").read_text()
     assert "still open" in str(say("merge", "--batch", "B6").exception)
-    assert json.loads(say("close").stdout)["closed"] and not (settings.state / "application.env").exists()
-    assert json.loads(say("reopen").stdout)["closed"] == "" and (settings.state / "application.env").exists()
+    assert json.loads(say("close").stdout)["closed"]
+    assert not (settings.state / "application.env").exists()
+    assert json.loads(say("reopen").stdout)["closed"] == ""
+    assert (settings.state / "application.env").exists()
     assert json.loads(say("close").stdout)["closed"]
     assert json.loads(say("merge", "--batch", "B6").stdout)["batch"] == "B6"
     assert json.loads(say("status").stdout)["opening"]["merged"]
@@ -317,10 +322,12 @@ def test_commands_run_and_report_missing_input(emergency: Hospital, main: Hospit
     assert not json.loads(say("status").stdout)["opening"]["merged"], "the day is to be merged again"
     assert json.loads(say("takings").stdout)["since"]
     unknown = say("reconcile", "--signed-by", "Qian", types="999999,1,1\n")
-    assert unknown.exit_code == 1 and "not in the main system" in json.loads(unknown.stdout)["differences"][0]
+    assert unknown.exit_code == 1
+    assert "not in the main system" in json.loads(unknown.stdout)["differences"][0]
     word.write_text("wrong")
     refused = say("merge", "--batch", "B7")
-    assert isinstance(refused.exception, BadInput) and "ORA-01017" in refused.exception.format_one_line()
+    assert isinstance(refused.exception, BadInput)
+    assert "ORA-01017" in refused.exception.format_one_line()
 
 
 @pytest.mark.thorough

@@ -103,13 +103,17 @@ def test_split_brain_data_is_merged_and_duplicates_are_reported(main: Hospital, 
     before, done = own_rows(main), merged(emergency, main, "S1")
     assert {conflict.op_key for conflict in done.conflicts} == {cards[1], scarce, doubtful}
     why = {conflict.op_key: conflict.why for conflict in done.conflicts}
-    assert cards[0] in why[cards[1]] and "not in stock" in why[scarce] and "invoices" in why[doubtful]
+    assert cards[0] in why[cards[1]]
+    assert "not in stock" in why[scarce]
+    assert "invoices" in why[doubtful]
     assert (both[1]["op_key"], True) in [(note.op_key, f"{both[0]['id']} too" in note.why) for note in done.noted]
     assert own_rows(main) == before
-    assert keys(main, "EMERGENCY") | {scarce, doubtful} == keys(emergency, "EMERGENCY") and len(fine) == 2
+    assert keys(main, "EMERGENCY") | {scarce, doubtful} == keys(emergency, "EMERGENCY")
+    assert len(fine) == 2
     changed(main, f"UPDATE stock SET on_hand = on_hand + 2, opening = opening + 2 WHERE drug_id = {SCARCE}")
     again = merged(emergency, main, "S2")
-    assert again.new == 1 and {conflict.op_key for conflict in again.conflicts} == {cards[1], doubtful}
+    assert again.new == 1
+    assert {conflict.op_key for conflict in again.conflicts} == {cards[1], doubtful}
     assert own_rows(main) == before
 
 
@@ -124,7 +128,9 @@ def test_sequences_that_were_not_raised_are_reported(
     before, done = own_rows(main), merged(emergency, main, "N1")
     assert [conflict.op_key for conflict in done.conflicts if "sequences raised" in conflict.why] == ["REGISTRATIONS"]
     lost = keys(emergency, "EMERGENCY") - keys(main, "EMERGENCY")
-    assert lost and lost <= {conflict.op_key for conflict in done.conflicts} and own_rows(main) == before
+    assert lost
+    assert lost <= {conflict.op_key for conflict in done.conflicts}
+    assert own_rows(main) == before
 
 
 @pytest.mark.thorough
@@ -166,12 +172,12 @@ def test_an_invoice_is_refunded_once_whichever_side_it_is_of(main: Hospital, cop
     for hospital in (main, emergency):
         assert refunded(hospital, shared["invoice_no"]).status_code == 201
     done = merged(emergency, main, "R2")
-    assert [conflict.why.split(":")[0] for conflict in done.conflicts] == ["refunds"] and done.new == 0
+    assert [conflict.why.split(":")[0] for conflict in done.conflicts] == ["refunds"]
+    assert done.new == 0
     assert asked(main, "SELECT COUNT(*), MIN(source) FROM refunds") == [(1, "MAIN")]
     taken = invoice_of(emergency, cashier=2)
     assert invoice_of(main, cashier=2)["invoice_no"] == taken["invoice_no"]
     refund = refunded(emergency, taken["invoice_no"]).json()
     why = {conflict.op_key: conflict.why for conflict in merged(emergency, main, "R3").conflicts}
-    assert "has already" in why[taken["op_key"]] and "refers to" in why[refund["op_key"]], (
-        "listed with what it rests on"
-    )
+    assert "has already" in why[taken["op_key"]], "listed with what it rests on"
+    assert "refers to" in why[refund["op_key"]], "listed with what it rests on"

@@ -36,19 +36,24 @@ def run(command: Path, *words: str) -> subprocess.CompletedProcess[bytes]:
 def test_dump_is_followed_by_its_size_and_checksum(command: Path) -> None:
     done = run(command, "fetch", "night.dmp")
     sent = (command.parent / "night.dmp").read_bytes()
-    assert done.returncode == 0 and done.stdout == sent
+    assert done.returncode == 0
+    assert done.stdout == sent
     assert json.loads(done.stderr.splitlines()[-1]) == {"size": len(sent), "sha256": hashlib.sha256(sent).hexdigest()}
 
 
 def test_a_dump_that_is_not_there_is_refused_by_name(command: Path) -> None:
     done = run(command, "fetch", "other.dmp")
-    assert done.returncode == 1 and b"other.dmp cannot be read" in done.stderr and done.stdout == b""
+    assert done.returncode == 1
+    assert b"other.dmp cannot be read" in done.stderr
+    assert done.stdout == b""
 
 
 @pytest.mark.parametrize("words", [["fetch", "../night.dmp"], ["fetch", "/etc/passwd"], ["id"], []])
 def test_other_commands_are_refused(command: Path, words: list[str]) -> None:
     done = run(command, *words)
-    assert done.returncode == 2 and done.stdout == b"" and done.stderr.startswith(b"lab-dump-source: ")
+    assert done.returncode == 2
+    assert done.stdout == b""
+    assert done.stderr.startswith(b"lab-dump-source: ")
 
 
 def test_a_disconnected_caller_causes_failure(command: Path) -> None:
@@ -59,7 +64,8 @@ def test_a_disconnected_caller_causes_failure(command: Path) -> None:
 def test_free_space_for_the_dump_is_checked(command: Path) -> None:
     assert run(command, "room", "new.dmp", "1000").returncode == 0
     full = run(command, "room", "new.dmp", str(1 << 59))
-    assert full.returncode == 1 and b"MiB free" in full.stderr
+    assert full.returncode == 1
+    assert b"MiB free" in full.stderr
     assert run(command, "room", "new.dmp", "much").returncode == run(command, "room", "new.dmp").returncode == 2
 
 
@@ -94,7 +100,8 @@ def test_an_export_reports_its_errors_and_fails_for_lost_rows(
         with pytest.raises(StepFailed, match="The export failed") as failure:
             client.export("night.dmp", [])
         reported = failure.value.format_one_line()
-    assert bool(reported) == bool(status) and all(line[:9] in reported for line in expdp_output.splitlines())
+    assert bool(reported) == bool(status)
+    assert all(line[:9] in reported for line in expdp_output.splitlines())
     assert "flashback_scn=42" in expdp.with_suffix(".arguments").read_text().split()
     sqlplus.write_text("#!/bin/sh\necho ORA-01034: ORACLE not available\n")
     assert b"ORA-01034" in run(command, "export", "night.dmp").stderr

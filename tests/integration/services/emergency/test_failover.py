@@ -104,7 +104,8 @@ def test_the_lab_reads_the_sequences_services_and_rows_of_a_new_primary(
         cursor.execute("DROP USER lis CASCADE")
     sequences, logons, _, comparison = (call.args[2].to_json() for call in record.add_timeline_entry.call_args_list)
     low = [name for name, increments in sequences["raised"].items() if increments != FAILOVER_SEQUENCE_GAP]
-    assert low == sequences["by_hand"] == ["LIS.SHORT_SEQ"] and "LIS.down & out" in sequences["raised"]
+    assert low == sequences["by_hand"] == ["LIS.SHORT_SEQ"]
+    assert "LIS.down & out" in sequences["raised"]
     assert [service for service, error in logons["services"].items() if error] == ["STOPPED"]
     assert comparison["differences"] == [{"part": "ward_notes", "problem": "missing", "count": 20, "columns": []}]
 

@@ -45,7 +45,8 @@ def test_the_warning_names_the_table_and_both_counts(settings, night, before: in
     night(**after)
     status = read_status(settings)
     (warning,) = status["concerns"]
-    assert f"T went from {before} to {after.get('T', 0)} rows" in warning and warning in status["notice"]
+    assert f"T went from {before} to {after.get('T', 0)} rows" in warning
+    assert warning in status["notice"]
     assert warning in declare_emergency_and_select_copy(settings, "Zhao", main_is_up=True).overridden
     assert ' "alarm": null,' in (settings.state / "copies.json").read_text().splitlines()[-3:]  # for `lab ready`
 
@@ -70,11 +71,14 @@ def test_each_copy_from_before_is_kept_until_its_loss_is_confirmed(settings, nig
         confirm(settings, "C")
     confirm(settings, "a")
     night(A=100, B=0)
-    assert first in world.dropped and second not in world.dropped
+    assert first in world.dropped
+    assert second not in world.dropped
     confirm(settings, "B")
-    assert not read_status(settings)["concerns"] and not read_status(settings)["notice"]
+    assert not read_status(settings)["concerns"]
+    assert not read_status(settings)["notice"]
     night(A=100, B=0)
-    assert second in world.dropped and len(read_database_copy_catalog(settings.state).verified_copies) == 2
+    assert second in world.dropped
+    assert len(read_database_copy_catalog(settings.state).verified_copies) == 2
 
 
 def test_a_previous_copy_without_counts_is_named(settings, world) -> None:

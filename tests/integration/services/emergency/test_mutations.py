@@ -188,7 +188,5 @@ def test_an_opening_that_skips_a_sequence_fails(
     wrong = _find_emergency_db_opening_problems({"business": 0, "raised": raised})
     assert "the sequence INVOICES_SEQ was raised by 0, not 100000" in wrong
     halved = {name: by / 2 for name, by in raised.items() if by}
-    assert (
-        set(halved.values()) == {float(SEQUENCE_GAP)}
-        and _find_emergency_db_opening_problems({"business": 0, "raised": halved}) == []
-    )
+    assert set(halved.values()) == {float(SEQUENCE_GAP)}
+    assert _find_emergency_db_opening_problems({"business": 0, "raised": halved}) == []

@@ -153,10 +153,12 @@ def test_a_good_night_switches_to_the_new_copy_and_keeps_the_old_one(settings: E
     copy = run(settings)
     copies = read_database_copy_catalog(settings.state)
     assert (copies.current, copies.kept, copies.alarm) == (copy, (YESTERDAY,), None)
-    assert copy.schema == "COPY2" and (copy.tables, copy.rows) == (30, 5_000)
+    assert copy.schema == "COPY2"
+    assert (copy.tables, copy.rows) == (30, 5_000)
     progress = json.loads((settings.state / PROGRESS).read_text())
     assert set(progress["seconds"]) == {"begin", "export", "copy", "import", "verify", "switch"}
-    assert list(settings.dumps.iterdir()) == [] and copies.list_problems(settings, utc_now()) == []
+    assert list(settings.dumps.iterdir()) == []
+    assert copies.list_problems(settings, utc_now()) == []
 
 
 def test_a_warning_is_reported_and_kept_with_the_copy(
@@ -165,11 +167,9 @@ def test_a_warning_is_reported_and_kept_with_the_copy(
     monkeypatch.setattr(world, "export", lambda name, _: DataPumpDumpFile(name, 1_000, warning="ORA-39127"))
     told: list[str] = []
     copy = NightlyCopyJob(settings, told.append).run()
-    assert (
-        "warning: ORA-39127" in told
-        and copy.warning == "ORA-39127"
-        and read_database_copy_catalog(settings.state).current == copy
-    )
+    assert "warning: ORA-39127" in told
+    assert copy.warning == "ORA-39127"
+    assert read_database_copy_catalog(settings.state).current == copy
 
 
 def test_a_failed_object_that_is_not_compared_leaves_the_copy_unproved(
@@ -179,7 +179,8 @@ def test_a_failed_object_that_is_not_compared_leaves_the_copy_unproved(
     with pytest.raises(StepFailed, match="not proved"):
         run(settings)
     copies = read_database_copy_catalog(settings.state)
-    assert copies.current == YESTERDAY and copies.rejected
+    assert copies.current == YESTERDAY
+    assert copies.rejected
 
 
 def test_successive_nights_never_overwrite_a_retained_copy(settings: EmergencySettings, world: World) -> None:
@@ -201,7 +202,9 @@ def test_a_night_that_fails_leaves_yesterdays_copy_and_an_alarm(
     with pytest.raises(StepFailed, match="ORA-31693"):
         run(settings)
     copies = read_database_copy_catalog(settings.state)
-    assert copies.current == YESTERDAY and copies.alarm is not None and copies.alarm.stage == stage
+    assert copies.current == YESTERDAY
+    assert copies.alarm is not None
+    assert copies.alarm.stage == stage
     assert any("ORA-31693" in text for text in copies.list_problems(settings, utc_now()))
     assert list(settings.dumps.iterdir()) == []
     world.fail_at.clear()
@@ -229,9 +232,8 @@ def test_a_successful_job_with_wrong_contents_is_detected(
 
 def test_a_copy_with_only_base_data_is_accepted(settings: EmergencySettings) -> None:
     empty = replace(MAIN, operations=0, newest="")
-    assert list_statistics_differences(MAIN, empty, "base-data") == [] and list_statistics_differences(
-        MAIN, empty, "whole"
-    )
+    assert list_statistics_differences(MAIN, empty, "base-data") == []
+    assert list_statistics_differences(MAIN, empty, "whole")
 
 
 def test_a_late_night_does_not_switch(
@@ -246,7 +248,8 @@ def test_a_late_night_does_not_switch(
 def test_a_full_disk_is_seen_before_anything_begins(settings: EmergencySettings, world: World) -> None:
     with pytest.raises(StepFailed, match="The disk is too full"):
         run(replace(settings, spare_mib=1 << 40))
-    assert world.dropped == [] and read_database_copy_catalog(settings.state).alarm is not None
+    assert world.dropped == []
+    assert read_database_copy_catalog(settings.state).alarm is not None
 
 
 def test_a_disk_without_room_for_a_dump_like_the_last_one_is_seen_before_the_export(
@@ -260,7 +263,8 @@ def test_a_disk_without_room_for_a_dump_like_the_last_one_is_seen_before_the_exp
     with pytest.raises(StepFailed, match="The disk is too full"):
         run(settings)
     copies = read_database_copy_catalog(settings.state)
-    assert copies.alarm is not None and copies.alarm.stage == "begin"
+    assert copies.alarm is not None
+    assert copies.alarm.stage == "begin"
 
 
 def test_a_main_server_without_room_for_the_dump_is_seen_before_the_export(
@@ -286,7 +290,9 @@ def test_a_copy_that_failed_its_verification_is_opened_by_its_name_alone(
     with pytest.raises(StepFailed):
         run(settings)
     copies = read_database_copy_catalog(settings.state)
-    assert copies.current == YESTERDAY and copies.rejected is not None and copies.rejected.schema == "COPY2"
+    assert copies.current == YESTERDAY
+    assert copies.rejected is not None
+    assert copies.rejected.schema == "COPY2"
     monkeypatch.setattr(declaration, "_is_main_database_reachable", lambda _: False)
     with pytest.raises(BadInput, match="COPY1 should not be opened"):
         declare(settings)
@@ -296,7 +302,8 @@ def test_a_copy_that_failed_its_verification_is_opened_by_its_name_alone(
     assert (opening.schema, opening.overridden) == ("COPY2", ("COPY2 did not pass its verification",))
     (settings.state / declaration.FILE).unlink()
     world.fail_at.clear()
-    assert run(settings).schema == "COPY2" and read_database_copy_catalog(settings.state).rejected is None
+    assert run(settings).schema == "COPY2"
+    assert read_database_copy_catalog(settings.state).rejected is None
 
 
 def test_an_unverified_copy_is_not_used_by_default(settings: EmergencySettings) -> None:
@@ -377,8 +384,10 @@ def test_a_dump_arrives_whole_and_unchanged_or_not_at_all(
             source.fetch(dump, target)
     else:
         source.fetch(dump, target)
-        assert target.read_text() == "dump dump" and target.stat().st_mode & 0o077 == 0
-    assert target.exists() == (not words) and not list(tmp_path.glob("*.part"))
+        assert target.read_text() == "dump dump"
+        assert target.stat().st_mode & 0o077 == 0
+    assert target.exists() == (not words)
+    assert not list(tmp_path.glob("*.part"))
 
 
 def test_a_program_that_fails_is_reported_by_its_oracle_error() -> None:
@@ -468,7 +477,8 @@ def test_a_closed_day_reopens_if_the_main_system_fails_again(
         declaration.reopen_emergency_system(settings)
     declaration.close_emergency_system(settings)
     again = declaration.reopen_emergency_system(settings)
-    assert again.closed == "" and (settings.state / declaration.APPLICATION).read_text().startswith("HIS_USER=COPY1\n")
+    assert again.closed == ""
+    assert (settings.state / declaration.APPLICATION).read_text().startswith("HIS_USER=COPY1\n")
     declaration.close_emergency_system(settings)
     declaration.record_emergency_data_merged(settings)
     with pytest.raises(BadInput, match="has not been declared"):
@@ -510,4 +520,5 @@ def test_a_copy_without_checksums_is_not_healthy(settings: EmergencySettings) ->
     copy = replace(YESTERDAY, moment=utc_now().isoformat(), checksums={})
     write_database_copy_catalog(settings.state, DatabaseCopyCatalog(copy))
     result = CliRunner().invoke(print_emergency_server_status, ["--verify"], obj=settings)
-    assert result.exit_code == 1 and "has no checksums" in result.stdout
+    assert result.exit_code == 1
+    assert "has no checksums" in result.stdout

@@ -57,7 +57,8 @@ def test_takings_before_during_and_after_are_kept_apart_and_sum_up(main: Hospita
     assert refunded(emergency, during[0]["invoice_no"]).status_code == 201
     with emergency.connect() as theirs, main.connect() as ours:
         early = sum_emergency_day_payments(theirs, ours, declared)
-    assert early.differences and "0 of it arrived" in early.differences[0], "nothing is merged yet"
+    assert early.differences, "nothing is merged yet"
+    assert "0 of it arrived" in early.differences[0], "nothing is merged yet"
     assert merged(emergency, main, "T1").conflicts == ()
     after = invoice_of(main)
     with emergency.connect() as theirs, main.connect() as ours:
@@ -80,7 +81,8 @@ def test_a_charge_whose_mark_is_lost_is_missing_in_the_takings(main: Hospital, e
     with emergency.connect() as theirs, main.connect() as ours:
         lacking = sum_emergency_day_payments(theirs, ours, declared)
     changed(main, f"UPDATE invoices SET source = 'EMERGENCY' WHERE op_key = '{key}'")
-    assert whole.differences == () and len(lacking.differences) == 1
+    assert whole.differences == ()
+    assert len(lacking.differences) == 1
 
 
 @pytest.mark.thorough
@@ -90,14 +92,17 @@ def test_the_pharmacys_list_is_signed_when_nothing_is_left_to_settle(main: Hospi
     with main.connect() as connection:
         open_one = reconcile_manual_dispensing(connection, [DrugDispensedOnPaper(script["id"], 3, 2)], tmp_path, "Qian")
         assert "charged in the main system but not dispensed" in open_one.differences[0]
-        assert not open_one.signed and not (tmp_path / FILE).exists()
+        assert not open_one.signed
+        assert not (tmp_path / FILE).exists()
         main.dispense(script["id"])
         wrong = reconcile_manual_dispensing(connection, [DrugDispensedOnPaper(script["id"], 3, 1)], tmp_path, "Qian")
-        assert "drugs or quantities differ" in wrong.differences[0] and not wrong.signed
+        assert "drugs or quantities differ" in wrong.differences[0]
+        assert not wrong.signed
         unknown = reconcile_manual_dispensing(connection, [DrugDispensedOnPaper(999, 3, 1)], tmp_path, "Qian")
         assert "not in the main system" in unknown.differences[0]
         unsigned = reconcile_manual_dispensing(connection, [DrugDispensedOnPaper(script["id"], 3, 2)], tmp_path)
-        assert unsigned.differences == () and not (tmp_path / FILE).exists()
+        assert unsigned.differences == ()
+        assert not (tmp_path / FILE).exists()
         done = reconcile_manual_dispensing(
             connection,
             [DrugDispensedOnPaper(script["id"], 3, 1), DrugDispensedOnPaper(script["id"], 3, 1)],
@@ -146,7 +151,8 @@ def test_the_same_copy_serves_a_second_day(main: Hospital, emergency: Hospital) 
         done = activate_emergency_system(connection, "Zhao", times_activated=1)
         with pytest.raises(BadInput, match="has been open since"):
             activate_emergency_system(connection, "Zhao", times_activated=1)
-    assert done.emptied["REGISTRATIONS"] > 0 and done.sequences > 8
+    assert done.emptied["REGISTRATIONS"] > 0
+    assert done.sequences > 8
     again = emergency.prescribed(1)
     assert again["registration_id"] > given + SEQUENCE_GAP // 2
     second = merged(emergency, main, "D2")

@@ -41,8 +41,11 @@ def test_a_night_that_never_began_raises_an_alarm_when_its_copy_is_due(
 ) -> None:
     assert "hours old" in alarm_if_nightly_copy_missing(settings, utc_now())
     copies = read_database_copy_catalog(settings.state)
-    assert copies.current == YESTERDAY and copies.alarm is not None and copies.alarm.stage == "watch"
-    assert "hours old" in (tmp_path / "sent").read_text() and read_saved_alarm_message(settings.state)
+    assert copies.current == YESTERDAY
+    assert copies.alarm is not None
+    assert copies.alarm.stage == "watch"
+    assert "hours old" in (tmp_path / "sent").read_text()
+    assert read_saved_alarm_message(settings.state)
 
 
 def test_without_any_copy_the_alarm_says_so(settings: EmergencySettings) -> None:
@@ -54,28 +57,23 @@ def test_a_copy_of_this_night_needs_no_alarm(settings: EmergencySettings, tmp_pa
     write_database_copy_catalog(
         settings.state, DatabaseCopyCatalog(replace(YESTERDAY, moment=(utc_now() - timedelta(hours=5.9)).isoformat()))
     )
-    assert (
-        alarm_if_nightly_copy_missing(settings, utc_now()) == ""
-        and read_database_copy_catalog(settings.state).alarm is None
-    )
+    assert alarm_if_nightly_copy_missing(settings, utc_now()) == ""
+    assert read_database_copy_catalog(settings.state).alarm is None
     assert not (tmp_path / "sent").exists()
 
 
 def test_while_the_emergency_system_is_in_use_no_night_is_missed(settings: EmergencySettings) -> None:
     opening = declaration.EmergencyActivationRecord("COPY1", YESTERDAY.moment, "Zhao", utc_now().isoformat())
     (settings.state / declaration.FILE).write_text(json.dumps(asdict(opening)))
-    assert (
-        alarm_if_nightly_copy_missing(settings, utc_now()) == ""
-        and read_database_copy_catalog(settings.state).alarm is None
-    )
+    assert alarm_if_nightly_copy_missing(settings, utc_now()) == ""
+    assert read_database_copy_catalog(settings.state).alarm is None
 
 
 def test_the_alarm_of_a_failed_night_is_kept(settings: EmergencySettings, tmp_path: Path) -> None:
     alarm = replace(ALARM, at=(utc_now() - timedelta(hours=5.9)).isoformat())
     write_database_copy_catalog(settings.state, DatabaseCopyCatalog(YESTERDAY, alarm=alarm))
-    assert (
-        alarm_if_nightly_copy_missing(settings, utc_now()) and read_database_copy_catalog(settings.state).alarm == alarm
-    )
+    assert alarm_if_nightly_copy_missing(settings, utc_now())
+    assert read_database_copy_catalog(settings.state).alarm == alarm
     assert not (tmp_path / "sent").exists()
 
 
@@ -84,7 +82,8 @@ def test_a_night_that_never_began_after_one_that_failed_is_told_too(settings: Em
     write_database_copy_catalog(settings.state, DatabaseCopyCatalog(YESTERDAY, alarm=alarm))
     alarm_if_nightly_copy_missing(settings, utc_now())
     message = read_database_copy_catalog(settings.state).alarm
-    assert message is not None and message.stage == "watch"
+    assert message is not None
+    assert message.stage == "watch"
 
 
 @pytest.mark.parametrize("command", [("false",), ("no-such-program",)])
@@ -99,6 +98,8 @@ def test_the_command_answers_by_its_exit_status(settings: EmergencySettings, tmp
     path = tmp_path / "emergency.json"
     path.write_text(json.dumps(asdict(settings), default=str))
     done = CliRunner().invoke(cli, ["--settings", str(path), "watch"])
-    assert done.exit_code == 1 and "hours old" in json.loads(done.stdout)["missed"]
+    assert done.exit_code == 1
+    assert "hours old" in json.loads(done.stdout)["missed"]
     shown = CliRunner().invoke(cli, ["--settings", str(path), "status"])
-    assert shown.exit_code == 1 and "hours old" in json.loads(shown.stdout)["notice"]
+    assert shown.exit_code == 1
+    assert "hours old" in json.loads(shown.stdout)["notice"]

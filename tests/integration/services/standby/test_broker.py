@@ -134,7 +134,8 @@ def test_a_switchover_continues_after_a_crash_in_every_step(sites: Sites) -> Non
             sites.broker.switchover(DR)
         sites.power_off(site)
         sites.start(site)
-        assert not sites.opens(site) and "interrupted" in sites.problems
+        assert not sites.opens(site)
+        assert "interrupted" in sites.problems
     for primary in (DR, DR, MAIN):
         sites.broker.switchover(primary)
         assert (sites.open, sites.problems) == ([primary], [])
@@ -160,7 +161,9 @@ def test_a_standby_that_only_claims_to_be_well_stops_a_switchover_but_no_failove
     assert sites.broker.examine_both_sites()[DR]["proof"] == "position"
     said: list[str] = []
     replace(sites.broker, say=said.append).failover(DR)
-    assert sites.open == [DR] and "the lag is" in said[0] and "switchover --to dr" in said[1]
+    assert sites.open == [DR]
+    assert "the lag is" in said[0]
+    assert "switchover --to dr" in said[1]
 
 
 def test_a_witness_that_cannot_store_is_named_and_stops_no_switchover(sites: Sites) -> None:
@@ -189,7 +192,8 @@ def test_an_abandoned_site_can_still_take_a_failover(sites: Sites) -> None:
             sites.broker.switchover(site)
     sites.power_off(MAIN)
     sites.broker.failover(DR, fenced=True)
-    assert not sites.opens(MAIN) and sites.open == [DR]
+    assert not sites.opens(MAIN)
+    assert sites.open == [DR]
 
 
 def test_a_new_copy_over_a_mounted_standby_is_mounted_again(sites: Sites) -> None:
@@ -231,7 +235,8 @@ def test_a_failover_to_the_old_primary_needs_the_new_one_to_be_lost(sites: Sites
         sites.broker.failover(MAIN)
     sites.power_off(DR)
     sites.broker.failover(MAIN, fenced=True)
-    assert not sites.opens(DR) and sites.open == [MAIN]
+    assert not sites.opens(DR)
+    assert sites.open == [MAIN]
 
 
 @pytest.mark.parametrize("silent", [DR, WITNESS])
@@ -296,7 +301,8 @@ def test_a_failed_release_can_be_repeated_and_returns_the_primary_to_the_cluster
         sites.broker.release_main_site()
     for _ in range(2):
         sites.broker.release_main_site()
-        assert sites.open == [MAIN] and not {"held", "state"} & set(os.listdir(sites.root / MAIN))
+        assert sites.open == [MAIN]
+        assert not {"held", "state"} & set(os.listdir(sites.root / MAIN))
 
 
 @pytest.mark.thorough

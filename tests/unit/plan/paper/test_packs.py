@@ -48,7 +48,8 @@ def test_a_pack_has_its_card_and_enough_forms(department: str, language: Languag
     assert len(sheets) == 1 + forms
     for form in FORMS[department]:
         given = generate_form_serial_numbers(form, department, 1, forms=FORMS)
-        assert any(given[0] in page for page in sheets) and any(given[-1] in page for page in sheets)
+        assert any(given[0] in page for page in sheets)
+        assert any(given[-1] in page for page in sheets)
 
 
 @pytest.mark.parametrize(
@@ -113,5 +114,6 @@ def test_impossible_packs_are_refused(hours: int, first: int) -> None:
 
 def test_the_command_writes_files_or_refuses(tmp_path: Path) -> None:
     done = CliRunner().invoke(cli, ["paper", "nurse", "pharmacy", "--hours", "1", "--out", str(tmp_path)])
-    assert done.exit_code == 0 and sorted(path.name for path in tmp_path.iterdir()) == ["nurse.pdf", "pharmacy.pdf"]
+    assert done.exit_code == 0
+    assert sorted(path.name for path in tmp_path.iterdir()) == ["nurse.pdf", "pharmacy.pdf"]
     assert isinstance(CliRunner().invoke(cli, ["paper", "barber", "--out", str(tmp_path)]).exception, BadInput)

@@ -39,7 +39,8 @@ def run_with_stubs(script: str) -> str:
     script = re.sub(r"<(\w+)>", r"\1", script)  # staff fill these in
     shell = ["/bin/bash", "--norc", "--restricted", "-c", STUBS + script]
     result = subprocess.run(shell, env={"PATH": "/nonexistent"}, input="", capture_output=True, text=True, timeout=30)
-    assert result.stdout and not result.stderr, f"{script}\n{result.stderr}"
+    assert result.stdout, f"{script}\n{result.stderr}"
+    assert not result.stderr, f"{script}\n{result.stderr}"
     return result.stdout
 
 

@@ -41,7 +41,8 @@ def test_every_missing_part_is_reported() -> None:
 def test_a_rebuild_shows_how_far_it_is_and_how_long_it_takes() -> None:
     rebuilding = replace(CURRENT, slot=1, state="rebuilding", rebuilt=40.0, left_s=12.4)
     shown = _format_array_status(replace(WHOLE, health="rebuilding", disks=(CURRENT, rebuilding)))
-    assert "rebuilding; array-controller-1 owner" in shown and "disk 2 rebuilding, 40 %, 12 s left" in shown
+    assert "rebuilding; array-controller-1 owner" in shown
+    assert "disk 2 rebuilding, 40 %, 12 s left" in shown
     assert "array: disk 2 is rebuilding" in shown
 
 

@@ -66,11 +66,9 @@ def test_a_stuck_network_is_reported_and_the_others_are_removed() -> None:
     held, gone, free = Network("x-lan", 403), Network("x-wan", 404), Network("x-man")
     with pytest.raises(MachineNotReady, match="wrongly reports") as caught:
         remove_lab(engine(held, gone, free), LabSettings("x"))
-    assert (
-        "x-lan" in caught.value.format_one_line()
-        and "x-wan" not in caught.value.format_one_line()
-        and "Restart the engine" in caught.value.format_one_line()
-    )
+    assert "x-lan" in caught.value.format_one_line()
+    assert "x-wan" not in caught.value.format_one_line()
+    assert "Restart the engine" in caught.value.format_one_line()
     assert free.removed
 
 
@@ -84,7 +82,8 @@ def test_a_lab_owned_engine_is_restarted_to_fix_its_endpoint_count(restarts: lis
     recounted = Network("x-lan")
     restarts.append(engine(recounted))
     assert remove_lab(engine(Network("x-lan", 403)), LabSettings("x"))["networks"] == 1
-    assert recounted.removed and not restarts
+    assert recounted.removed
+    assert not restarts
 
 
 def test_an_engine_that_others_use_is_not_restarted(restarts: list[Any]) -> None:

@@ -74,7 +74,8 @@ def test_another_image_address_or_mount_makes_another_container() -> None:
 
 def test_disks_are_switched_on_before_the_controllers_that_look_for_them() -> None:
     classes = [TOPOLOGY.host(spec.hostname).server_class for spec in RACK.specs()]
-    assert classes[:4] == ["disk", "disk", "controller", "controller"] and len(classes) == len(TOPOLOGY.hosts)
+    assert classes[:4] == ["disk", "disk", "controller", "controller"]
+    assert len(classes) == len(TOPOLOGY.hosts)
 
 
 @pytest.mark.parametrize(
@@ -99,7 +100,8 @@ def test_containers_disconnect_in_parallel_if_the_engine_supports_it(version: st
                 now.remove(self)
 
     remove_containers(SimpleNamespace(version=lambda: {"Version": version}), [Going() for _ in range(16)])
-    assert len(seen) == 16 and (max(seen) == 1) == (most == 1)
+    assert len(seen) == 16
+    assert (max(seen) == 1) == (most == 1)
 
 
 def answer(monkeypatch: pytest.MonkeyPatch, status: int, stderr: bytes = b"") -> None:

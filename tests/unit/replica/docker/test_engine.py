@@ -31,7 +31,9 @@ def test_without_an_engine_and_without_root_one_line_says_what_to_do(nowhere, mo
     monkeypatch.setattr(os, "geteuid", lambda: 1000)
     with pytest.raises(MachineNotReady) as caught:
         engine.connect()
-    assert "no socket" in caught.value.where and "sudo" in caught.value.todo and "vagrant up" in caught.value.todo
+    assert "no socket" in caught.value.where
+    assert "sudo" in caught.value.todo
+    assert "vagrant up" in caught.value.todo
     assert "\n" not in caught.value.format_one_line()
 
 

@@ -50,7 +50,8 @@ def test_a_second_command_is_refused_in_one_line_naming_the_holder(settings, hol
 
 
 def test_the_lock_holder_is_visible_to_others(settings, holder) -> None:
-    assert list_other_locked_labs(settings) == [] and list_other_locked_labs(LabSettings("other")) == ["t"]
+    assert list_other_locked_labs(settings) == []
+    assert list_other_locked_labs(LabSettings("other")) == ["t"]
     holder.send_signal(signal.SIGKILL)
     holder.wait()
     assert list_other_locked_labs(LabSettings("other")) == []

@@ -16,7 +16,8 @@ POOR = MachineResources(
 
 def test_every_shortage_is_reported_with_what_to_do() -> None:
     problems = list(find_resource_shortages(POOR, LabSettings(), server_count=15))
-    assert len(problems) == 5 and all(problem.todo for problem in problems)
+    assert len(problems) == 5
+    assert all(problem.todo for problem in problems)
 
 
 def test_sufficient_resources_give_no_shortage() -> None:
@@ -39,6 +40,7 @@ def test_what_the_lab_has_taken_is_not_demanded_again(monkeypatch: pytest.Monkey
 
     assert needed_gib(before_trial=True) == [36, 8]
     images.append("lab-oracle-xe")
-    assert needed_gib() == [26, 8] and needed_gib(before_trial=True) == [28, 8]
+    assert needed_gib() == [26, 8]
+    assert needed_gib(before_trial=True) == [28, 8]
     servers.append(Mock(status="running"))
     assert needed_gib() == [6, 2]

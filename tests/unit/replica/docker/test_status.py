@@ -32,7 +32,8 @@ def test_the_status_has_every_servers_address_and_the_desks_pages(capsys: pytest
     hosts = tuple(HostStatus(name, "running") for name in topology.hosts)
     _print(LabStatus("hospital", "standin", WHOLE, hosts, "dbserver-a", (), ()), None, topology)
     output = capsys.readouterr().out
-    assert re.search(r"appserver-2 .* inpatient ", output) and not re.search(r"emergency-server .* outpatient ", output)
+    assert re.search(r"appserver-2 .* inpatient ", output)
+    assert not re.search(r"emergency-server .* outpatient ", output)
     for address in ("10.213.1.11 ", "10.213.5.211 ", "http://10.213.1.101/ (appserver-1)", "10.213.1.10:1521/XEPDB1"):
         assert address in output
 
@@ -44,7 +45,8 @@ def test_problems_are_counted_beside_their_server(capsys: pytest.CaptureFixture[
     cluster = (Code.NODE_OFFLINE("dbserver-b", host="dbserver-b"),)
     _print(LabStatus("hospital", "standin", WHOLE, hosts, "dbserver-a", (), (), cluster), None, topology)
     output = capsys.readouterr().out
-    assert re.search(r"dbserver-b .* running +1 ", output) and re.search(r"appserver-3 .* cold spare", output)
+    assert re.search(r"dbserver-b .* running +1 ", output)
+    assert re.search(r"appserver-3 .* cold spare", output)
 
 
 def test_a_cable_that_is_missing_altogether_is_seen(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -76,5 +78,7 @@ def test_the_status_of_an_unhealthy_lab_with_a_standby_fits_80_columns(language:
     monkeypatch.setattr("lab.cli.commands.status.read_emergency_server_status", lambda *_, verify: None)
     assert main(["status", "--lang", language]) == 1
     output = capsys.readouterr().out
-    assert max(map(cell_len, output.splitlines())) <= 80 and "…" not in output and "standby-server" in output
+    assert max(map(cell_len, output.splitlines())) <= 80
+    assert "…" not in output
+    assert "standby-server" in output
     assert "lab-emergency" in output, "a check of the copy without an answer is a problem"

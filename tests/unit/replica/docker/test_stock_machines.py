@@ -82,7 +82,8 @@ def test_uv_asks_pips_index_first(place: str, mirror, tmp_path: Path, monkeypatc
     else:
         monkeypatch.setenv(*((place, mirror.url) if place.isupper() else ("HOME", str(tmp_path))))
     installer.install_python_packages(["--target", str(tmp_path / "target"), "six==0"])
-    assert mirror.clients[0].startswith("uv/") and mirror.clients[-1].startswith("pip/")
+    assert mirror.clients[0].startswith("uv/")
+    assert mirror.clients[-1].startswith("pip/")
 
 
 @pytest.mark.parametrize(
@@ -138,7 +139,8 @@ def test_without_a_chinese_font_there_is_a_warning(font: str, caplog) -> None:
 def test_without_kernel_encryption_the_replica_is_unencrypted_and_says_so(tmp_path: Path, monkeypatch) -> None:
     monkeypatch.setattr(topology, "EXT4_FEATURES", tmp_path)
     replica = topology.read_topology(LabSettings())
-    assert not replica.host("emergency-server").encrypted_image_path and replica.warnings == [topology.NO_ENCRYPTION]
+    assert not replica.host("emergency-server").encrypted_image_path
+    assert replica.warnings == [topology.NO_ENCRYPTION]
 
 
 def test_a_bug_report_has_the_logs_and_no_secret(tmp_path: Path, monkeypatch) -> None:
@@ -155,5 +157,7 @@ def test_a_bug_report_has_the_logs_and_no_secret(tmp_path: Path, monkeypatch) ->
     with zipfile.ZipFile(tmp_path / "a.zip") as archive:
         text = b"".join(map(archive.read, archive.namelist())).decode()
     hidden = (secrets["his_password"], secrets["bmc_tls"]["dbserver-a"]["key"].splitlines()[1], "hunter2")
-    assert "PARAMETER" in text and "a patient" not in text
-    assert "ORA-01017" in text and not any(secret in text for secret in hidden)
+    assert "PARAMETER" in text
+    assert "a patient" not in text
+    assert "ORA-01017" in text
+    assert not any(secret in text for secret in hidden)

@@ -71,7 +71,8 @@ def pair(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Pair:
 def test_one_file_is_a_fault_that_is_injected_proved_and_healed_twice(pair: Pair) -> None:
     pair.write()
     assert registry.inject(pair, NAME, A) == registry.inject(pair, NAME, A) == f"raised on {A}"
-    assert pair.found() == [A] and NAME not in load_fault_definitions()
+    assert pair.found() == [A]
+    assert NAME not in load_fault_definitions()
     assert registry.heal_all(pair, find_unrecorded=False) == [f"{NAME} on {A}"]
     registry.heal(pair, NAME, A)
     assert not [path for path in (pair.folder / A).rglob("*") if path.is_file()]

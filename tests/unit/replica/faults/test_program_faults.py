@@ -45,7 +45,8 @@ def figures(done: subprocess.CompletedProcess[str]) -> tuple[float, int]:
 
 def test_a_broken_program_fails_every_operation(tmp_path: Path) -> None:
     done = patched(tmp_path, "errors")
-    assert done.returncode == 1 and "hotfix 2217" in done.stderr
+    assert done.returncode == 1
+    assert "hotfix 2217" in done.stderr
 
 
 def test_a_slow_program_does_its_work_later(tmp_path: Path) -> None:
@@ -63,5 +64,6 @@ def fill(place: Path) -> subprocess.CompletedProcess[str]:
 
 def test_the_machines_own_disk_is_never_filled(tmp_path: Path) -> None:
     done = fill(tmp_path)
-    assert done.returncode == 3 and "no file system of the server's own" in done.stderr
+    assert done.returncode == 3
+    assert "no file system of the server's own" in done.stderr
     assert list(tmp_path.iterdir()) == []

@@ -109,12 +109,14 @@ def test_a_unit_problem_has_its_code(changed: dict[str, str], expected: str) -> 
 
 def test_a_missing_right_is_reported_and_is_no_pass() -> None:
     (problem,) = run(cluster.check_corosync_links, {"id -u": "1000"})
-    assert problem.matches("no-right:sudo corosync-cfgtool -s") and problem.severity is Severity.NOT_CHECKED
+    assert problem.matches("no-right:sudo corosync-cfgtool -s")
+    assert problem.severity is Severity.NOT_CHECKED
 
 
 def test_a_symptom_compares_code_and_subject() -> None:
     problem = Code.UNIT_STOPPED("haproxy.service")
-    assert problem.matches("unit-hangs|unit-stopped:hap*") and not problem.matches("unit-stopped:ce*")
+    assert problem.matches("unit-hangs|unit-stopped:hap*")
+    assert not problem.matches("unit-stopped:ce*")
     with pytest.raises(BadInput):
         problem.matches("is stopped")
 

@@ -103,7 +103,8 @@ def test_without_ssh_only_what_sql_has_shown_is_ready(ready) -> None:
 
 def test_a_rac_without_a_logon_is_bad_input(ready) -> None:
     status, output = ready({}, database=None)
-    assert status == 2 and "`database`" in output
+    assert status == 2
+    assert "`database`" in output
 
 
 ON_ASM = {"v$datafile": [("+DATA/his/users.1",)]}
@@ -126,4 +127,5 @@ ON_ASM = {"v$datafile": [("+DATA/his/users.1",)]}
 )
 def test_the_databases_limits_are_read_or_named_as_not_checked(ready, answers: dict, state: str, text: str) -> None:
     output = ready(answers)[1]
-    assert text in output and re.search(f"3.1-one-node  +{state}", output), output
+    assert text in output, output
+    assert re.search(f"3.1-one-node  +{state}", output), output

@@ -40,14 +40,16 @@ def ready(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.Captur
 def test_undescribed_parts_are_not_reported_ready(ready) -> None:
     status, output = ready("--json")
     answer = json.loads(output)
-    assert status == 0 and answer["procedures"]["3.2.1-emergency-server"]["state"] == "ready", output
+    assert status == 0, output
+    assert answer["procedures"]["3.2.1-emergency-server"]["state"] == "ready", output
     assert answer["procedures"]["3.1-one-node"]["state"] == "not checked"
     assert ("not-described", "nightly_copy") in [(item["code"], item["subject"]) for item in answer["not_checked"]]
 
 
 def test_a_missing_program_blocks_only_the_procedure_that_calls_it(ready) -> None:
     status, output = ready("--metrics", commands=COMMANDS | {"lab-emergency merge": "cat charges && /no/merge"})
-    assert status == 1 and [line for line in output.splitlines() if line.startswith("lab_ready{")] == [
+    assert status == 1
+    assert [line for line in output.splitlines() if line.startswith("lab_ready{")] == [
         'lab_ready{procedure="3.2.1-emergency-server"} 0.0',  # the nightly copy's database is not described
     ]
     assert 'lab_ready_reasons{procedure="3.2.1-nightly-copy",state="not ready"} 0.0' in output
@@ -62,7 +64,8 @@ def test_without_a_described_database_its_procedures_are_not_checked(ready, monk
 
 def test_the_reason_comes_first_in_the_readers_language(ready) -> None:
     status, output = ready("--lang", "zh", nightly_copy={"files": "/no/*.dmp"})
-    assert status == 1 and output.startswith("无法执行：emergency-server：夜间拷贝不存在或无法读取：/no/*.dmp\n")
+    assert status == 1
+    assert output.startswith("无法执行：emergency-server：夜间拷贝不存在或无法读取：/no/*.dmp\n")
 
 
 def test_a_server_that_does_not_answer_is_one_problem(ready, tmp_path: Path) -> None:
@@ -94,7 +97,8 @@ def test_a_training_command_warns_of_production_passwords(tmp_path: Path, monkey
 def test_a_standby_whose_lag_was_not_read_is_never_ready(ready, logon: dict | None, state: str) -> None:
     commands = dict.fromkeys(("lab-standby", "lab-failover"), "cat")
     output = ready(group="standby", commands=commands, data_guard=logon)[1]
-    assert re.search(f"dr-failover +{state}", output) and ("not yet been tried" in output) == bool(logon), output
+    assert re.search(f"dr-failover +{state}", output), output
+    assert ("not yet been tried" in output) == bool(logon), output
 
 
 NOISE = random.Random(0).randbytes(8192)
@@ -131,4 +135,5 @@ def test_a_nightly_dump_of_noise_blocks_the_emergency_server_if_it_can_be_read(r
     assert ready(nightly_copy=job)[0] == 1
     (tmp_path / "od").symlink_to("/bin/false")
     status, output = ready(nightly_copy=job)
-    assert status == 0 and "not checked: emergency-server: the content of the nightly copy" in output
+    assert status == 0
+    assert "not checked: emergency-server: the content of the nightly copy" in output

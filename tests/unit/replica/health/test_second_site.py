@@ -69,7 +69,8 @@ def test_role_and_lag_are_shown_after_a_switchover() -> None:
     summary = _build_status_summary(status, None, TOPOLOGY)
     shown = {node.host: node.state for tier in make_screen(status).path for node in tier.nodes}
     assert summary["site main"] == shown["dbserver-a"] == "standby, lag 0.4 s"
-    assert summary["site dr"] == shown["standby-server"] == "primary" and ".120:1521" in summary["database"]
+    assert summary["site dr"] == shown["standby-server"] == "primary"
+    assert ".120:1521" in summary["database"]
     assert 'lab_standby_lag_seconds{lab="hospital",site="main"} 0.4' in format_prometheus_metrics(status, None)
 
 

@@ -74,7 +74,8 @@ def test_the_cause_is_found_on_standard_error_behind_its_preamble() -> None:
 
 def test_a_copy_gets_new_oids_and_the_standin_refuses_other_transforms() -> None:
     arguments = datapump.build_import_arguments("a.dmp", "HIS", "COPY", "/dev/null")
-    assert "transform=oid:n" in arguments and parse(arguments, "x.log").remap
+    assert "transform=oid:n" in arguments
+    assert parse(arguments, "x.log").remap
     for word in ("transform=storage:n", "flashback_scn=now"):
         with pytest.raises(JobFailed):
             parse([word, *arguments], "x.log")
@@ -107,7 +108,8 @@ def test_an_error_is_judged_by_what_it_can_lose(error: str, result: str) -> None
     assert bool(datapump.find_data_errors(output)) == (result == "failed")
     assert bool(datapump.find_unproved_objects(output)) == (result == "not proved")
     summary = datapump.summarise_errors(output)
-    assert error[:9] in summary and "Zhang" not in summary
+    assert error[:9] in summary
+    assert "Zhang" not in summary
 
 
 def test_an_error_about_a_table_rejects_a_copy_with_equal_rows(monkeypatch: pytest.MonkeyPatch) -> None:

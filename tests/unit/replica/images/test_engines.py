@@ -67,11 +67,12 @@ def test_without_a_registry_the_build_ends_in_one_line(name, monkeypatch):
     report_lines = []
     with pytest.raises(MachineNotReady) as caught:
         get_engine(name).ensure_image(NoImages(), "base", report_lines.append)
-    assert (
-        report_lines == [f"pulling {reference}" for reference in get_engine(name).references] and len(report_lines) == 2
-    )
+    assert report_lines == [f"pulling {reference}" for reference in get_engine(name).references]
+    assert len(report_lines) == 2
     line = caught.value.format_one_line()
-    assert "\n" not in line and "--engine standin" in line and line.count("no route") == 2
+    assert "\n" not in line
+    assert "--engine standin" in line
+    assert line.count("no route") == 2
 
 
 def test_the_second_registry_is_asked_where_the_first_one_has_nothing(monkeypatch):

@@ -29,5 +29,7 @@ def test_a_table_that_lost_rows_is_a_difference(
     main.__globals__.update(LOG=log, count=lambda _, tables: dict.fromkeys(tables, 3))
     assert main(["remap_schema=HIS:COPY"]) == status
     answer = json.loads(capsys.readouterr().out)
-    assert answer["checksums_equal"] is None and matches_dump(answer) == (status == 0)
-    assert main(["remap_schema=HIS:EMPTY"]) == 1 and not matches_dump(json.loads(capsys.readouterr().out))
+    assert answer["checksums_equal"] is None
+    assert matches_dump(answer) == (status == 0)
+    assert main(["remap_schema=HIS:EMPTY"]) == 1
+    assert not matches_dump(json.loads(capsys.readouterr().out))

@@ -31,7 +31,8 @@ from lab.replica.site.hospital import SiteReplica
 )
 def test_acknowledged_rows_must_survive_a_crash(there: set[int], following: int, problem: str) -> None:
     result = find_crash_recovery_problems([1, 2, 3], there, following)
-    assert problem in "".join(result) and bool(problem) == bool(result)
+    assert problem in "".join(result)
+    assert bool(problem) == bool(result)
 
 
 def test_a_database_that_rejects_inserts_fails() -> None:
@@ -74,9 +75,9 @@ def test_all_problems_are_collected_with_the_engines_own_lines(broken: EngineSmo
 def test_without_a_database_nothing_else_is_tried(broken: EngineSmokeTest) -> None:
     cast(Mock, broken.builder).create_database.side_effect = StepFailed("ORA-27102: out of memory")
     broken.run(Mock())
-    assert (
-        broken.problems == ["create: ORA-27102: out of memory"] and not broken.seconds and not broken.suggest_timeouts()
-    )
+    assert broken.problems == ["create: ORA-27102: out of memory"]
+    assert not broken.seconds
+    assert not broken.suggest_timeouts()
 
 
 def test_a_backup_that_is_not_proved_fails_although_the_role_passes(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -97,7 +98,8 @@ def test_a_lab_that_exists_keeps_its_settings(monkeypatch: pytest.MonkeyPatch) -
     monkeypatch.setattr(SiteReplica, "client", None)
     monkeypatch.setattr(cleanup, "list_lab_containers", lambda *_: ["a server"])
     result = CliRunner().invoke(cli, ["doctor", "--engine", "oracle-xe", "--lab", "elsewhere"])
-    assert isinstance(result.exception, BadInput) and "--quick" in result.exception.format_one_line()
+    assert isinstance(result.exception, BadInput)
+    assert "--quick" in result.exception.format_one_line()
 
 
 @pytest.mark.parametrize("lab_has_standby", [False, True])
@@ -111,4 +113,5 @@ def test_a_switchover_that_loses_a_row_is_reported(monkeypatch: pytest.MonkeyPat
     assert not doctor._smoke_test_standby(Mock(settings=Mock(standby=lab_has_standby)), trial)
     (message,) = trial.problems + trial.warnings
     assert "(switchover): Site dr has 0 test rows instead of 1" in message
-    assert bool(trial.problems) == lab_has_standby and trial.failed == {"standby switchover": message}
+    assert bool(trial.problems) == lab_has_standby
+    assert trial.failed == {"standby switchover": message}

@@ -51,9 +51,11 @@ def test_a_new_sites_default_suite_fits_its_application(
     monkeypatch.setenv("LAB_SITE", str(folder))
     assert main(["rehearse", "--list"]) == 0
     listed, reasons = capsys.readouterr()
-    assert "power-loss, appserver-1" in listed and "kill-ce00" not in listed
+    assert "power-loss, appserver-1" in listed
+    assert "kill-ce00" not in listed
     assert "not offered: dr-failover (1): it needs `standby: true`" in reasons
-    assert "3.1.1-array is offered without" in reasons and "not offered: 3.1.1-array" not in reasons
+    assert "3.1.1-array is offered without" in reasons
+    assert "not offered: 3.1.1-array" not in reasons
     site = read_site(folder)
     assert site.limits_with_site_overrides(Limits()).planned_stop_s == 60 + 120
     assert replace(site, limits={"planned_stop_s": 50}).limits_with_site_overrides(Limits()).planned_stop_s == 50
@@ -63,7 +65,8 @@ def test_a_new_site_for_a_war_needs_only_its_locustfile(folder: Path) -> None:
     site = read_site(folder)
     servers = site.apply_to_settings(LabSettings("clinic")).variables["appservers"]
     assert servers["app_server_own"]["packages"] == ["default-jre-headless", "libtomcat9-java"]
-    assert site.supports_fault("kill-ce00") and not site.supports_fault("kill-ce01")
+    assert site.supports_fault("kill-ce00")
+    assert not site.supports_fault("kill-ce01")
     (folder / "locustfile.py").unlink()
     assert [line.partition(":")[0] for line in check_site(folder).problems] == ["locustfile.py"]
 

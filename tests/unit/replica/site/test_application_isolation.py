@@ -96,6 +96,10 @@ def test_only_abandoned_folders_and_exports_are_removed(vendor: Path) -> None:
         fcntl.flock(lock, fcntl.LOCK_EX)
         abandoned = shutil.copytree(used, vendor.with_name("lab-locust-killed"))
         remove_abandoned_exports_and_folders(client)
-        assert used.exists() and archive.exists() and not abandoned.exists() and not container.remove.called
+        assert used.exists()
+        assert archive.exists()
+        assert not abandoned.exists()
+        assert not container.remove.called
     remove_abandoned_exports_and_folders(client)
-    assert container.remove.called and not archive.exists()
+    assert container.remove.called
+    assert not archive.exists()

@@ -87,7 +87,8 @@ def test_no_string_hides_an_import_of_the_sample() -> None:
 def test_no_string_names_a_department_of_the_sample() -> None:
     # These are also `lab doctor`, a ledger's records, and one of the two areas of every site's replica.
     departments = read_site(None).paper_forms_by_role.keys() - {"doctor", "records", "inpatient"}
-    assert departments and python_files_with(lambda text: text in departments) == set()
+    assert departments
+    assert python_files_with(lambda text: text in departments) == set()
 
 
 @pytest.mark.parametrize("text", ["lab.sample.site:SAMPLE", "lab/other/sample/books.py", "sample", ".sample"])

@@ -81,7 +81,9 @@ def test_added_standby_gets_no_share_of_the_load() -> None:
 
 def test_advice_says_what_no_string_can_correct() -> None:
     text = describe(SITES(description(GOOD, SCAN), description(GOOD, STANDBY, service="clinic_dr")))
-    assert "[retries-first]" in text and "both sites need one service" in text and "better" not in text
+    assert "[retries-first]" in text
+    assert "both sites need one service" in text
+    assert "better" not in text
     assert "no place for pyo.events" in describe("db-scan/clinic?pyo.events=true")
     assert "with JDBC 11.2, the program must retry" in describe("db-scan/clinic")
 
@@ -93,7 +95,8 @@ def test_retries_are_judged_against_the_sites_rto(tmp_path: Path) -> None:
     (tmp_path / "site.yml").write_text(f"name: clinic\nowner: STAFF\nlimits: {{rto_s: 120}}\n{connect}")
     assert (connection := read_site(tmp_path).connection)
     text = "\n".join(connection.describe())
-    assert "is 50 s, and the RTO is 120 s" in text and "(RETRY_COUNT=120)" in text
+    assert "is 50 s, and the RTO is 120 s" in text
+    assert "(RETRY_COUNT=120)" in text
 
 
 @pytest.mark.parametrize("entry", [f"OLD = {description(SCAN)})", "  (A=\n  (B=1))", "OLD = (A=", "OLD"])

@@ -52,7 +52,8 @@ def make_site(folder: Path, files: dict[str, str]) -> Path:
 )
 def test_a_file_that_cannot_work_is_named(tmp_path: Path, name: str, text: str, words: str) -> None:
     problem = check_site(make_site(tmp_path, {name: text})).problems[0]
-    assert problem.startswith(name) and words in problem
+    assert problem.startswith(name)
+    assert words in problem
 
 
 @pytest.mark.parametrize(
@@ -107,9 +108,9 @@ def test_the_check_parses_once_and_names_what_is_left_out(tmp_path: Path, monkey
     assert main(["site", "check", str(tmp_path)]) == 0
     assert [call.args for call in parser.call_args_list].count((sql,)) == 1
     output = capsys.readouterr().out
-    assert (
-        "TABLE SCANS (schema/a.sql:2" in output and "exclude=STATISTICS,USER" in output and "No SQL has run" in output
-    )
+    assert "TABLE SCANS (schema/a.sql:2" in output
+    assert "exclude=STATISTICS,USER" in output
+    assert "No SQL has run" in output
     (tmp_path / "checks/scans.sql").write_text("SELECT 1 FROM scans;")
     assert check_site(tmp_path).problems[0].startswith("checks/scans.sql: it needs TABLE SCANS")
 
@@ -148,7 +149,8 @@ def test_a_tablespace_that_oracle_lacks_is_replaced() -> None:
     (note,), _left_out, _rejected = run_exported_statements(
         connection, [ExportedStatement(Path("a.sql"), sql + 'tablespace "DATA"')]
     )
-    assert "USERS" in note and execute.call_args_list[1].args == (sql + "TABLESPACE USERS",)
+    assert "USERS" in note
+    assert execute.call_args_list[1].args == (sql + "TABLESPACE USERS",)
 
 
 def test_imports_are_followed_into_own_modules_and_optional_ones_are_accepted(tmp_path: Path) -> None:
@@ -170,7 +172,9 @@ def test_the_check_prints_what_is_not_used(tmp_path: Path, capsys: pytest.Captur
     make_site(tmp_path, {"tables.sql": "", "schema/a.sql": "CREATE USER lis IDENTIFIED BY tiger;"})
     assert main(["site", "check", str(tmp_path)]) == 0
     _password, note, warning, summary, _next_step = capsys.readouterr().out.splitlines()
-    assert note.endswith("CREATE USER lis") and "tables.sql" in warning and "see the warnings" in summary
+    assert note.endswith("CREATE USER lis")
+    assert "tables.sql" in warning
+    assert "see the warnings" in summary
 
 
 @pytest.mark.parametrize(
@@ -193,7 +197,8 @@ def test_the_check_prints_what_is_not_used(tmp_path: Path, capsys: pytest.Captur
 def test_text_is_kept_and_a_guess_is_marked(tmp_path: Path, word: str, encoding: str, character_set, guess) -> None:
     (tmp_path / "a.sql").write_text(f"INSERT INTO t VALUES ('{word}');", encoding)
     (statement,) = read_export(tmp_path / "a.sql", character_set)
-    assert word in statement.sql and statement.guessed_encoding == guess
+    assert word in statement.sql
+    assert statement.guessed_encoding == guess
 
 
 @pytest.mark.parametrize(

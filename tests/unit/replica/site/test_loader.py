@@ -160,7 +160,8 @@ def test_an_error_is_one_line_that_names_the_file(case: str, folder: Path) -> No
     change, words = WRONG[case]
     change(folder)
     (line,) = check_site(folder).problems
-    assert line.startswith(words) and "\n" not in line
+    assert line.startswith(words)
+    assert "\n" not in line
     with pytest.raises(BadInput, match="lab site check"):
         read_site(folder)
 
@@ -176,7 +177,8 @@ def test_all_errors_are_reported_together(folder: Path, capsys: pytest.CaptureFi
 def test_oracles_own_sql_is_not_judged_by_the_stand_in(folder: Path) -> None:
     line_added("schema/010_tables.sql", "CREATE VECTOR INDEX near ON pay (face);")(folder)
     (left_out,) = check_site(folder).left_out
-    assert "schema/010_tables.sql:" in left_out.place and "ORA-00901" in left_out.error
+    assert "schema/010_tables.sql:" in left_out.place
+    assert "ORA-00901" in left_out.error
     said("site.yml", "engine: standin", "engine: oracle-xe")(folder)
     assert check_site(folder).left_out == []
 
@@ -208,7 +210,8 @@ def test_user_files_are_not_overwritten(folder: Path, capsys: pytest.CaptureFixt
     written(HIRE, "mine")(folder)
     assert main(["site", "new", str(folder), "--yes"]) == 2
     assert "already exists" in capsys.readouterr().err
-    assert (folder / HIRE).read_text() == "mine" and not (folder / "site.yml").exists()
+    assert (folder / HIRE).read_text() == "mine"
+    assert not (folder / "site.yml").exists()
 
 
 def test_a_folder_called_hospital_does_not_take_the_samples_name(tmp_path: Path) -> None:
@@ -280,9 +283,11 @@ def test_verify_compares_two_replicas_with_the_sites_clients(chosen: Path, monke
     (chosen / "change.yml").write_text("variables: {dbservers: {db_cluster_timing_overrides: {token: 6000}}}")
     assert main(["verify", str(chosen / "change.yml"), "--all"]) == StepFailed("enough").exit_status
     ((programme, settings),) = asked
-    assert programme.scenarios and programme.once
+    assert programme.scenarios
+    assert programme.once
     scenarios = [*programme.scenarios, *programme.once]
-    assert settings.site == str(chosen) and all(scenario.limits.servers == ("database",) for scenario in scenarios)
+    assert settings.site == str(chosen)
+    assert all(scenario.limits.servers == ("database",) for scenario in scenarios)
     assert settings.variables["dbservers"].keys() >= {"logical_backup_schema", "db_cluster_timing"}
 
 
@@ -327,4 +332,5 @@ def test_a_data_pump_file_that_anybody_could_read_is_encrypted_first(
     subprocess.run(command.split(), cwd=tmp_path, check=True)
     require_safe_importable_dump(tmp_path / "real.dmp.enc", "standin")
     with _open_decrypted_dump(tmp_path / "real.dmp.enc") as (file, size):
-        assert file.read() == b"STANDIN-DUMP" and size == len("STANDIN-DUMP")
+        assert file.read() == b"STANDIN-DUMP"
+        assert size == len("STANDIN-DUMP")

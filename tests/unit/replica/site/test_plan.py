@@ -51,13 +51,15 @@ def test_one_paper_form_does_not_cover_the_departments_duties(site: Path, has_pl
         (site / "plan").mkdir()
     coverage = coverage_claimed_by_tests(read_emergency_plan(site_plan=site / "plan"), collect_rehearsals(site), site)
     covered = {item.clause.id for item in coverage if item.is_rehearsed_and_checked}
-    assert {"3.1-one-B", "3.3.1-H"} <= covered and not {"3.2.1-K", "3.3.1-D", "4.2.1-1", "4.2.3-3"} & covered
+    assert {"3.1-one-B", "3.3.1-H"} <= covered
+    assert not {"3.2.1-K", "3.3.1-D", "4.2.1-1", "4.2.3-3"} & covered
 
 
 def test_a_removed_step_is_neither_required_nor_run() -> None:
     before, after = (plan.procedures["3.1-one-node"] for plan in (SAMPLE, PLAN))
     owed = [scenario.clauses for scenario in collect_rehearsals(EXAMPLE) if "3.1-one-A" in scenario.clauses]
-    assert owed and all("3.1-one-F" in steps and "3.1-one-G" not in steps for steps in owed)
+    assert owed
+    assert all("3.1-one-F" in steps and "3.1-one-G" not in steps for steps in owed)
     assert playbook_tags_of_non_excluded_steps(before) == ()
     assert playbook_tags_of_non_excluded_steps(after) == ("always", "A", "B", "C", "D", "E", "F", "H")
 
@@ -75,7 +77,8 @@ def test_a_reworded_clause_keeps_its_position_and_behaviour(site: Path) -> None:
     plan = read_emergency_plan(site_plan=site / "plan")
     assert [name for name in plan.clauses if not name.startswith("5.1-")] == list(SAMPLE.clauses)
     clause = plan.clause("3.1-one-E")
-    assert clause.text.en == "报修。" and clause.person == SAMPLE.clause("3.1-one-E").person
+    assert clause.text.en == "报修。"
+    assert clause.person == SAMPLE.clause("3.1-one-E").person
 
 
 def test_the_runbook_gives_the_reason_and_the_command_of_the_sites_playbook() -> None:

@@ -14,7 +14,8 @@ from lab.replica.site.site import FEATURES
 def test_every_plugin_of_the_sample_is_found_by_its_kind() -> None:
     names = [path.stem for path in (DEFAULT_SITE_FOLDER / "plugins").glob("[!_]*.py")]
     plugins = [import_module(f"{DEFAULT_SITE}.plugins.{name}").PLUGIN for name in names]
-    assert plugins and [load_plugin(type(plugin)) for plugin in plugins] == plugins
+    assert plugins
+    assert [load_plugin(type(plugin)) for plugin in plugins] == plugins
 
 
 @pytest.mark.parametrize("module", ["missing", "site"])

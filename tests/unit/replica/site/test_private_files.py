@@ -29,7 +29,8 @@ def site(tmp_path: Path) -> Path:
 
 def test_an_existing_gitignore_keeps_its_rules_and_gets_ours(site: Path) -> None:
     run_git(site, "add", ".")
-    assert "A.class" not in run_git(site, "ls-files") and not list(find_private_files_open_to_git(site))
+    assert "A.class" not in run_git(site, "ls-files")
+    assert not list(find_private_files_open_to_git(site))
 
 
 def test_the_check_names_what_git_has_or_would_take(site: Path, capsys: pytest.CaptureFixture[str]) -> None:
@@ -45,7 +46,8 @@ def test_an_existing_state_folder_is_closed_to_others_and_to_git(site: Path, mon
     monkeypatch.setenv("LAB_STATE", str(site / ".lab"))
     (site / ".gitignore").unlink()
     save_lab_settings(LabSettings())
-    assert (site / ".lab").stat().st_mode & 0o777 == 0o700 and ".lab" not in run_git(site, "status", "--short")
+    assert (site / ".lab").stat().st_mode & 0o777 == 0o700
+    assert ".lab" not in run_git(site, "status", "--short")
 
 
 @pytest.mark.parametrize("containers", [0, 1])

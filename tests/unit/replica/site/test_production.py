@@ -38,7 +38,8 @@ def test_a_new_replica_is_like_production_in_a_subnet_of_its_own(tmp_path: Path)
         lab="described", subnet="10.9.0.0/20", inventory=edited(tmp_path, changes)
     ).settings_for_new_lab()
     hosts = read_topology(settings).hosts
-    assert settings.engine == "oracle-xe" and hosts["dbserver-a"].vars["db_engine_probe_timeout"] == 4
+    assert settings.engine == "oracle-xe"
+    assert hosts["dbserver-a"].vars["db_engine_probe_timeout"] == 4
     assert hosts["dbserver-a"].addresses["lan"] == "10.9.1.41"
     assert hosts["bmc-dbserver-a"].addresses == {"management": "10.9.5.141"}
 

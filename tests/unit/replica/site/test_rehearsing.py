@@ -25,12 +25,15 @@ SITE = replace(read_site(EXAMPLE), limits={"rto_s": 7.0})
 
 def test_a_rehearsal_has_the_sites_clients_limits_and_checks() -> None:
     limits = SITE.limits_with_site_overrides(Limits())
-    assert limits.servers == ("database",) and limits.operations == ("hire", "transfer") and limits.rto_s == 7
+    assert limits.servers == ("database",)
+    assert limits.operations == ("hire", "transfer")
+    assert limits.rto_s == 7
     assert SITE.testinfra_folder == SITE.folder / "checks"
 
 
 def test_the_default_site_is_the_sample() -> None:
-    assert read_site(None) is SAMPLE and SAMPLE.limits_with_site_overrides(Limits()) == Limits()
+    assert read_site(None) is SAMPLE
+    assert SAMPLE.limits_with_site_overrides(Limits()) == Limits()
 
 
 def test_manual_recovery_uses_the_plans_time_limit() -> None:
@@ -39,8 +42,10 @@ def test_manual_recovery_uses_the_plans_time_limit() -> None:
 
 def test_sample_specific_rehearsals_are_omitted() -> None:
     triggers = {scenario.trigger for scenario in collect_rehearsals(EXAMPLE)}
-    assert "failed copies" in triggers and not triggers & {"mishaps", "full escalation", "error-ce00"}
-    assert SITE.supports_fault("dump-damaged") and not SITE.supports_fault("schema-changed")
+    assert "failed copies" in triggers
+    assert not triggers & {"mishaps", "full escalation", "error-ce00"}
+    assert SITE.supports_fault("dump-damaged")
+    assert not SITE.supports_fault("schema-changed")
 
 
 def test_without_an_operation_for_it_there_is_no_day_on_paper() -> None:
@@ -57,7 +62,8 @@ def test_the_default_suite_has_the_remaining_rehearsals() -> None:
 
 def test_a_drill_is_practised_with_the_sites_clients() -> None:
     scenario = build_drill_scenario(get_drill_by_name("blue-screen"), SITE)
-    assert scenario.limits.servers == ("database",) and scenario.limits.rto_s > 3600
+    assert scenario.limits.servers == ("database",)
+    assert scenario.limits.rto_s > 3600
 
 
 def test_drills_about_the_samples_application_are_left_out() -> None:

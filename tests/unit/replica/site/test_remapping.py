@@ -47,14 +47,17 @@ def import_with_log(monkeypatch: pytest.MonkeyPatch, log: str) -> tuple[str, lis
 )
 def test_only_loaded_rows_count(monkeypatch: pytest.MonkeyPatch, log: str, left_out: list[str]) -> None:
     summary, titles = import_with_log(monkeypatch, log)
-    assert "40 rows in 1 tables" in summary and "Zhang" not in summary and titles == left_out
+    assert "40 rows in 1 tables" in summary
+    assert "Zhang" not in summary
+    assert titles == left_out
 
 
 @pytest.mark.parametrize("before", ["", SKIPPED_TABLE])
 @pytest.mark.parametrize("error", ['ORA-39346: data loss for object COMMENT:"A"."U"', "ORA-39127: unexpected error"])
 def test_another_error_is_a_warning(monkeypatch: pytest.MonkeyPatch, before: str, error: str) -> None:
     summary, titles = import_with_log(monkeypatch, before + error)
-    assert error[:9] in summary and titles == (["INSERT T"] if before else [])
+    assert error[:9] in summary
+    assert titles == (["INSERT T"] if before else [])
 
 
 @pytest.mark.parametrize(

@@ -107,7 +107,8 @@ def test_paused_clients_resume_in_the_next_ledger(tmp_path: Path) -> None:
         )
     assert (tmp_path / "history.jsonl").read_bytes() == whole
     later = first_success_per_operation(load_write_request_records(tmp_path / "next.jsonl"))
-    assert len(later) == len(his.rows) - done and later[0].time > 3600, "it has a clock of its own"
+    assert len(later) == len(his.rows) - done, "it has a clock of its own"
+    assert later[0].time > 3600, "it has a clock of its own"
     assert {record.key[:2] for record in later} == {"t1", "t2"}, "who was in line is served first"
 
 
@@ -136,7 +137,8 @@ def test_a_503_is_certainly_not_done_and_sent_again_with_the_same_key(tmp_path: 
         again = wait_until(
             lambda: _records(clients, lambda r: r.key == key and r.phase is ClientRequestState.OK), LONG, "the retry"
         )
-    assert (failed[0].error or "").startswith("503") and again[0].attempt > 1
+    assert (failed[0].error or "").startswith("503")
+    assert again[0].attempt > 1
 
 
 def test_no_response_is_unknown_until_the_retry_confirms_it(tmp_path: Path) -> None:
@@ -151,7 +153,8 @@ def test_no_response_is_unknown_until_the_retry_confirms_it(tmp_path: Path) -> N
             lambda: _records(clients, lambda r: r.key == key and r.phase is ClientRequestState.OK), LONG, "the retry"
         )
     assert (unknown[0].error or "").startswith("timeout")
-    assert learnt[0].response is not None and learnt[0].response["replayed"] is True
+    assert learnt[0].response is not None
+    assert learnt[0].response["replayed"] is True
 
 
 def test_a_rule_of_business_is_never_tried_again(tmp_path: Path) -> None:

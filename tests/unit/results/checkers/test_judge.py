@@ -191,7 +191,8 @@ def test_a_failover_without_a_fault_fails_unless_the_machine_was_overloaded(
         run = changed_mark(run, run.timeline_entries("workload")[0], cpu_pressure=pressure)
     run = with_samples(run, lambda sample: replace(sample, open=(node_at(sample.time),)))
     verdict = compute_run_verdict(replace(run, limits=LIMITS.with_overrides({"takeover": takeover})), ["takeover"])
-    assert verdict.verdict is expected and "without a fault" in verdict.findings[-1].summary
+    assert verdict.verdict is expected
+    assert "without a fault" in verdict.findings[-1].summary
 
 
 @pytest.mark.parametrize("first_step_s", [10.01, 20.0])

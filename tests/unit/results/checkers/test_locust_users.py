@@ -57,7 +57,8 @@ def judge(name: str, run: RunData) -> Finding:
 )
 def test_other_answers_do_not_shorten_the_outage(behaviour: Behaviour) -> None:
     finding = judge("outage", simulate(behaviour))
-    assert finding.verdict == "fail" and finding.figures["outage_s"] == pytest.approx(12, abs=1.3)
+    assert finding.verdict == "fail"
+    assert finding.figures["outage_s"] == pytest.approx(12, abs=1.3)
 
 
 def test_a_user_who_stays_logged_out_has_not_recovered() -> None:
@@ -99,6 +100,7 @@ def test_keys_reveal_lost_doubled_refused_and_doubtful_requests() -> None:
 def test_the_verdict_names_requests_in_doubt_and_the_users_own_time_out() -> None:
     run = simulate(lambda user, age: (INFO, 8) if 0 < age < 3 else (OK, 0.05))
     caveats = str(compute_run_verdict(run).caveats)
-    assert "2 requests in doubt: 2 are stored" in caveats and "time-out" not in caveats
+    assert "2 requests in doubt: 2 are stored" in caveats
+    assert "time-out" not in caveats
     run = replace(run, history=tuple(replace(r, error=r.error and "timeout ReadTimeout") for r in run.history))
     assert "own time-out ended 2 waits, after up to 8 s" in str(compute_run_verdict(run).caveats)

@@ -48,10 +48,12 @@ def test_a_missing_script_excuses_no_other_loss() -> None:
 
 def test_an_operation_whose_rows_cannot_be_compared_is_no_pass() -> None:
     merged, _lost = judge("abc", {"record": "merged again", "new": 0, "not_compared": ["transfer"]})
-    assert merged.verdict is Outcome.NOT_CHECKED and "transfer" in merged.summary
+    assert merged.verdict is Outcome.NOT_CHECKED
+    assert "transfer" in merged.summary
 
 
 def test_a_second_merge_that_fails_is_no_pass() -> None:
     conflict = {"op_key": "merge.sql", "why": "statement 1: ORA-00001"}
     merged, _lost = judge("abc", {"record": "merged again", "new": 0, "conflicts": [conflict]})
-    assert merged.verdict is Outcome.UNKNOWN and "ORA-00001" in merged.summary
+    assert merged.verdict is Outcome.UNKNOWN
+    assert "ORA-00001" in merged.summary

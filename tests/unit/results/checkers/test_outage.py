@@ -88,7 +88,8 @@ def test_the_outage_follows_clients_to_another_server(server: str) -> None:
 
 def test_a_probe_that_succeeds_while_the_business_fails_is_not_service() -> None:
     finding = check_outage_within_limits(run(down(OUT, 10, 25) + requests(OUT, 10, 25, probe=True) + served(WARDS)))
-    assert finding.figures["outage_s"] == about(15) and finding.verdict is Outcome.FAIL
+    assert finding.figures["outage_s"] == about(15)
+    assert finding.verdict is Outcome.FAIL
 
 
 def test_a_lone_answer_does_not_end_an_outage() -> None:
@@ -99,7 +100,8 @@ def test_a_lone_answer_does_not_end_an_outage() -> None:
 @pytest.mark.parametrize("wards", [[], served(WARDS, 0, 55), down(WARDS, 55, 60)], ids=["absent", "silent", "failing"])
 def test_a_group_that_is_not_served_at_the_end_fails_without_a_figure(wards: list[LedgerRecord]) -> None:
     finding = check_outage_within_limits(run(served(OUT) + wards))
-    assert finding.verdict is Outcome.FAIL and finding.figures["outage_s"] is None
+    assert finding.verdict is Outcome.FAIL
+    assert finding.figures["outage_s"] is None
 
 
 @pytest.mark.parametrize(
@@ -125,9 +127,8 @@ def test_wards_have_their_own_limit_while_outpatients_use_the_fallbacks() -> Non
     records = down(OUT, 10, 50) + down(WARDS, 10, 50) + emergency + requests("cashier-pc-1", 30, 31)
     outpatients, wards = compute_availability(run(records))
     assert [period.seconds for period in outpatients.periods[AvailabilityState.OUTAGE]] == about([8, 5, 3])
-    assert outpatients.total_seconds_in(AvailabilityState.FALLBACK) == about(
-        24
-    ) and wards.longest_outage.seconds == about(40)
+    assert outpatients.total_seconds_in(AvailabilityState.FALLBACK) == about(24)
+    assert wards.longest_outage.seconds == about(40)
     verdicts = [
         check_outage_within_limits(run(records, **limits)).verdict for limits in ({}, {"wait_s": 39}, {"rto_s": 7})
     ]

@@ -15,7 +15,8 @@ from tests.unit.results.checkers.own_run import OWN_CASES, Spoil, sound_own_run
 def test_a_valid_run_passes_with_its_figures() -> None:
     verdict = compute_run_verdict(sound_own_run())
     assert [(f.checker, f.summary) for f in verdict.findings if f.prevents_pass] == []
-    assert verdict.figures["lost"] == 0 and 4.0 < verdict.figures["outage_s"] < 5.5
+    assert verdict.figures["lost"] == 0
+    assert 4.0 < verdict.figures["outage_s"] < 5.5
 
 
 @pytest.mark.parametrize(
@@ -40,4 +41,5 @@ def test_a_refused_operation_found_in_the_database_is_reported() -> None:
         for record in run.history
     )
     finding = run_checker("refused-stayed-out", CHECKERS["refused-stayed-out"], replace(run, history=history))
-    assert finding.verdict is Outcome.FAIL and key in finding.details[0]
+    assert finding.verdict is Outcome.FAIL
+    assert key in finding.details[0]

@@ -79,7 +79,8 @@ READ_CASES: list[tuple[str, Outcome, str, Spoil]] = [
 @pytest.mark.parametrize(("checker", "result", "why", "spoil"), READ_CASES)
 def test_the_checker_gives_the_reason(checker: str, result: Outcome, why: str, spoil: Spoil) -> None:
     finding = run_checker(checker, CHECKERS[checker], spoil(recorded("reads")))
-    assert finding.verdict is result and why in " ".join((finding.summary, *finding.details)), finding
+    assert finding.verdict is result, finding
+    assert why in " ".join((finding.summary, *finding.details)), finding
 
 
 def test_a_recorded_run_passes_with_lookups_across_its_fault() -> None:

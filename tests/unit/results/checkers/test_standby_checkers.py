@@ -145,4 +145,5 @@ def test_declared_sequences_and_modified_servers_are_caveats() -> None:
     run = with_state(run, ("servers", "modified"), {"dbserver-a": ["/etc/fstab"]})
     verdict = compute_run_verdict(run, checkers=["new-primary"])
     assert verdict.verdict is PASS
-    assert "LIS.SHORT" in str(verdict.caveats) and "dbserver-a differed from its image" in str(verdict.caveats)
+    assert "LIS.SHORT" in str(verdict.caveats)
+    assert "dbserver-a differed from its image" in str(verdict.caveats)

@@ -179,7 +179,8 @@ def test_a_recorded_run_passes(name: str) -> None:
 @pytest.mark.parametrize(("checker", "says", "why", "spoil"), STATE_CASES, ids=[f"{c[0]}: {c[2]}" for c in STATE_CASES])
 def test_the_checker_says_why(checker: str, says: Outcome, why: str, spoil: Spoil) -> None:
     finding = run_checker(checker, CHECKERS[checker], spoil(recorded()))
-    assert finding.verdict is says and why in " ".join((finding.summary, *finding.details)), finding
+    assert finding.verdict is says, finding
+    assert why in " ".join((finding.summary, *finding.details)), finding
 
 
 def test_a_client_that_gave_up_during_the_outage_is_not_unanswered_at_the_end() -> None:
@@ -223,7 +224,8 @@ def test_no_value_can_be_written_into_a_finished_run(forged: Row, tmp_path: Path
     path = unpack("takeover", tmp_path) / "run.json"
     path.write_text(json.dumps({**json.loads(path.read_bytes()), **forged}))
     finding = compute_run_verdict(load_run_data(tmp_path)).finding_of_checker("own-evidence")
-    assert finding and finding.verdict is FAIL
+    assert finding
+    assert finding.verdict is FAIL
 
 
 def test_the_same_seed_makes_the_same_changes() -> None:

@@ -43,7 +43,9 @@ def test_times_come_from_the_runs_that_passed() -> None:
     seconds = f"{step.until - step.time:.1f}"
     assert f"| {PERSONS[0]} | depends on people | | 1 |" in text
     assert f"| {step.clause} | {seconds} | {seconds} | 1 |" in text
-    assert "| power-loss | active | " in text and "stand-in" in text and "patched python-oracledb" in text
+    assert "| power-loss | active | " in text
+    assert "stand-in" in text
+    assert "patched python-oracledb" in text
 
 
 def test_a_run_that_failed_gives_no_times() -> None:
@@ -83,5 +85,6 @@ HIKARI = {"names": ["HikariCP"], "settings": [["read", "socketTimeout=3000 (his.
 def test_the_report_names_the_client_that_ran(values: dict, expected: str, is_patched: bool) -> None:
     run_data = with_metadata(sound_run(), **values)
     text = render_report_html(run_data, compute_run_verdict(run_data))
-    assert expected in text and "s own driver" not in text
+    assert expected in text
+    assert "s own driver" not in text
     assert ("patched python-oracledb" in text) == is_patched

@@ -44,11 +44,13 @@ def test_the_trend_has_every_run_with_its_circumstances() -> None:
     result = CliRunner().invoke(report.command, ["--trend", "3.1-one-node", "--json"], standalone_mode=False)
     (rehearsal,) = json.loads(result.output)
     assert [run["outage_s"] for run in rehearsal["runs"]] == [5.0, 5.2, 8.0]
-    assert rehearsal["runs"][0]["commit"] == "67ba61a4" and rehearsal["runs"][0]["moments"]
+    assert rehearsal["runs"][0]["commit"] == "67ba61a4"
+    assert rehearsal["runs"][0]["moments"]
     (points,) = trends_by_rehearsal(store.stored_runs()).values()
     assert compare_outage_with_previous_run(points).startswith("2.8 s longer")
     table = CliRunner().invoke(report.command, ["--trend"], standalone_mode=False).output
-    assert "2026-12-03 04:00" in table and "8.00" in table
+    assert "2026-12-03 04:00" in table
+    assert "8.00" in table
     assert main(["report", "--trend", "3.1-both-nodes"]) == 2
 
 

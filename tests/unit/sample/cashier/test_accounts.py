@@ -31,7 +31,8 @@ def test_only_the_centre_removes_accounts_and_never_its_own_or_an_active_one(wor
         with pytest.raises(BusinessRuleError) as refused:
             desk.remove_user(by, name)
         assert refused.value.code == code
-    assert current_shift(desk.get_services_or_raise_if_locked().store, LI) and desk.keyring.users() == ["centre", "li"]
+    assert current_shift(desk.get_services_or_raise_if_locked().store, LI)
+    assert desk.keyring.users() == ["centre", "li"]
 
 
 def test_a_pc_of_an_earlier_version_says_what_to_do(world: World) -> None:

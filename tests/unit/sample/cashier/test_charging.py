@@ -12,9 +12,11 @@ def test_a_sale_takes_the_next_number_and_prints(world: World) -> None:
     parts = world.ready().get_services_or_raise_if_locked()
     record = parts.sales_service.charge(LI, sale(1, 1005, ((2, 3), (1, 1))))
     assert (record["total"], record["patient_share"], record["change"]) == ("0.70", "0.70", "99.30")
-    assert record["id"] == 800_700_000_001 and record["source"] == "DESKTOP-007"
+    assert record["id"] == 800_700_000_001
+    assert record["source"] == "DESKTOP-007"
     assert record["pharmacist_id"] == 21
-    assert parts.printing.print_pending_invoice(record["op_key"]) is None and world.printer.pages == ["1005"]
+    assert parts.printing.print_pending_invoice(record["op_key"]) is None
+    assert world.printer.pages == ["1005"]
 
 
 def test_the_insurance_pays_its_part_rounded_as_the_main_system_does(world: World) -> None:
@@ -53,7 +55,8 @@ def test_a_refused_sale_uses_no_number(world: World, code: str, change: dict[str
     parts = world.ready().get_services_or_raise_if_locked()
     with pytest.raises(BusinessRuleError) as refused:
         parts.sales_service.charge(LI, type(sale(1, 1005))(**{**vars(sale(1, 1005)), **change}))
-    assert refused.value.code == code and not refused.value.text.zh.isascii()
+    assert refused.value.code == code
+    assert not refused.value.text.zh.isascii()
     assert parts.sales_service.charge(LI, sale(2, 1005))["invoice_no"] == 1005
 
 
@@ -89,4 +92,5 @@ def test_search_finds_by_pinyin_code_and_name(world: World) -> None:
     assert [item.id for item in items.search("AMXL1")][0] == 1
     assert items.search("c000007")[0].id == 7
     assert items.search("莫西林9")[0].id == 9
-    assert items.search("zzz") == [] and items.search(" ") == []
+    assert items.search("zzz") == []
+    assert items.search(" ") == []

@@ -23,16 +23,19 @@ def test_commands_work_from_key_creation_to_collection(tmp_path: Path) -> None:
     (tmp_path / "PC007.secret").write_text(own)
     keys = ("--centre-key", tmp_path / "centre.key.pub", "--secret-file", tmp_path / "PC007.secret")
     made = run("setup", "--data", tmp_path / "pc", "--pc", 7, *keys, "--employee", 900, typed=PASSWORD + "\n")
-    assert made.exit_code == 0 and (tmp_path / "pc" / "pc.pub").read_text() == made.stdout
+    assert made.exit_code == 0
+    assert (tmp_path / "pc" / "pc.pub").read_text() == made.stdout
     again = run("setup", "--data", tmp_path / "pc", "--pc", 7, *keys, "--employee", 900, typed=PASSWORD + "\n")
     assert again.exception is not None
     code = ("code", "--approval-file", tmp_path / "secret", "--pc", 7, "--version", 1)
-    assert len(run(*code).stdout.strip()) == 8 and run(*code).stdout != run(*code, "--day", "2020-01-01").stdout
+    assert len(run(*code).stdout.strip()) == 8
+    assert run(*code).stdout != run(*code, "--day", "2020-01-01").stdout
     out = tmp_path / "PC007.transactions"
     who = ("--data", tmp_path / "pc", "--user", "centre")
     assert run("collect", *who, "--out", out, typed=PASSWORD + "\n").exit_code == 0
     head = json.loads(run("read", out, "--keys", tmp_path / "pc" / "pc.pub").stdout.splitlines()[0])
-    assert head["pc"] == "PC007" and head["rows"] == head["audit_entries"] == 3
+    assert head["pc"] == "PC007"
+    assert head["rows"] == head["audit_entries"] == 3
     assert run("read", out, "--keys", tmp_path / "centre.key.pub").exception is not None
     assert run("audit", *who, typed=PASSWORD + "\n").exit_code == 0
     assert run("audit", *who, typed="wrong password\n").exception is not None
@@ -44,7 +47,8 @@ def test_pull_says_when_nothing_newer_can_be_had(world: World) -> None:
     assert "version 4" in run("pull", "--data", world.directory).stdout
     world.source.write_bytes(b"nonsense")
     failed = run("pull", "--data", world.directory)
-    assert failed.exit_code == 1 and "version 4" in failed.stdout
+    assert failed.exit_code == 1
+    assert "version 4" in failed.stdout
 
 
 def test_a_pull_under_an_open_batch_leaves_the_batch_its_prices(world: World) -> None:
@@ -71,7 +75,8 @@ def test_audit_rejects_a_truncated_trail(world: World) -> None:
     store.execute("DELETE FROM audit WHERE seq > 2")
     desk.close()
     answer = run("audit", "--data", world.directory, "--user", "centre", typed=PASSWORD + "\n")
-    assert answer.exit_code == 1 and "cut" in answer.stdout
+    assert answer.exit_code == 1
+    assert "cut" in answer.stdout
 
 
 def test_a_full_disk_charges_nothing_and_says_so(world: World) -> None:

@@ -42,13 +42,15 @@ class Rows:
 def test_a_pc_reads_the_export(tmp_path: Path) -> None:
     key = Ed25519PrivateKey.generate()
     made = export_reference_data(Rows(ROWS), key, tmp_path / "base.data", lambda: datetime(2026, 11, 23, 1, tzinfo=UTC))
-    assert made.items == 2 and made.version == 1795395600
+    assert made.items == 2
+    assert made.version == 1795395600
     data = parse_signed_reference_file((tmp_path / "base.data").read_bytes(), key.public_key())
     assert [(item.pinyin, item.price, item.drug_id) for item in data.items] == [
         ("xcg", Decimal("20"), 0),
         ("amxljn", Decimal("12.5"), 77),
     ]
-    assert data.rolls[0].next_no == 1005 and data.rates[0].rate == Decimal("0.9")
+    assert data.rolls[0].next_no == 1005
+    assert data.rates[0].rate == Decimal("0.9")
 
 
 @pytest.mark.parametrize("part", [ITEMS, EMPLOYEES, ROLLS, RATES])

@@ -55,7 +55,8 @@ def test_lines_do_not_overlap(record: dict[str, object]) -> None:
     boxes = [page.get_charbox(match.start()) for match in re.finditer(r"C0000\d\d", page.get_text_range())]
     bottoms = sorted((box[1] for box in boxes), reverse=True)
     tops = sorted((box[3] for box in boxes), reverse=True)
-    assert len(boxes) == 20 and all(top < bottom for top, bottom in zip(tops[1:], bottoms, strict=False))
+    assert len(boxes) == 20
+    assert all(top < bottom for top, bottom in zip(tops[1:], bottoms, strict=False))
 
 
 def test_a_shift_report_bears_the_proof_and_the_next_form(world: World) -> None:
@@ -67,11 +68,13 @@ def test_a_shift_report_bears_the_proof_and_the_next_form(world: World) -> None:
     report = shift_report(parts.store, 1)
     text = words(render_shift_report_pdf(report, "PC007"))
     for part in (report.trail, "1005-1005", "1006", "PC007 / 1", "0.60"):
-        assert part and part in text, part
+        assert part, part
+        assert part in text, part
     world.printer.broken = True
     assert parts.print_shift_report("li", 1) == "out of paper"
     world.printer.broken = False
-    assert parts.print_shift_report("li", 1) == "" and shift_report(parts.store, 1) == report
+    assert parts.print_shift_report("li", 1) == ""
+    assert shift_report(parts.store, 1) == report
     assert [name.rsplit("-", 1)[0] for name in world.printer.pages] == ["shift-1"]
 
 

@@ -22,7 +22,8 @@ def test_the_store_is_encrypted_and_a_wrong_key_opens_nothing(world: World) -> N
     desk = world.ready()
     desk.get_services_or_raise_if_locked().sales_service.charge(LI, sale(1, 1005, patient_name="SECRETNAME"))
     for path in world.directory.glob("store.db*"):
-        assert b"SECRETNAME" not in path.read_bytes() and not path.read_bytes().startswith(b"SQLite")
+        assert b"SECRETNAME" not in path.read_bytes()
+        assert not path.read_bytes().startswith(b"SQLite")
     desk.close()
     with pytest.raises(BadInput, match="cannot be opened"):
         EncryptedSqliteStore(world.directory / "store.db", bytes(32))
@@ -73,9 +74,11 @@ def test_a_printer_failure_loses_nothing_and_the_original_can_still_come(world: 
     world.printer.broken = True
     record = parts.sales_service.charge(LI, sale(1, 1005))
     job = parts.printing.print_pending_invoice(record["op_key"])
-    assert job and (job.state, job.problem) == ("failed", "out of paper")
+    assert job
+    assert (job.state, job.problem) == ("failed", "out of paper")
     world.printer.broken = False
-    assert parts.printing.send(job.id) is None and world.printer.pages == ["1005"]
+    assert parts.printing.send(job.id) is None
+    assert world.printer.pages == ["1005"]
     with pytest.raises(BusinessRuleError):
         parts.printing.send(job.id)
     assert parts.printing.reprint("li", 1005, "torn") is None
@@ -91,7 +94,8 @@ def test_a_power_cut_while_printing_never_makes_a_second_original(world: World) 
     again = world.desk()
     again.log_on("li", PASSWORD)
     printing = again.get_services_or_raise_if_locked().printing
-    assert printing.print_pending_invoice(key) is None and world.printer.pages == []
+    assert printing.print_pending_invoice(key) is None
+    assert world.printer.pages == []
     with pytest.raises(BusinessRuleError):
         printing.reprint("li", 1005, "impatient")
     printing.resolve_interrupted_job("li", 1, was_printed=False)
@@ -139,7 +143,8 @@ def test_takings_are_kept_apart_and_counted(world: World) -> None:
 
 
 def test_ranges_show_gaps() -> None:
-    assert group_consecutive_numbers([5, 3, 4, 9]) == ((3, 5), (9, 9)) and group_consecutive_numbers([]) == ()
+    assert group_consecutive_numbers([5, 3, 4, 9]) == ((3, 5), (9, 9))
+    assert group_consecutive_numbers([]) == ()
 
 
 def test_a_collected_file_is_whole_and_signed_by_its_pc(world: World) -> None:
@@ -150,7 +155,8 @@ def test_a_collected_file_is_whole_and_signed_by_its_pc(world: World) -> None:
     content = export_transaction_file(parts.store, parts.identity, parts.audit, "centre")
     collected = verify_and_parse_transaction_file(content, world.public)
     assert [row["record"] for row in collected.records] == ["charge", "charge", "void", "shift"]
-    assert collected.head["pc"] == "PC007" and collected.head["audit_problems"] == []
+    assert collected.head["pc"] == "PC007"
+    assert collected.head["audit_problems"] == []
     assert len({row["op_key"] for row in collected.records if "op_key" in row}) == 3
     for bad in (content[:-9], content.replace(b"PC007", b"PC008"), b"x" + content):
         with pytest.raises(BadInput):
@@ -163,10 +169,8 @@ def test_a_collected_file_is_whole_and_signed_by_its_pc(world: World) -> None:
 
 def test_number_ranges_never_overlap() -> None:
     first, second = PcIdentity(1, ""), PcIdentity(2, "")
-    assert (
-        first.global_row_id(99_999_999) < second.global_row_id(1)
-        and PcIdentity(999, "").global_row_id(99_999_999) < 10**12
-    )
+    assert first.global_row_id(99_999_999) < second.global_row_id(1)
+    assert PcIdentity(999, "").global_row_id(99_999_999) < 10**12
     assert first.global_row_id(1) > FIRST_ID
     for wrong in (0, 100_000_000):
         with pytest.raises(BadInput):

@@ -99,10 +99,8 @@ def test_a_tampered_or_cut_file_leaves_the_kept_one(world: World) -> None:
         world.source.write_bytes(bad)
         desk = world.desk()
         desk.log_on("li", PASSWORD)
-        assert (
-            desk.get_services_or_raise_if_locked().require_reference_data().version == 1
-            and "not what was signed" in desk.get_services_or_raise_if_locked().problem
-        )
+        assert desk.get_services_or_raise_if_locked().require_reference_data().version == 1
+        assert "not what was signed" in desk.get_services_or_raise_if_locked().problem
         desk.close()
 
 

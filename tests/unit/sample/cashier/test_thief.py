@@ -203,4 +203,5 @@ def test_no_secret_on_a_pc_approves_prices_on_another(world: World) -> None:
     store = Thief(world.directory).store
     today = world.clock().astimezone().date()
     codes = [compute_offline_approval_code(value, 1, today) for (value,) in store.rows("SELECT value FROM secret")]
-    assert world.code(pc="PC007") in codes and world.code(pc="PC008") not in codes
+    assert world.code(pc="PC007") in codes
+    assert world.code(pc="PC008") not in codes

@@ -47,7 +47,8 @@ def program(tmp_path: Path) -> Program:
 def test_consecutive_errors_stop_the_program_once(program: Program) -> None:
     assert program.vitality.healthy
     program.fail(7)
-    assert not program.vitality.healthy and program.ends == 1
+    assert not program.vitality.healthy
+    assert program.ends == 1
     program.vitality.record_response_and_exit_if_failing(201, "late")
     assert not program.vitality.healthy, "it has decided"
 
@@ -56,13 +57,15 @@ def test_two_clients_with_repeated_errors_stop_the_program(program: Program) -> 
     for operation in ("a", "a", "a", "a", "b"):
         assert program.vitality.healthy
         program.vitality.record_response_and_exit_if_failing(500, operation)
-    assert not program.vitality.healthy and program.ends == 1
+    assert not program.vitality.healthy
+    assert program.ends == 1
 
 
 def test_one_failing_request_does_not_stop_the_program(program: Program) -> None:
     for _ in range(20):
         program.vitality.record_response_and_exit_if_failing(500, "poison")
-    assert program.vitality.healthy and not program.ends
+    assert program.vitality.healthy
+    assert not program.ends
 
 
 @pytest.mark.parametrize("between", [201, 200, 409, 422])
@@ -70,13 +73,15 @@ def test_a_success_or_refusal_resets_the_error_streak(program: Program, between:
     program.fail(2)
     program.vitality.record_response_and_exit_if_failing(between, "good")
     program.fail(2)
-    assert program.vitality.healthy and not program.ends
+    assert program.vitality.healthy
+    assert not program.ends
 
 
 def test_a_database_outage_is_not_a_program_error(program: Program) -> None:
     for number in range(20):
         program.vitality.record_response_and_exit_if_failing(503 if number % 2 else 504, str(number))
-    assert program.vitality.healthy and not program.ends
+    assert program.vitality.healthy
+    assert not program.ends
 
 
 def test_backoff_grows_and_success_resets_it(program: Program) -> None:
@@ -106,7 +111,8 @@ def test_slowness_is_the_fastest_recent_response(program: Program) -> None:
 @pytest.mark.parametrize("text", ["", "many", "-4"])
 def test_an_unreadable_state_file_is_ignored(tmp_path: Path, text: str) -> None:
     (tmp_path / "ends").write_text(text)
-    assert HealthMonitor(3, tmp_path / "ends").healthy and HealthMonitor(3, tmp_path / "missing" / "ends").healthy
+    assert HealthMonitor(3, tmp_path / "ends").healthy
+    assert HealthMonitor(3, tmp_path / "missing" / "ends").healthy
 
 
 def test_the_application_says_that_it_is_not_alive(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -124,4 +130,5 @@ def test_the_application_says_that_it_is_not_alive(tmp_path: Path, monkeypatch: 
     body = {"prescription_id": 1, "cashier_id": 1}
     for number in range(2):
         assert client.post("/api/charges", json=body, headers={"Idempotency-Key": str(number)}).status_code == 500
-    assert client.get("/alive").status_code == 503 and ends == [True]
+    assert client.get("/alive").status_code == 503
+    assert ends == [True]

@@ -82,8 +82,10 @@ def server(socket_folder: Path) -> Iterator[Server]:
 
 
 def test_a_program_is_disabled_and_enabled(server: Server) -> None:
-    assert server.run("out", "73").returncode == 0 and server.commands == [OUT]
-    assert server.run("in", "73").returncode == 0 and server.commands == [OUT, IN]
+    assert server.run("out", "73").returncode == 0
+    assert server.commands == [OUT]
+    assert server.run("in", "73").returncode == 0
+    assert server.commands == [OUT, IN]
 
 
 def test_a_stopped_program_goes_back_to_the_health_checks_at_once(server: Server) -> None:
@@ -98,7 +100,8 @@ def test_a_program_that_is_not_fit_is_not_sent_work(server: Server) -> None:
         waiting.wait(0.5)
     assert server.commands == []
     server.answers["/alive"] = 200
-    assert waiting.wait(60) == 0 and server.commands == [IN]
+    assert waiting.wait(60) == 0
+    assert server.commands == [IN]
 
 
 def test_the_wait_is_longer_than_backoff_and_shorter_than_the_unit_timeout() -> None:
@@ -109,7 +112,8 @@ def test_the_wait_is_longer_than_backoff_and_shorter_than_the_unit_timeout() -> 
 
 def test_health_checks_take_over_after_the_timeout(server: Server) -> None:
     server.answers["/health"] = 500
-    assert server.run("in", "73", "1").returncode == 0 and server.commands == [IN]
+    assert server.run("in", "73", "1").returncode == 0
+    assert server.commands == [IN]
 
 
 def test_an_exited_program_is_not_awaited(server: Server) -> None:
@@ -118,7 +122,8 @@ def test_an_exited_program_is_not_awaited(server: Server) -> None:
     waiting = subprocess.Popen([server.command, "in", "73", str(program.pid)])
     program.kill()
     program.wait()
-    assert waiting.wait(60) == 1 and server.commands == []
+    assert waiting.wait(60) == 1
+    assert server.commands == []
 
 
 @pytest.mark.parametrize(
@@ -148,7 +153,9 @@ def test_a_custom_application_is_probed_only_at_its_health_path(server: Server) 
 
 def test_a_program_that_does_not_run_is_not_fit(server: Server) -> None:
     result = server.run("well", "75")
-    assert result.returncode == 1 and result.stdout.startswith("/alive: ") and "refused" in result.stdout
+    assert result.returncode == 1
+    assert result.stdout.startswith("/alive: ")
+    assert "refused" in result.stdout
 
 
 def test_the_http_servers_view_of_a_program_is_reported(server: Server) -> None:
@@ -166,5 +173,6 @@ def test_without_an_http_server_nothing_is_lost(server: Server) -> None:
 @pytest.mark.parametrize("words", [(), ("out",), ("out", "ce01"), ("away", "01")])
 def test_unknown_arguments_print_the_usage(server: Server, words: tuple[str, ...]) -> None:
     result = server.run(*words)
-    assert result.returncode == 2 and "httpserver out|in|watch|state|well NUMBER" in result.stderr
+    assert result.returncode == 2
+    assert "httpserver out|in|watch|state|well NUMBER" in result.stderr
     assert server.run("--help").returncode == 0

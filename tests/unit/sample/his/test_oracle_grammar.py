@@ -51,7 +51,8 @@ def problem(statement: str) -> str:
 
 def test_each_statement_is_valid_oracle_sql() -> None:
     known = list(statements())
-    assert {place: wrong for place, text in known if (wrong := problem(text))} == {} and len(known) > 150
+    assert {place: wrong for place, text in known if (wrong := problem(text))} == {}
+    assert len(known) > 150
 
 
 @pytest.mark.parametrize("text", ["SELECT :date FROM dual", "SELECT id FROM patients LIMIT 1"])

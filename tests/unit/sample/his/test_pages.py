@@ -85,7 +85,8 @@ def test_a_form_sends_what_the_api_asks_for(document: dict[str, Any], form: Depa
     reference = way["post"]["requestBody"]["content"]["application/json"]["schema"]["$ref"]
     body = document["components"]["schemas"][reference.rsplit("/", 1)[1]]
     tops = {name.split(".")[0] for name in names}
-    assert tops <= set(body["properties"]) and set(body["required"]) <= tops
+    assert tops <= set(body["properties"])
+    assert set(body["required"]) <= tops
 
 
 def test_the_browser_s_language_is_taken_where_none_is_chosen(client: TestClient) -> None:
@@ -101,7 +102,8 @@ def test_an_unknown_page_is_refused_without_a_traceback(client: TestClient) -> N
 
 def test_a_page_allows_no_external_content(client: TestClient) -> None:
     policy = client.get("/desks/cashier").headers["content-security-policy"]
-    assert policy.startswith("default-src 'self'") and "unsafe" not in policy
+    assert policy.startswith("default-src 'self'")
+    assert "unsafe" not in policy
     assert "innerHTML" not in client.get("/pages/desk.js").text
 
 
@@ -115,7 +117,8 @@ def test_every_page_of_the_emergency_system_says_so_and_how_old_its_data_are(
     emergency = TestClient(make_app(settings))
     for language, name, age in (("zh", "应急系统", "8.3 小时前"), ("en", "Emergency system", "8.3 hours old")):
         page = emergency.get(path, params={"lang": language}).text
-        assert f'datetime="{made}"' in page and age in page
+        assert f'datetime="{made}"' in page
+        assert age in page
         assert re.search(f'<p class="emergency" role="alert"><strong>{name}', page)
         assert 'class="emergency"' not in client.get(path, params={"lang": language}).text, "the main system is none"
 

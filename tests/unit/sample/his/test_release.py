@@ -111,26 +111,33 @@ def test_a_bad_release_never_reaches_the_second_program(
     server.restarted()
     server.add("second", state)
     refused = server.ask("use", "latest")
-    assert refused.returncode == 2 and "first is again" in refused.stderr and "ce@71" in refused.stderr
+    assert refused.returncode == 2
+    assert "first is again" in refused.stderr
+    assert "ce@71" in refused.stderr
     assert server.restarted() == [UNITS[0]] * 2, "there and back; the other one never stopped"
-    assert server.current == "first" and server.runs(UNITS[0]) == "good"
+    assert server.current == "first"
+    assert server.runs(UNITS[0]) == "good"
 
 
 def test_a_database_that_is_down_is_not_the_releases_fault(server: Server) -> None:
     server.add("second", "away")
-    assert server.ask("use", "second").returncode == 0 and server.current == "second"
+    assert server.ask("use", "second").returncode == 0
+    assert server.current == "second"
 
 
 def test_where_no_program_runs_the_release_is_used_at_once(server: Server) -> None:
     assert json.loads(server.ask("use", "first", "--when-idle").stdout)["changed"] is False
     server.run_units()
     assert json.loads(server.ask("use", "first", "--when-idle").stdout)["changed"] is True
-    assert server.restarted() == [] and server.current == "first"
+    assert server.restarted() == []
+    assert server.current == "first"
 
 
 def test_an_unknown_release_error_lists_the_available_ones(server: Server) -> None:
     refused = server.ask("use", "third")
-    assert refused.returncode == 2 and "'third'" in refused.stderr and "first" in refused.stderr
+    assert refused.returncode == 2
+    assert "'third'" in refused.stderr
+    assert "first" in refused.stderr
     assert server.restarted() == []
 
 

@@ -40,7 +40,8 @@ def test_power_loss_drops_only_unflushed_writes(tmp_path: Path) -> None:
     assert disk.read(BLOCK, BLOCK).strip() == b"not yet"
     after = DiskBlockStore(tmp_path, SIZE)
     assert after.read(0, BLOCK).strip() == b"flushed"
-    assert after.read(BLOCK, BLOCK).strip() == b"" and after.read(2 * BLOCK, BLOCK) == bytes(BLOCK)
+    assert after.read(BLOCK, BLOCK).strip() == b""
+    assert after.read(2 * BLOCK, BLOCK) == bytes(BLOCK)
 
 
 def test_corruption_is_detected_in_the_affected_block_only(tmp_path: Path) -> None:
@@ -84,7 +85,8 @@ def test_a_disk_that_died_between_checksum_and_data_reads_as_before(
 
 def test_the_highest_epoch_writes_and_every_other_controller_is_fenced(tmp_path: Path) -> None:
     disk = DiskBlockStore(tmp_path, SIZE)
-    assert disk.grant_write_access(1, "one") and not disk.grant_write_access(1, "one")
+    assert disk.grant_write_access(1, "one")
+    assert not disk.grant_write_access(1, "one")
     assert disk.grant_write_access(3, "two")
     for epoch, name in ((1, "one"), (2, "one"), (3, "one")):
         with pytest.raises(ArrayError, match="two has epoch 3") as caught:
@@ -114,7 +116,8 @@ def test_holes_are_known_and_what_is_verified_is_read(tmp_path: Path) -> None:
     disk = DiskBlockStore(tmp_path, SIZE)
     assert disk.find_next_data_offset(0) == SIZE
     disk.write(40 * BLOCK, b"x" * BLOCK)
-    assert 0 < disk.find_next_data_offset(0) <= 40 * BLOCK and disk.find_next_data_offset(60 * BLOCK) == SIZE
+    assert 0 < disk.find_next_data_offset(0) <= 40 * BLOCK
+    assert disk.find_next_data_offset(60 * BLOCK) == SIZE
     assert disk.verify(40 * BLOCK, BLOCK) == zlib.crc32(b"x" * BLOCK)
     assert disk.verify(50 * BLOCK, BLOCK) == zlib.crc32(bytes(BLOCK))
     rot(tmp_path, 40)

@@ -68,4 +68,5 @@ def test_old_delays_expire() -> None:
     for begin in range(10, 10 + SAMPLES):
         lateness.record_response_time(0.01)
         lateness.record_lag(begin, begin + 0.01, allowed_s=0.02)
-    assert lateness.total_lag_s == 0 and lateness.longest_response_s == 0.01
+    assert lateness.total_lag_s == 0
+    assert lateness.longest_response_s == 0.01

@@ -81,7 +81,8 @@ def test_a_stream_is_cut_into_its_requests_however_it_arrives(piece: int) -> Non
     for begin in range(0, len(stream), piece):
         session.data_received(stream[begin : begin + piece])
     assert [request.body for request in service.seen] == bodies
-    assert wire.sent.count(REPLY_MAGIC) == 3 and REPLY.unpack_from(wire.sent)[1] == ReplyStatus.OK
+    assert wire.sent.count(REPLY_MAGIC) == 3
+    assert REPLY.unpack_from(wire.sent)[1] == ReplyStatus.OK
 
 
 @pytest.mark.parametrize(
@@ -95,7 +96,9 @@ def test_an_invalid_peer_is_disconnected(stream: bytes) -> None:
     service = Echo()
     session, wire = session_of(service)
     session.data_received(stream)
-    assert wire.aborted and session.closed and not service.seen
+    assert wire.aborted
+    assert session.closed
+    assert not service.seen
 
 
 def test_replies_match_requests_in_any_order_and_late_ones_are_harmless() -> None:

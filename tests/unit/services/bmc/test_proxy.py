@@ -75,7 +75,9 @@ def test_its_own_server_can_be_switched(button: str, engine: FakeEngine) -> None
 )
 def test_anything_else_never_reaches_the_engine(button: str, engine: FakeEngine, method: str, call: str) -> None:
     status, answer = ask(button, method, call)
-    assert status == 403 and "own server" in json.loads(answer)["message"] and not engine.asked
+    assert status == 403
+    assert "own server" in json.loads(answer)["message"]
+    assert not engine.asked
 
 
 def test_a_second_request_hidden_in_the_first_never_reaches_the_engine(button: str, engine: FakeEngine) -> None:

@@ -116,7 +116,8 @@ def test_an_engine_that_refuses_is_an_error_of_redfish(bmc: Client, engine: Fake
 def test_nonsense_from_the_engine_is_never_off(bmc: Client, engine: FakeEngine, body: bytes) -> None:
     engine.refuse["/json"] = (200, body)
     reply = bmc.ask("GET", SYSTEM)
-    assert reply.status == 503 and "PowerState" not in reply.document
+    assert reply.status == 503
+    assert "PowerState" not in reply.document
 
 
 def test_a_container_that_is_gone_is_unknown_not_off(bmc: Client, engine: FakeEngine) -> None:

@@ -46,7 +46,8 @@ def test_a_procedure_uses_only_a_bmc_with_a_trusted_certificate(
     other = tmp_path / "other.pem"
     other.write_text(CertificateAuthority().certificate)
     refused = switch_off(bmc, other, tmp_path)
-    assert refused.returncode == 2 and "certificate verify failed" in refused.stdout.lower()
+    assert refused.returncode == 2
+    assert "certificate verify failed" in refused.stdout.lower()
     assert not engine.asked  # not even the power state: no client logged on
     done = switch_off(bmc, identity / "authority.pem", tmp_path)
     assert done.returncode == 0, done.stdout

@@ -82,7 +82,8 @@ async def test_concurrent_timeouts_trigger_one_check() -> None:
         out_of_time.set()
         await asyncio.gather(*endings, return_exceptions=True)
         await use(connections)
-        assert database.pings <= 1 and database.most_at_once == 1
+        assert database.pings <= 1
+        assert database.most_at_once == 1
 
 
 @in_loop
@@ -160,7 +161,8 @@ async def test_a_logon_slower_than_the_first_tries_succeeds_in_the_end() -> None
     database = FakeDatabase(seconds=0.3)
     async with opened(database) as connections:
         await use(connections)
-        assert database.logons >= 3 and database.most_at_once == 1
+        assert database.logons >= 3
+        assert database.most_at_once == 1
 
 
 @in_loop

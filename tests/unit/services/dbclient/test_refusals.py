@@ -51,7 +51,8 @@ def test_a_timeout_is_not_an_empty_line_in_the_log() -> None:
 @pytest.mark.parametrize(("code", "status"), [("ORA-00001", 409), ("ORA-02290", 409), ("ORA-02291", 404)])
 def test_a_rules_refusal_is_certain(code: str, status: int) -> None:
     meaning = to_client_error(error(code))
-    assert isinstance(meaning, RequestRefusedError) and meaning.status == status
+    assert isinstance(meaning, RequestRefusedError)
+    assert meaning.status == status
 
 
 @pytest.mark.parametrize(
@@ -66,5 +67,7 @@ def test_any_other_error_failed_and_is_logged_but_not_shown_to_the_desk(
     code: str, caplog: pytest.LogCaptureFixture
 ) -> None:
     meaning = to_client_error(error(code))
-    assert isinstance(meaning, StatementFailed) and "-0" not in str(meaning)
-    assert code in caplog.text and caplog.records[-1].levelname == "ERROR"
+    assert isinstance(meaning, StatementFailed)
+    assert "-0" not in str(meaning)
+    assert code in caplog.text
+    assert caplog.records[-1].levelname == "ERROR"

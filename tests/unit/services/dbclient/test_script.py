@@ -35,7 +35,8 @@ from lab.services.emergency.merge_script import replace_links_with_staging_table
 def test_a_script_splits_at_its_terminators(script: str, statements: list[str] | None) -> None:
     parts = list(split_statements(script))
     if statements is None:
-        assert len(parts) == 1 and parts[0].endswith("END;")
+        assert len(parts) == 1
+        assert parts[0].endswith("END;")
     else:
         assert parts == statements
 
@@ -43,7 +44,8 @@ def test_a_script_splits_at_its_terminators(script: str, statements: list[str] |
 @pytest.mark.parametrize("text", ["'--'", "q'[it's :x]'", "NQ'!it's\na@b!'", "'it''s'", '"it\'s"', "/* it's */"])
 def test_a_string_or_comment_hides_nothing_that_follows(text: str) -> None:
     sql = f"SELECT {text}, :id FROM bills@emergency; UPDATE t SET s = 'x'"
-    assert list_bind_names(sql) == ("id",) and "UPDATE t" in remove_comments_and_strings(sql)
+    assert list_bind_names(sql) == ("id",)
+    assert "UPDATE t" in remove_comments_and_strings(sql)
     assert list(replace_links_with_staging_tables([sql])[1]) == ['"BILLS"']
 
 
@@ -65,4 +67,6 @@ def test_every_transaction_table_has_its_key_and_its_source() -> None:
     tables = [s for s in split_statements(text) if s.startswith("CREATE TABLE") and "queue_numbers" not in s]
     assert len(tables) == 8
     for table in tables:
-        assert "op_key " in table and "_op_key_uk UNIQUE (op_key" in table and "DEFAULT 'MAIN'" in table, table[:60]
+        assert "op_key " in table, table[:60]
+        assert "_op_key_uk UNIQUE (op_key" in table, table[:60]
+        assert "DEFAULT 'MAIN'" in table, table[:60]

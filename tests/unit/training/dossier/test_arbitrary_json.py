@@ -44,13 +44,10 @@ def test_any_request_is_read_back_and_pseudonymised(tmp_path, body: dict) -> Non
     writer, record = LedgerFileWriter(path), replace(STORY.history[0], request=body)
     writer.append(record)
     writer.close()
-    assert load_write_request_records(path) == IncrementalLedgerReader(path).records == [
-        record
-    ] and not find_hash_chain_break(path.read_bytes())
-    assert (
-        PersonalDataPseudonymiser().pseudonymise_fields(body).keys() == body.keys()
-        and diff_snapshots_with_related_rows({}, {}, [body]) == {}
-    )
+    assert load_write_request_records(path) == IncrementalLedgerReader(path).records == [record]
+    assert not find_hash_chain_break(path.read_bytes())
+    assert PersonalDataPseudonymiser().pseudonymise_fields(body).keys() == body.keys()
+    assert diff_snapshots_with_related_rows({}, {}, [body]) == {}
 
 
 @settings(PATIENT, max_examples=15)

@@ -71,10 +71,11 @@ def test_a_third_party_can_verify_and_is_asked_to_compare_the_sheet(original: Pa
     assert main(["evidence", "verify", str(original)]) == 0
     output = capsys.readouterr().out
     witnessed = re.findall(r"(?:fingerprint|records): (\S+)", output)
-    assert (
-        "NOT CONFIRMED" in output and len(witnessed) == 2 and all(entry in form(original, "06") for entry in witnessed)
-    )
-    assert witnessed[0] in printed(original) and not local_signing_key_fingerprint()
+    assert "NOT CONFIRMED" in output
+    assert len(witnessed) == 2
+    assert all(entry in form(original, "06") for entry in witnessed)
+    assert witnessed[0] in printed(original)
+    assert not local_signing_key_fingerprint()
     assert f"所用数据库：{WORDING['engine.standin'].zh}" in form(original, "00")
 
 
@@ -89,16 +90,16 @@ def test_chinese_forms_have_no_english_and_no_patient(original: Path) -> None:
         text + records(original / "run"),
     )
     personal = {row[name] for row in patients for name in ("name", "id_number", "phone", "address") if row[name]}
-    assert personal and not [
-        value for value in personal if value in everything or json.dumps(value)[1:-1] in everything
-    ]
+    assert personal
+    assert not [value for value in personal if value in everything or json.dumps(value)[1:-1] in everything]
 
 
 @pytest.mark.thorough
 @pytest.mark.parametrize("reason", FORGERIES)
 def test_no_forged_run_verifies(reason: str, folder: Path, capsys) -> None:
     FORGERIES[reason](next(folder.glob("run/01-*")))
-    assert main(["evidence", "verify", str(folder)]) == 1 and reason in capsys.readouterr().out
+    assert main(["evidence", "verify", str(folder)]) == 1
+    assert reason in capsys.readouterr().out
 
 
 def test_changed_added_and_removed_papers_are_reported(folder: Path) -> None:
@@ -174,9 +175,11 @@ def test_a_file_name_cannot_write_on_the_terminal(folder: Path, capsys) -> None:
 def test_a_changed_or_foreign_run_gets_no_dossier(tmp_path: Path, monkeypatch, capsys) -> None:
     run = ended(write(sound_run()))
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "other"))
-    assert main(["evidence"]) == 2 and "--trust" in capsys.readouterr().err
+    assert main(["evidence"]) == 2
+    assert "--trust" in capsys.readouterr().err
     squeezed(run)
-    assert main(["evidence", "--day"]) == 2 and "time stamps" in capsys.readouterr().err
+    assert main(["evidence", "--day"]) == 2
+    assert "time stamps" in capsys.readouterr().err
     assert not (tmp_path / "runs" / "evidence").exists()
 
 
@@ -197,9 +200,8 @@ def test_the_copy_preserves_a_loss_and_its_amount(tmp_path: Path) -> None:
     run.write_final_rows({**final, "invoices": final["invoices"][:-1], "charges": final["charges"][:-1]})
     folder = written(tmp_path / "dossier", ended(run))
     assert f"operations were worth {final['invoices'][-1]['total']} yuan" in form(folder, "07")
-    assert (
-        not (result := verify_signatures_and_verdicts(folder)).problems and result.verdicts[0].verdict is Outcome.FAIL
-    )
+    assert not (result := verify_signatures_and_verdicts(folder)).problems
+    assert result.verdicts[0].verdict is Outcome.FAIL
 
 
 def test_a_day_keeps_its_failure_with_the_action_the_retest_and_the_revision(tmp_path: Path) -> None:
@@ -222,9 +224,11 @@ def test_a_drill_has_its_trainee_and_commands_without_passwords(tmp_path: Path) 
     entry = {"who": "Ann Lee", "drill": "asleep", "run": str(run), "events": events, "standstill_s": 9, **mark}
     register.store_drill_result(entry)
     folder = written(tmp_path / "dossier")
-    assert "Ann Lee" in form(folder, "06") and "Ann Lee did not pass" in form(folder, "11")
+    assert "Ann Lee" in form(folder, "06")
+    assert "Ann Lee did not pass" in form(folder, "11")
     in_the_script = form(folder, "05").count("sqlplus")
-    assert printed(folder).count("sqlplus") == 70 + in_the_script and "tiger" not in records(folder / "run")
+    assert printed(folder).count("sqlplus") == 70 + in_the_script
+    assert "tiger" not in records(folder / "run")
 
 
 @pytest.mark.thorough

@@ -65,7 +65,8 @@ def test_metrics_calendar_and_exit_status(tmp_path: Path, capsys: pytest.Capture
     )
     assert len(Calendar.from_ical(file.read_bytes()).walk("VEVENT")) == len(read_emergency_plan().procedures)
     file.write_text("my own dates")
-    assert main(["due", "--calendar", str(file)]) == 2 and file.read_text() == "my own dates"
+    assert main(["due", "--calendar", str(file)]) == 2
+    assert file.read_text() == "my own dates"
 
 
 def test_metrics_include_the_outage_of_a_sealed_run(capsys: pytest.CaptureFixture[str]) -> None:

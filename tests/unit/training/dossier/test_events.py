@@ -152,11 +152,13 @@ def test_every_text_can_be_filled_in() -> None:
     for key in (key for key in WORDING if key.startswith("mark.")):
         status = 2 if key == "mark.attempt" else "ok"
         text = describe_timeline_entry(summary, make_entry(1, *key.split(".")[1:], detail={**detail, "status": status}))
-        assert local(text, Language.ZH) != text and "recorded as" not in text
+        assert local(text, Language.ZH) != text
+        assert "recorded as" not in text
 
 
 def test_each_outage_has_its_group_and_limit() -> None:
     run_data = sound_run()
     late = summarise(replace(run_data, limits=replace(run_data.limits, rto_s=0.5)))
     assert len(re.findall(r"\S+: [\d.]+ s \(limit 0.5 s\)", late.outages_text)) == 2
-    assert summarise(run_data).was_back_in_time and not late.was_back_in_time
+    assert summarise(run_data).was_back_in_time
+    assert not late.was_back_in_time

@@ -42,26 +42,28 @@ def test_a_forgery_is_reported(reason: str) -> None:
     run = finished()
     assert verify_run_signature(run).is_trusted()
     FORGERIES[reason](run)
-    assert not verify_run_signature(run).is_trusted() and reason in verify_run_signature(run).status_line()
+    assert not verify_run_signature(run).is_trusted()
+    assert reason in verify_run_signature(run).status_line()
 
 
 def test_check_keeps_the_seal_and_fails_a_changed_run(capsys: pytest.CaptureFixture[str]) -> None:
     run = finished(STORY)
-    assert (
-        main(["check"]) == 0
-        and local_signing_key_fingerprint() in capsys.readouterr().out
-        and verify_run_signature(run).is_trusted()
-    )
+    assert main(["check"]) == 0
+    assert local_signing_key_fingerprint() in capsys.readouterr().out
+    assert verify_run_signature(run).is_trusted()
     squeezed(run)
-    assert main(["check"]) == 1 and "time stamps were changed" in capsys.readouterr().out
+    assert main(["check"]) == 1
+    assert "time stamps were changed" in capsys.readouterr().out
 
 
 def test_a_run_ends_unsealed_where_the_key_is_unusable(capsys: pytest.CaptureFixture[str]) -> None:
     signing_key()
     signing_key_path().write_text("damaged")
     finished(STORY)
-    assert "signing key" in store.stored_runs()[0].run.unsealed and signing_key_path().read_text() == "damaged"
-    assert main(["check"]) == 2 and "NOT SEALED" in capsys.readouterr().out
+    assert "signing key" in store.stored_runs()[0].run.unsealed
+    assert signing_key_path().read_text() == "damaged"
+    assert main(["check"]) == 2
+    assert "NOT SEALED" in capsys.readouterr().out
 
 
 def test_a_run_killed_while_it_is_sealed_is_unfinished_and_not_forged(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -73,10 +75,8 @@ def test_a_run_killed_while_it_is_sealed_is_unfinished_and_not_forged(monkeypatc
     monkeypatch.setattr(store, "write_atomically", killed)
     with pytest.raises(SystemExit):
         folder.save_verdict_and_sign(VERDICT)
-    assert (
-        verify_run_signature(folder.path) == RunSignatureCheckResult()
-        and store.stored_runs()[0].finished_or_unfinished == "unfinished"
-    )
+    assert verify_run_signature(folder.path) == RunSignatureCheckResult()
+    assert store.stored_runs()[0].finished_or_unfinished == "unfinished"
 
 
 def test_concurrent_first_uses_create_one_private_key() -> None:
@@ -161,4 +161,5 @@ def test_a_run_backdated_to_before_sealing_does_not_pass() -> None:
     ],
 )
 def test_database_errors_are_stripped_of_quoted_data(error: str, kept: str) -> None:
-    assert "王芳" not in mask_data_in_error(error) and kept in mask_data_in_error(error)
+    assert "王芳" not in mask_data_in_error(error)
+    assert kept in mask_data_in_error(error)

@@ -58,7 +58,8 @@ def examine(page, axe: str, name: str, *, may_scroll: bool) -> None:
         if folder := os.environ.get("LAB_PICTURES"):
             page.screenshot(path=f"{folder}/{name}-{width}-{theme}.png", full_page=True)
         wide, high = page.evaluate("[document.documentElement.scrollWidth, document.documentElement.scrollHeight]")
-        assert wide <= width and (high <= height or may_scroll or width < height)
+        assert wide <= width
+        assert high <= height or may_scroll or width < height
         assert page.evaluate("axe.run()")["violations"] == []
 
 

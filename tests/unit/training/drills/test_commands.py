@@ -68,10 +68,13 @@ def test_a_drill_can_be_chosen_by_its_number(typed: Typed) -> None:
 
 def test_a_running_drill_is_shown_again_in_its_language(typed: Typed, begin: Begin) -> None:
     drill = begin("ping-works", lang="zh").drill
-    assert drill.hints[0].zh in typed("drill hint") and drill.hints[1].zh in typed("drill hint")
+    assert drill.hints[0].zh in typed("drill hint")
+    assert drill.hints[1].zh in typed("drill hint")
     assert "没有更多" in typed("drill hint")
     output = typed("drill")
-    assert drill.ticket.zh in output and drill.hints[0].zh in output and "发生故障" not in output
+    assert drill.ticket.zh in output
+    assert drill.hints[0].zh in output
+    assert "发生故障" not in output
 
 
 def test_a_finished_drill_does_not_choose_the_language(typed: Typed, fake: FakeLab) -> None:
@@ -84,8 +87,11 @@ def test_status_lights_show_the_location_but_not_the_cause(typed: Typed, begin: 
     drill_state = begin("seat-taken").drill_state
     for line in ("status", "status --json", "drill check", "drill done --json"):
         output = typed(line, 1)
-        assert "amber" in output and "no light at all" in output and "taken" not in output
-    assert "another program" in typed("drill look --instructor") and drill_state.events()[-1].kind == "looked"
+        assert "amber" in output
+        assert "no light at all" in output
+        assert "taken" not in output
+    assert "another program" in typed("drill look --instructor")
+    assert drill_state.events()[-1].kind == "looked"
 
 
 def test_the_check_begins_with_what_is_red(typed: Typed, begin: Begin, fake: FakeLab) -> None:
@@ -93,12 +99,14 @@ def test_the_check_begins_with_what_is_red(typed: Typed, begin: Begin, fake: Fak
     fake.inject_or_undo("port-taken", "active", ["dbserver-a"])
     heading, first, *others, last = typed("drill check", 1).splitlines()
     assert (heading, last) == ("Still wrong:", "All departments can work now.")
-    assert "no light at all" in first and "amber" in "".join(others)
+    assert "no light at all" in first
+    assert "amber" in "".join(others)
 
 
 def test_only_the_right_part_on_the_right_server_repairs(typed: Typed, begin: Begin, fake: FakeLab) -> None:
     session = begin("nobody-noticed")
-    assert "which part" in typed("drill call dbserver-b", 2) and "Unknown part" in typed("drill call dbserver-b fan", 2)
+    assert "which part" in typed("drill call dbserver-b", 2)
+    assert "Unknown part" in typed("drill call dbserver-b fan", 2)
     assert "does not start" in typed("drill power dbserver-b on")
     fake.off.remove("dbserver-b")  # behind the drill's back
     for call, status in (("dbserver-a power-supply", 1), ("dbserver-b cable", 1), ("dbserver-b 电源", 0)):
@@ -127,7 +135,9 @@ def test_a_session_goes_from_the_fault_to_the_steps_left_out(
     typed("drill call appserver-2 power-supply")
     wait_until(lambda: drill_state.send_request("done")["solved"], 60, "the repair")
     story.join()
-    assert session.work.solved and session.work.skipped_steps == ["3.1.2-B"] and "scored" in typed("drill hint", 2)
+    assert session.work.solved
+    assert session.work.skipped_steps == ["3.1.2-B"]
+    assert "scored" in typed("drill hint", 2)
 
 
 def test_help_disabled_in_a_drill_is_refused_with_the_reason(typed: Typed, begin: Begin) -> None:
@@ -138,7 +148,8 @@ def test_help_disabled_in_a_drill_is_refused_with_the_reason(typed: Typed, begin
 def test_a_department_calls_when_its_windows_stop_and_when_they_work_again(typed: Typed, begin: Begin) -> None:
     session = begin("wrong-address", announced=False)
     session.track_client_outages(LiveClientRequestStats(ledger_of(down=["appserver-2"])))
-    assert "Wards call: the system is down" in typed("drill check", 1) and session.work.standstill == 40
+    assert "Wards call: the system is down" in typed("drill check", 1)
+    assert session.work.standstill == 40
     session.track_client_outages(LiveClientRequestStats(ledger_of(down=[])))
     assert [call.kind for call in session.drill_state.pop_unread_notifications()] == ["served"]
 
@@ -203,7 +214,8 @@ def test_the_record_has_each_persons_best_attempt(typed: Typed, tmp_path: Path) 
         for row in record.best_attempt_rows(register.read_drill_results())
     ]
     assert rows == [("0412", "90", "passed *", "2"), ("0977", "50", "not passed", "1")]
-    assert "没有演练记录" in typed(f"{write} --who li", 2) and not (tmp_path / "record.pdf").exists()
+    assert "没有演练记录" in typed(f"{write} --who li", 2)
+    assert not (tmp_path / "record.pdf").exists()
     typed(write)
     page = pypdfium2.PdfDocument(tmp_path / "record.pdf")[0].get_textpage().get_text_bounded()
     assert all(

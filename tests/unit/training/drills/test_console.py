@@ -39,7 +39,8 @@ def test_access_requires_the_printed_url(browser: TestClient) -> None:
 def test_the_page_is_in_both_languages(browser: TestClient) -> None:
     assert "Last rehearsals" in browser.get("/?token=look").text
     chinese = browser.get("/?lang=zh").text
-    assert "最近的演练" in chinese and 'lang="zh"' in chinese
+    assert "最近的演练" in chinese
+    assert 'lang="zh"' in chinese
 
 
 def test_only_the_instructor_has_the_control_page(browser: TestClient) -> None:
@@ -70,10 +71,13 @@ def test_the_instructor_injects_heals_and_hints_during_a_drill(browser: TestClie
     press("hint", text="<b>look</b>")
     assert session.context.faults.active == session.trouble
     assert [event.kind for event in session.drill_state.events()] == ["fault", "added", "looked", "healed", "hint"]
-    assert "../x" in press("seat", lab="../x") and press("seat", lab="second")
+    assert "../x" in press("seat", lab="../x")
+    assert press("seat", lab="second")
     assert browser.get("/desk").text.count("Start the drill") == 2
     desk = browser.get("/desk?live=true").text
-    assert "&lt;b&gt;look" in desk and "now-second" in desk and "loses power" not in desk
+    assert "&lt;b&gt;look" in desk
+    assert "now-second" in desk
+    assert "loses power" not in desk
 
 
 def test_a_report_is_served_and_nothing_else(
@@ -85,7 +89,8 @@ def test_a_report_is_served_and_nothing_else(
     (tmp_path / "report.html").write_text("a secret")
     browser.get("/?token=look")
     report = browser.get(f"/reports/3.1-one-node/{run.name}")
-    assert "<svg" in report.text and report.headers["X-Content-Type-Options"] == "nosniff"
+    assert "<svg" in report.text
+    assert report.headers["X-Content-Type-Options"] == "nosniff"
     assert report.headers["Content-Security-Policy"].startswith("default-src 'none'; style-src")
     assert browser.get("/reports/%2e%2e/%2e").status_code == 404
 
@@ -97,7 +102,9 @@ def test_the_screen_shows_the_effect_and_never_the_cause(browser: TestClient, be
     ledger_of(down=("appserver-1", "appserver-2"))
     browser.get("/?token=break")  # the projector may well be the instructor's
     page = browser.get("/").text
-    assert "Every desk is down" in page and "41 waiting" in page and 'class="database broken"' in page
+    assert "Every desk is down" in page
+    assert "41 waiting" in page
+    assert 'class="database broken"' in page
     assert ("The seat is taken" in page) == announced
     assert not [
         word for word in ("seat-taken", "port-taken", "another program", "lab-engine", "node fails") if word in page
@@ -113,7 +120,8 @@ def test_no_server_is_shown_before_a_hint(
     ledger_of(down=())
     browser.get("/?token=break")
     pages = browser.get("/").text + browser.get("/desk?live=true").text + repr(view.look())
-    assert "there is a fault" in pages and "after the first hint" in pages
+    assert "there is a fault" in pages
+    assert "after the first hint" in pages
     assert not [word for word in ("broken", "dbserver", "appserver", "array") if word in pages]
     drill_state.send_request("hint")
     assert '<li class="ill">' in browser.get("/").text
@@ -130,7 +138,8 @@ def test_an_error_names_no_server_before_a_hint(view: CachedLabStatusView, begin
 
     begin("seat-taken")
     view.replica.status = fail
-    assert "not known" in view.look().problem and "dbserver" not in repr(view.look())
+    assert "not known" in view.look().problem
+    assert "dbserver" not in repr(view.look())
 
 
 def test_the_instructor_gets_the_explanation_after_the_drill(browser: TestClient, begin: Begin) -> None:
@@ -138,7 +147,8 @@ def test_the_instructor_gets_the_explanation_after_the_drill(browser: TestClient
     assert "srvctl" not in browser.get("/?token=break").text
     session.drill_state.update_drill_json(result=marked(session.drill))
     page = browser.get("/desk?lang=zh&live=true").text
-    assert "未在本环境运行过" in page and "srvctl status database -db &lt;db&gt;" in page
+    assert "未在本环境运行过" in page
+    assert "srvctl status database -db &lt;db&gt;" in page
     assert "dbserver-b" in browser.get("/").text
     session.drill_state.update_drill_json(drill="removed")
     assert "Unknown drill" in browser.get("/desk?live=true").text
@@ -163,14 +173,16 @@ def test_waiting_patients_are_counted_as_the_ledger_grows(tmp_path: Path, monkey
     history = run / "history.jsonl"
     half = line(9, "ok", "b")
     history.write_text(line(1, "invoke", "a") + line(2, "ok", "a") + line(3, "invoke", "b") + half[:10])
-    assert find_folder_of_run_in_progress("first") == run and find_folder_of_run_in_progress("second") is None
+    assert find_folder_of_run_in_progress("first") == run
+    assert find_folder_of_run_in_progress("second") is None
     follower = LiveClientRequestStats(run)
     assert follower.refresh_from_ledger()["appserver-1"].served == 1
     with history.open("a") as file:
         file.write(half[10:] + line(9, "invoke", "c") + line(19, "invoke", "d"))
     hall = follower.refresh_from_ledger()["appserver-1"]
     assert (hall.served, hall.unanswered_count_in_current_outage, hall.current_outage_s, hall.waited_s) == (2, 2, 10, 7)
-    assert hall.answers_per_second[-10] == 1 and len(hall.answers_per_second) == ledger.WINDOW_S
+    assert hall.answers_per_second[-10] == 1
+    assert len(hall.answers_per_second) == ledger.WINDOW_S
     with history.open("a") as file:
         file.write(line(20, "ok", "c"))
     hall = follower.refresh_from_ledger()["appserver-1"]
@@ -186,7 +198,9 @@ def test_outages_are_shown_from_run_to_run(
     rehearsed("2026-12-01T04:00:00+00:00", 4.0)
     rehearsed("2026-12-02T04:00:00+00:00", 5.5)
     page = browser.get("/trends?lang=zh").text
-    assert "长 1.5 秒" in page and page.count("<circle") == 2 and "单个数据库节点故障" in page
+    assert "长 1.5 秒" in page
+    assert page.count("<circle") == 2
+    assert "单个数据库节点故障" in page
 
 
 def test_a_removed_lab_leaves_no_seat(browser: TestClient) -> None:

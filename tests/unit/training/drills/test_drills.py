@@ -63,7 +63,8 @@ def test_giving_up_is_explained_too_and_in_chinese(drill: Drill) -> None:
     prose = re.sub(
         "`.*?`", "", " ".join(text.zh for text in (told, format_drill_start_message(drill, FACTS), *drill.hints))
     )
-    assert not re.findall(r"[a-z]+ [a-z]+ [a-z]+|病人", prose) and "{" not in told
+    assert not re.findall(r"[a-z]+ [a-z]+ [a-z]+|病人", prose)
+    assert "{" not in told
 
 
 def lacks_note_on_oracle(drill: Drill) -> bool:
@@ -94,7 +95,8 @@ def test_every_database_drill_has_a_note_on_oracle() -> None:
 )
 def test_a_new_database_drill_without_a_note_is_found(change: dict[str, Any]) -> None:
     drill = get_drill_by_name("closed-door")
-    assert lacks_note_on_oracle(drill.model_copy(update=change)) and not lacks_note_on_oracle(drill)
+    assert lacks_note_on_oracle(drill.model_copy(update=change))
+    assert not lacks_note_on_oracle(drill)
 
 
 def test_all_unannounced_drills_begin_alike() -> None:
@@ -102,7 +104,8 @@ def test_all_unannounced_drills_begin_alike() -> None:
 
 
 def test_the_course_begins_guided_and_gets_harder() -> None:
-    assert [drill.course for drill in DRILLS[:17]] == [*range(1, 17), None] and DRILLS[0].guide
+    assert [drill.course for drill in DRILLS[:17]] == [*range(1, 17), None]
+    assert DRILLS[0].guide
     assert [drill.difficulty for drill in DRILLS[:16]] == [1] * 5 + [2] * 6 + [3] * 5
 
 
@@ -136,7 +139,8 @@ def test_a_wrong_file_is_refused(tmp_path: Path, old: str, new: str, expected_te
 @EACH
 def test_a_long_standstill_does_not_pass(drill: Drill) -> None:
     seconds = 4 * drill.allowed_outage_s if drill.standstill else 17 * 60 + 60 * (drill.par > 10)
-    assert marked(drill)["points"] == 100 and not marked(drill, ended=seconds, standstill=seconds)["passed"]
+    assert marked(drill)["points"] == 100
+    assert not marked(drill, ended=seconds, standstill=seconds)["passed"]
 
 
 @pytest.mark.parametrize(
@@ -159,7 +163,8 @@ def test_mistakes_reduce_the_score(kinds: list[str], work: dict[str, Any], point
 @pytest.mark.parametrize("outcome", [Outcome.FAIL, Outcome.UNKNOWN])
 def test_losing_data_or_the_proof_fails(outcome: Outcome) -> None:
     result = marked(DRILLS[0], outcome=outcome)
-    assert result["points"] == 0 and "3 operations are missing" in build_debriefing_text(DRILLS[0], result)
+    assert result["points"] == 0
+    assert "3 operations are missing" in build_debriefing_text(DRILLS[0], result)
 
 
 @pytest.mark.parametrize(("data", "is_void"), [(Outcome.PASS, False), (Outcome.UNKNOWN, True)])
@@ -182,10 +187,8 @@ def test_a_step_counts_if_it_was_done_to_every_server_during_the_drill() -> None
         GradedRunbookStep(clause="E", at="a b", done="repaired"),
         [DrillTimelineEvent(10, "repaired", "a"), DrillTimelineEvent(20, "repaired", "b")],
     )
-    assert (
-        find_times_step_was_performed(None, step, "ab", events, 5) == [10, 20]
-        and find_times_step_was_performed(None, step, "ab", events, 15) is None
-    )
+    assert find_times_step_was_performed(None, step, "ab", events, 5) == [10, 20]
+    assert find_times_step_was_performed(None, step, "ab", events, 15) is None
 
 
 def test_one_answer_to_each_question_is_right() -> None:

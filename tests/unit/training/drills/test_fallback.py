@@ -73,7 +73,8 @@ def test_only_outpatients_move_to_the_emergency_server_with_their_invoice_number
     with pytest.raises(BadInput, match="outpatients only"):
         place.handle_tell_command("appserver-2", "emergency-server")
     assert done == []
-    assert place.handle_tell_command("appserver-1", "emergency-server") and done == ["K", "L", "M"]
+    assert place.handle_tell_command("appserver-1", "emergency-server")
+    assert done == ["K", "L", "M"]
 
 
 def test_the_outpatients_do_not_move_to_a_server_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:

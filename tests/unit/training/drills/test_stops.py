@@ -103,7 +103,8 @@ def test_a_long_stop_fails_and_comes_first_and_others_are_named(stop: Stop, poin
     text = build_debriefing_text(drill, result)
     assert result["points"] == points
     assert text.startswith("Failed: you caused an outage of 36.0 s (Outpatients)") == (points == 0)
-    assert f"lasted {stop.seconds:.1f} s" in text and "not affected" not in text
+    assert f"lasted {stop.seconds:.1f} s" in text
+    assert "not affected" not in text
 
 
 @EACH

@@ -43,7 +43,8 @@ def test_a_card_opens_its_desk_alone(room: ExerciseDriver) -> None:
     assert room.ask("instructor-1", "/desks/cashier").status_code == 403
     disguised = room.cookies["cashier-1"].replace("desk", "instructor")
     assert room.browser.get("/as/instructor", headers={"cookie": disguised}).status_code == 403
-    assert "不能执行" in room.do("cashier-1", "begin") and "不能执行" in room.do("screen-1", "sign", who="x")
+    assert "不能执行" in room.do("cashier-1", "begin")
+    assert "不能执行" in room.do("screen-1", "sign", who="x")
 
 
 def test_a_second_scan_is_the_same_seat_and_its_cookie_is_guarded(room: ExerciseDriver) -> None:
@@ -51,7 +52,8 @@ def test_a_second_scan_is_the_same_seat_and_its_cookie_is_guarded(room: Exercise
     first, second = (
         room.browser.get(url).headers["set-cookie"] for url in (address, address[:-4] + address[-4:].upper())
     )
-    assert first == second and all(word in first for word in ("Secure", "HttpOnly", "SameSite=lax", "Max-Age"))
+    assert first == second
+    assert all(word in first for word in ("Secure", "HttpOnly", "SameSite=lax", "Max-Age"))
     assert len(room.exercise.timeline.marks_of_kind(Kind.JOINED)) == 1
 
 

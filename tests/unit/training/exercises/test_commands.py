@@ -33,7 +33,8 @@ def test_ten_answers_become_papers_and_printing_again_keeps_the_old_ones(folder:
     assert "重设当日发票号" in next(page for page in pages if cashier in page)
     with zipfile.ZipFile(made.printouts_folder / "岗位卡.docx") as word:
         assert QrCode(cashier).png().read() in map(word.read, word.namelist())
-    assert main(["exercise", "new", str(path)]) == 2 and main(["exercise", "print", str(path)]) == 0
+    assert main(["exercise", "new", str(path)]) == 2
+    assert main(["exercise", "print", str(path)]) == 0
     assert sorted(document.name for document in made.printouts_folder.iterdir()) == sorted(
         document.name for document in (path / "papers-1").iterdir()
     )
@@ -50,7 +51,8 @@ def test_a_wrong_answer_is_explained_and_asked_for_again() -> None:
 
     programme = questions.prompt_for_exercise_settings(SAMPLE, prompt)
     assert (programme.level, sum(programme.departments.values()), programme.address) == (2, 60, "127.0.0.1")
-    assert asked.count(None) == 10 and len(asked) == 15
+    assert asked.count(None) == 10
+    assert len(asked) == 15
 
 
 @pytest.mark.parametrize(

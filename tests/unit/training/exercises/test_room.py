@@ -82,15 +82,20 @@ def test_only_the_instructor_learns_of_the_fault(room: ExerciseDriver) -> None:
 
 
 def test_levels_are_declared_by_name_and_in_the_order_of_the_plan(room: ExerciseDriver) -> None:
-    assert "向信息中心核实" in room.declare(2) and "尚未完成" in room.declare(3)
+    assert "向信息中心核实" in room.declare(2)
+    assert "尚未完成" in room.declare(3)
     room.inject()
-    assert "须由指挥组" in room.do("information-centre-1", "tell") and "应急服务器也无法" in room.declare(1)
+    assert "须由指挥组" in room.do("information-centre-1", "tell")
+    assert "应急服务器也无法" in room.declare(1)
     assert "填写完整" in room.do("command-1", "declare", number=2, who=" ", said="x")
-    assert room.declare(2) == "" and "已经宣布" in room.declare(2)
+    assert room.declare(2) == ""
+    assert "已经宣布" in room.declare(2)
     assert "lab-emergency open" in room.page("information-centre-1")
-    assert room.do("information-centre-1", "tell") == "" and "尚未完成" in room.declare(3)
+    assert room.do("information-centre-1", "tell") == ""
+    assert "尚未完成" in room.declare(3)
     assert room.exercise.due is not None
-    assert "重设当日发票号" in room.page("cashier-1") and "<iframe" not in room.page("inpatient-1")
+    assert "重设当日发票号" in room.page("cashier-1")
+    assert "<iframe" not in room.page("inpatient-1")
     room.do("cashier-1", "line", number=1)
     assert "免费补一个挂号" in room.page("cashier-1")
 
@@ -106,32 +111,35 @@ def test_a_patient_counts_as_served_again_only_after_the_switch(room: ExerciseDr
 
 def test_missing_or_duplicate_paper_forms_are_shown(room: ExerciseDriver) -> None:
     room.go_down_to_paper()
-    assert "<iframe" not in room.page("cashier-1") and room.ask("cashier-1", "/api/takings").is_error
+    assert "<iframe" not in room.page("cashier-1")
+    assert room.ask("cashier-1", "/api/takings").is_error
     assert "H03000001 至 H03000080" in room.do("cashier-1", "write", number=1, said="G01000001")
     for patient, typed in enumerate(("h03000001", "2", "3"), 1):
         room.page("cashier-1")
         assert room.do("cashier-1", "write", number=patient, said=typed) == ""
     room.page("cashier-2")
     assert "另一位患者" in room.do("cashier-2", "write", number=1, said="3")
-    assert "恢复后" in room.do("cashier-1", "enter", said="1") and room.declare(3) == ""
+    assert "恢复后" in room.do("cashier-1", "enter", said="1")
+    assert room.declare(3) == ""
     room.exercise.record_system_switch(SystemInUse.MAIN)
     assert "没有使用过" in room.do("cashier-1", "enter", said="4")
     for seat, typed in (("cashier-1", "1"), ("cashier-1", "3"), ("cashier-2", "3")):
         assert room.do(seat, "enter", said=typed) == ""
         room.serve(seat).raise_for_status()
     forms = room.exercise.timeline.reconcile_paper_forms(room.systems[SystemInUse.MAIN].rows)
-    assert forms == room.exercise.timeline.reconcile_paper_forms() and forms[1:] == (["H03000002"], ["H03000003"])
+    assert forms == room.exercise.timeline.reconcile_paper_forms()
+    assert forms[1:] == (["H03000002"], ["H03000003"])
     assert "<td>H03000002</td><td>H03000003</td>" in room.page("screen-1")
 
 
 def test_injects_ticks_and_feedback_reach_their_readers_as_text(room: ExerciseDriver) -> None:
     assert room.do("instructor-1", "inject", about="cashier", said="<b>两次</b>") == ""
-    assert "&lt;b&gt;两次" in room.page("cashier-2") and "两次" not in room.page("nurse-1")
+    assert "&lt;b&gt;两次" in room.page("cashier-2")
+    assert "两次" not in room.page("nurse-1")
     room.do("nurse-1", "handle", number=0, said="不归我管")
     room.do("cashier-2", "handle", number=0, said="对账后退费")
-    assert "两次" not in room.page("cashier-1") and [
-        entry.name for entry in room.exercise.timeline.marks_of_kind(Kind.HANDLED)
-    ] == ["cashier-2"]
+    assert "两次" not in room.page("cashier-1")
+    assert [entry.name for entry in room.exercise.timeline.marks_of_kind(Kind.HANDLED)] == ["cashier-2"]
     assert room.do("observer-1", "tick", about="cashier", item="serve"), "the other observer has the cashiers"
     for kept in ("yes", "no"):
         assert room.do("observer-2", "tick", about="cashier", item="serve", kept=kept) == ""
@@ -177,8 +185,8 @@ def test_simulated_participants_complete_the_exercise(
 
     asyncio.run(play())
     afternoon = exercise.timeline
-    assert afternoon.level_change_names == ["3 to 2", "2 to 1", "1 to 3"] and afternoon.reconcile_paper_forms().written
-    assert all(wait.seconds for wait in afternoon.department_wait_times()) and afternoon.reconcile_paper_forms()[
-        1:
-    ] == ([], [])
+    assert afternoon.level_change_names == ["3 to 2", "2 to 1", "1 to 3"]
+    assert afternoon.reconcile_paper_forms().written
+    assert all(wait.seconds for wait in afternoon.department_wait_times())
+    assert afternoon.reconcile_paper_forms()[1:] == ([], [])
     assert all(span.end for change in afternoon.level_change_names for span in afternoon.phases(change))

@@ -64,7 +64,8 @@ def _make_body(kind: ObjectType, value: Value, lobs: Lobs) -> bytes:
         return b"\0" + _length(len(items)) + b"".join(parts)
     parts = [bytes((_HAS_INDEXES,)), _length(len(items))]
     for pair in items:
-        assert isinstance(pair, list) and isinstance(pair[0], bytes)
+        assert isinstance(pair, list)
+        assert isinstance(pair[0], bytes)
         parts += (struct.pack(">i", int(pair[0])), _make_value(kind, kind.element, pair[1], lobs))
     return b"".join(parts)
 

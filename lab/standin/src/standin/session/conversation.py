@@ -164,7 +164,8 @@ class Conversation:
 
     async def _proving(self, reader: Reader) -> None:
         attempt = self._attempt
-        assert attempt is not None and self._numbers is not None
+        assert attempt is not None
+        assert self._numbers is not None
         request = self._logon_call(reader, Function.AUTH_PHASE_TWO)
         try:
             await attempt.prove(request)

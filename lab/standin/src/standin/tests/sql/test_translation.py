@@ -72,7 +72,8 @@ def test_what_cannot_be_translated_is_refused_by_name(sql: str, code: int, names
 def test_a_name_inside_an_aggregate_of_order_by_is_the_columns() -> None:
     text = translate("select min(id) as id, max(b) + 1 as c from t group by a order by min(id), c + 1").text
     first, _, second = text.partition("ORDER BY ")[2].partition(", ")
-    assert first == 'min("id")' and "max" in second
+    assert first == 'min("id")'
+    assert "max" in second
 
 
 def test_outer_join_marks_become_left_joins() -> None:
@@ -83,7 +84,8 @@ def test_outer_join_marks_become_left_joins() -> None:
 
 def test_what_stands_in_a_path_is_left_alone() -> None:
     text = translate("select sys_connect_by_path(a || '?', '/') from t connect by prior id = boss").text
-    assert text.count("""sys.concat("a", '?')""") == 2 and '"prior$"."path$1"' in text
+    assert text.count("""sys.concat("a", '?')""") == 2
+    assert '"prior$"."path$1"' in text
 
 
 def test_a_query_in_parentheses_may_be_a_part_of_an_expression() -> None:

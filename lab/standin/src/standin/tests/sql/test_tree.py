@@ -29,7 +29,8 @@ def test_statements_are_read_as_they_are_written() -> None:
 @pytest.mark.thorough
 def test_changed_statements_are_read_as_they_are_written() -> None:
     figures = compare(5_000)
-    assert not figures.wrong and figures.compared > figures.tried / 10
+    assert not figures.wrong
+    assert figures.compared > figures.tried / 10
 
 
 def test_each_room_knows_only_those_before_it() -> None:

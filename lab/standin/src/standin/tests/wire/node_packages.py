@@ -37,5 +37,6 @@ def run(program: Path, *account: str) -> dict[str, str | None]:
     command = ["node", str(program), *account]
     done = subprocess.run(command, cwd=program.parent, capture_output=True, text=True, timeout=180)
     reports = [json.loads(line) for line in done.stdout.splitlines() if line.startswith("{")]
-    assert reports and (done.returncode == 0) == all(one["error"] is None for one in reports), done.stderr
+    assert reports, done.stderr
+    assert (done.returncode == 0) == all(one["error"] is None for one in reports), done.stderr
     return {one["name"]: one["error"] for one in reports}

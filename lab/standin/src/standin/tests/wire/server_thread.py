@@ -39,7 +39,8 @@ class ServerThread:
 
     def stop(self) -> None:
         """Stop as on SIGTERM."""
-        assert self._loop and self._stop
+        assert self._loop
+        assert self._stop
         self._loop.call_soon_threadsafe(self._stop.set)
         self._thread.join(_START_SECONDS)
         assert not self._thread.is_alive(), "the server did not stop"

@@ -41,7 +41,8 @@ def test_expressions_and_texts_with_dollars_stay_what_they_are(cursor: oracledb.
 def test_the_rows_before_a_failed_one_stay(cursor: oracledb.Cursor) -> None:
     with pytest.raises(oracledb.DatabaseError, match="ORA-12899") as caught:
         cursor.executemany("insert into t (a, b) values (:1, :2)", rows((150, "much too long")))
-    assert caught.value.args[0].offset == 150 and cursor.rowcount == 150
+    assert caught.value.args[0].offset == 150
+    assert cursor.rowcount == 150
     assert numbers(cursor) == list(range(150))
 
 

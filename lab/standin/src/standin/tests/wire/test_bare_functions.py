@@ -62,7 +62,8 @@ def session(his: oracledb.Connection) -> Iterator[oracledb.Connection]:
 )
 def test_a_name_that_is_no_column_calls_the_function(session: oracledb.Connection, sql: str, expected: int) -> None:
     row = session.cursor().execute(sql).fetchone()
-    assert row is not None and row[0] == expected
+    assert row is not None
+    assert row[0] == expected
 
 
 @pytest.mark.parametrize(

@@ -89,7 +89,8 @@ def test_a_package_of_an_earlier_version_is_described_anew(connection: psycopg.C
     script = resources.files("standin.pg").joinpath("sql", "500_package_descriptions.sql")
     connection.execute(script.read_bytes())
     row = connection.execute("SELECT description FROM package$ WHERE name = 'zz_old'").fetchone()
-    assert row is not None and isinstance(row[0], dict)
+    assert row is not None
+    assert isinstance(row[0], dict)
     package = package_of("his", "zz_old", row[0])
     assert package.initial == ["PERFORM 1"]
     assert package.cursors == {"c": DeclaredCursor((ParameterShape("low", "numeric"),), opener, None, "SELECT 1")}

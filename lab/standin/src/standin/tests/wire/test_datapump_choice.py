@@ -129,7 +129,8 @@ def test_everything_arrives_as_it_was(admin: oracledb.Cursor, postgres_dsn: str,
     export(postgres_dsn, tmp_path, "schemas=CHOICE_A", "parallel=2")
     assert imported(postgres_dsn, tmp_path, "parallel=2") == 0
     there, here = described(admin, "CHOICE_A"), described(admin, "CHOICE_B")
-    assert all(there.values()) and there == here
+    assert all(there.values())
+    assert there == here
     rows = "select id, ward_id, to_char(note), price from choice_{}.beds"
     assert count(admin, f"({rows.format('a')} minus {rows.format('b')})") == 0
     assert count(admin, "choice_b.beds") == 50
@@ -195,7 +196,8 @@ def test_include_and_exclude_choose(
     export(postgres_dsn, tmp_path, "schemas=CHOICE_A", *([word] if tool == "expdp" else []))
     imported(postgres_dsn, tmp_path, *([word] if tool == "impdp" else []))
     restored = objects(admin)
-    assert there <= restored and not missing & restored
+    assert there <= restored
+    assert not missing & restored
 
 
 def test_grants_and_comments_can_be_left_out(admin: oracledb.Cursor, postgres_dsn: str, tmp_path: Path) -> None:

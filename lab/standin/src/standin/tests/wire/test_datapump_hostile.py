@@ -185,7 +185,8 @@ def test_a_parameter_file_that_is_no_text_is_refused(tmp_path: Path, content: by
 def test_a_line_of_a_parameter_file_goes_on_in_the_next(tmp_path: Path) -> None:
     (tmp_path / "p").write_text("# a job\nschemas=A,\n  B,\n  C\nexclude=TABLE:\"IN ('X',\n  'Y')\"\n")
     given_ = parse([f"parfile={tmp_path / 'p'}"], "x.log")
-    assert given_.schemas == ("A", "B", "C") and given_.exclude[0].names == ("X", "Y")
+    assert given_.schemas == ("A", "B", "C")
+    assert given_.exclude[0].names == ("X", "Y")
 
 
 toml = st.lists(

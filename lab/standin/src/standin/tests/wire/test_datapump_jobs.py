@@ -161,7 +161,8 @@ def test_an_estimate_writes_no_dump(
 ) -> None:
     Export(postgres_dsn, job(tmp_path, "schemas=PUMP_FROM", "estimate_only=y"), Log(), "SYS").run()
     said = capsys.readouterr().out
-    assert '.  estimated "PUMP_FROM"."BEDS"' in said and "Total estimation using BLOCKS method: " in said
+    assert '.  estimated "PUMP_FROM"."BEDS"' in said
+    assert "Total estimation using BLOCKS method: " in said
     assert list(tmp_path.iterdir()) == []
 
 
@@ -184,7 +185,8 @@ def test_a_job_says_what_it_is_and_keeps_its_passwords(capsys: pytest.CaptureFix
     announce(Log(), "expdp", f'SYSTEM"."{name_of("expdp", parse(words, "x.log"))}', "SYSTEM", words)
     said = capsys.readouterr().out
     assert 'Starting "SYSTEM"."SYS_EXPORT_TABLE_01":  SYSTEM/******** tables=A.B encryption_password=********' in said
-    assert "manager" not in said and "sesame" not in said
+    assert "manager" not in said
+    assert "sesame" not in said
 
 
 def test_help_names_every_parameter() -> None:

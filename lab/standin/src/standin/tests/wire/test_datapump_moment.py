@@ -94,7 +94,8 @@ def test_what_was_written_together_is_exported_together(
 ) -> None:
     balance, rows, meanwhile = copied(owner, postgres_dsn, tmp_path)
     assert meanwhile > 0, "nobody wrote during the export"
-    assert balance == 2 * WORTH and rows[0] == rows[1]
+    assert balance == 2 * WORTH
+    assert rows[0] == rows[1]
 
 
 @pytest.mark.parametrize("common", [True, False])

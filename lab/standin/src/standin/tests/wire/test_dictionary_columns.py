@@ -45,7 +45,8 @@ def wrong(expected: list[str], columns: list[str]) -> list[str]:
 
 def test_every_documented_column_has_its_type(system: oracledb.Connection) -> None:
     bad = {view: wrong(columns, described(system, view)) for view, columns in DOCUMENTED.items()}
-    assert len(DOCUMENTED) > 100 and not {view: columns for view, columns in bad.items() if columns}
+    assert len(DOCUMENTED) > 100
+    assert not {view: columns for view, columns in bad.items() if columns}
 
 
 def test_a_column_that_is_missing_or_of_another_type_is_told(system: oracledb.Connection) -> None:

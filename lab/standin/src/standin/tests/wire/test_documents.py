@@ -40,7 +40,8 @@ def test_a_document_is_bound_and_read(his: oracledb.Connection) -> None:
     try:
         cursor.execute("insert into documents values (1, :1)", [_json(cursor, _VALUE)])
         cursor.execute("select body from documents")
-        assert cursor.description[0].type_code is oracledb.DB_TYPE_CLOB and cursor.description[0].is_json
+        assert cursor.description[0].type_code is oracledb.DB_TYPE_CLOB
+        assert cursor.description[0].is_json
         assert cursor.fetchone() == (_VALUE,)
         out = _json(cursor, None)
         cursor.execute("begin select body into :1 from documents; end;", [out])

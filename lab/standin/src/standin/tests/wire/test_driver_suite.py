@@ -25,7 +25,8 @@ def test_a_run_as_expected_is_green() -> None:
 )
 def test_an_expected_test_that_fails_is_skipped_or_is_not_run_is_red(outcomes: list[Outcome]) -> None:
     judgement = judge({"a.py::one"}, outcomes)
-    assert judgement.red and judgement.lost == {"a.py::one"}
+    assert judgement.red
+    assert judgement.lost == {"a.py::one"}
 
 
 def test_a_run_that_was_expected_to_pass_nothing_is_red() -> None:
@@ -42,7 +43,8 @@ def test_lists_are_read_as_they_are_written(tmp_path: Path, monkeypatch: pytest.
 
 def test_the_page_counts_only_tests_that_need_a_server() -> None:
     text = page("1.0", [PASSED, FAILED], serverless=[])
-    assert "1 passed, 1 failed, 0 skipped" in text and "| 1 | 0 | 0 |" in text
+    assert "1 passed, 1 failed, 0 skipped" in text
+    assert "| 1 | 0 | 0 |" in text
     assert "0 passed, 1 failed, 0 skipped" in page("1.0", [PASSED, FAILED], serverless=["a.py::one"])
 
 
@@ -58,10 +60,8 @@ def test_outcomes_are_read_from_real_runs(tmp_path: Path) -> None:
     )
     outcomes = {one.test: (one.state, one.reason) for one in run(tmp_path, "there", tmp_path / "log", ["kind"])}
     assert outcomes["kind/test_some.py::test_good"] == ("passed", "")
-    assert (
-        outcomes["kind/test_some.py::test_bad"][0] == "failed"
-        and "1 == 2" in outcomes["kind/test_some.py::test_bad"][1]
-    )
+    assert outcomes["kind/test_some.py::test_bad"][0] == "failed"
+    assert "1 == 2" in outcomes["kind/test_some.py::test_bad"][1]
     assert outcomes["kind/test_some.py::test_left"] == ("skipped", "not here")
 
 
@@ -86,7 +86,9 @@ def test_a_run_that_never_began_is_told(tmp_path: Path) -> None:
 
 def test_the_driver_is_taken_as_the_lock_file_pins_it() -> None:
     version, entry = pinned("abc==1 \\\n    --hash=sha256:00\noracledb==26.1.0 \\\n    --hash=sha256:aa\nx==2 \\\n")
-    assert version == "26.1.0" and entry.endswith("--hash=sha256:aa\n") and "00" not in entry
+    assert version == "26.1.0"
+    assert entry.endswith("--hash=sha256:aa\n")
+    assert "00" not in entry
     with pytest.raises(LookupError):
         pinned("abc==1\n")
 

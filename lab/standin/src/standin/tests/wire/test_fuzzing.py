@@ -43,7 +43,9 @@ def test_unchanged_captures_are_answered(target: Machine) -> None:
 @pytest.mark.parametrize("before_logon", [True, False], ids=["before the logon", "after it"])
 def test_mutated_captures_hurt_nobody_else(target: Machine, before_logon: bool) -> None:
     result = campaign(target, before_logon, EXAMPLES)
-    assert result.witness.error == "" and result.witness.answers > 0 and result.witness.worst < SLOWEST
+    assert result.witness.error == ""
+    assert result.witness.answers > 0
+    assert result.witness.worst < SLOWEST
     assert result.most_memory < MEMORY
 
 

@@ -88,7 +88,8 @@ def test_listener_query_is_answered_as_tnsping_expects(server: ServerThread) -> 
     with socket.create_connection(("127.0.0.1", server.port), timeout=60) as client:
         client.sendall(ping)
         reply = client.recv(4096)
-    assert reply[4] == PacketType.REFUSE and b"(ERR=0)" in reply
+    assert reply[4] == PacketType.REFUSE
+    assert b"(ERR=0)" in reply
 
 
 def test_break_before_logon_is_harmless(server: ServerThread) -> None:

@@ -40,7 +40,8 @@ def test_processes_killed_under_load_lose_no_acknowledged_commit() -> None:
         figures = run(
             here.connect, [here.server, here.postgres, Both(here.postgres, here.server)], rounds=3, longest_load=0.5
         )
-    assert figures.bad == [] and figures.acknowledged > 0
+    assert figures.bad == []
+    assert figures.acknowledged > 0
 
 
 @pytest.mark.thorough

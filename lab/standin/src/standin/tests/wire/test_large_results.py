@@ -46,7 +46,8 @@ def test_two_results_are_read_in_turns(his: oracledb.Connection) -> None:
     one.execute(NUMBERS)
     other.execute(NUMBERS)
     pairs = list(zip(one, other, strict=True))
-    assert len(pairs) == ROWS and all(first == second for first, second in pairs)
+    assert len(pairs) == ROWS
+    assert all(first == second for first, second in pairs)
 
 
 def test_a_result_shows_what_was_there_when_it_was_opened(his: oracledb.Connection, table: oracledb.Cursor) -> None:

@@ -177,7 +177,8 @@ def test_tls_does_not_renegotiate(certificate: Path) -> None:
     from standin.config import Settings
 
     context = tls_context(Settings(tls_certificate=str(certificate), tls_key=str(certificate)))
-    assert context.options & ssl.OP_NO_RENEGOTIATION and context.minimum_version == ssl.TLSVersion.TLSv1_2
+    assert context.options & ssl.OP_NO_RENEGOTIATION
+    assert context.minimum_version == ssl.TLSVersion.TLSv1_2
 
 
 def test_many_sessions_leave_no_memory_behind(start_server: StartServer) -> None:

@@ -91,12 +91,14 @@ def test_the_listeners_state(start_server: StartServer) -> None:
     with pytest.raises(oracledb.DatabaseError):
         logon(server.port, "NOSUCH")
     accepted, head, *rest = ask(server.port, "status")
-    assert accepted[4] == PacketType.ACCEPT and len(accepted) == 32
+    assert accepted[4] == PacketType.ACCEPT
+    assert len(accepted) == 32
     assert int.from_bytes(accepted[18:20], "big") == len(head) - 10
     assert re.search(rb"\(ERR=0\)\(ALIAS=LISTENER\).*\(START_DATE=\d\d-[A-Z]{3}-\d{4} [\d:]+\).*\(UPTIME=\d+\)", head)
     text = b"".join(one[10:] for one in rest)
     assert re.findall(rb"SERVICE_NAME=(\w+)", text) == [b"WARDS", b"XEPDB1"]
-    assert b"(PORT=%d)" % server.port in text and b"(ESTABLISHED=1)(REFUSED=1)" in text
+    assert b"(PORT=%d)" % server.port in text
+    assert b"(ESTABLISHED=1)(REFUSED=1)" in text
     assert rest[-1][8:10] == b"\x00\x40"
 
 
@@ -112,7 +114,8 @@ def test_the_listeners_state(start_server: StartServer) -> None:
 )
 def test_other_commands(server: ServerThread, command: str, kind: PacketType, message: bytes) -> None:
     packets = ask(server.port, command)
-    assert packets[0][4] == kind and message in b"".join(packets)
+    assert packets[0][4] == kind
+    assert message in b"".join(packets)
     logon(server.port).close()
 
 

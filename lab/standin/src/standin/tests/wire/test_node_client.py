@@ -19,9 +19,11 @@ def checks() -> Path:
 
 def test_node_oracledb_gets_what_it_asks_for(checks: Path, standin: ServerThread) -> None:
     answers = run(checks, "his", "secret", standin.dsn)
-    assert len(answers) > 15 and not {name: error for name, error in answers.items() if error}
+    assert len(answers) > 15
+    assert not {name: error for name, error in answers.items() if error}
 
 
 def test_a_check_that_fails_is_told(checks: Path, standin: ServerThread) -> None:
     answers = run(checks, "nobody", "none", standin.dsn)
-    assert answers and all("ORA-01017" in str(error) for error in answers.values())
+    assert answers
+    assert all("ORA-01017" in str(error) for error in answers.values())

@@ -110,7 +110,8 @@ def test_other_protocols_are_refused_by_their_header(start: bytes) -> None:
 
 def test_marker_and_answers_have_their_known_bytes() -> None:
     assert marker(MarkerKind.RESET).hex() == "0000000b0c000000010002"
-    assert accept(8192)[:2] == (45).to_bytes(2, "big") and accept(8192)[4] == PacketType.ACCEPT
+    assert accept(8192)[:2] == (45).to_bytes(2, "big")
+    assert accept(8192)[4] == PacketType.ACCEPT
     assert b"(ERR=12514)" in refuse(12514)
 
 

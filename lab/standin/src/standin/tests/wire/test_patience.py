@@ -83,7 +83,8 @@ def test_after_each_look_out_in_vain_more_answers_are_wanted_first() -> None:
 
 async def query(connection: PgConnection, name: bytes) -> None:
     _, stream = await connection.begin_stream([], Execute(name, (), ()), [])
-    assert stream.first is not None and stream.first.ntuples == 1
+    assert stream.first is not None
+    assert stream.first.ntuples == 1
 
 
 def looks(

@@ -45,7 +45,8 @@ def test_server_serves_until_sigterm_and_exits_cleanly(postgres_dsn: str, tmp_pa
     process.send_signal(signal.SIGTERM)
     _, errors = process.communicate(timeout=60)
     assert process.returncode == 0
-    assert "patient's secret" not in errors and '"event": "logon"' in errors
+    assert "patient's secret" not in errors
+    assert '"event": "logon"' in errors
 
 
 @pytest.mark.parametrize(
@@ -67,7 +68,8 @@ def test_unusable_configuration_is_one_line_and_status_2(tmp_path: Path, text: s
     process = start("--config", str(config), "--port", "0") if "port" not in text else start("--config", str(config))
     _, errors = process.communicate(timeout=60)
     assert process.returncode == 2
-    assert message in errors and errors.count("\n") == 1
+    assert message in errors
+    assert errors.count("\n") == 1
 
 
 def test_unknown_limit_names_the_known_ones() -> None:
@@ -82,4 +84,5 @@ def test_port_in_use_is_one_line(postgres_dsn: str, tmp_path: Path) -> None:
         port = taken.getsockname()[1]
         process = start("--config", str(config), "--listen", "127.0.0.1", "--port", str(port))
         _, errors = process.communicate(timeout=60)
-    assert process.returncode == 2 and errors.count("\n") == 1
+    assert process.returncode == 2
+    assert errors.count("\n") == 1

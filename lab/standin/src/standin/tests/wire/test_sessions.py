@@ -179,6 +179,7 @@ def test_stopping_ends_sessions_and_rolls_back(start_server: StartServer, fake: 
     connection = logon(server)
     connection.cursor().execute("insert into t values (:1)", [1])
     server.stop()
-    assert fake.sessions[0].closed and fake.committed == []
+    assert fake.sessions[0].closed
+    assert fake.committed == []
     with pytest.raises(oracledb.DatabaseError):
         connection.ping()

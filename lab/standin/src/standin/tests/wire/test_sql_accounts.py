@@ -241,7 +241,8 @@ def test_privileges_of_every_kind_of_object(anna: oracledb.Connection, bert: ora
     assert rows(bert, "select anna.bed_seq.nextval, anna.beds() from dual") == [(1, 3)]
     assert rows(bert, "select count(*) from anna.free_bed") == [(3,)]
     privileges = {name for (name,) in rows(bert, "select privilege from user_tab_privs where table_name = 'FREE_BED'")}
-    assert {"SELECT", "INSERT", "UPDATE", "DELETE", "ALTER"} <= privileges and "TRUNCATE" not in privileges
+    assert {"SELECT", "INSERT", "UPDATE", "DELETE", "ALTER"} <= privileges
+    assert "TRUNCATE" not in privileges
     run(anna, "revoke all on free_bed from bert", "revoke execute on beds from bert")
     refused(942, bert, "select * from anna.free_bed")
     refused(904, bert, "select anna.beds() from dual")
@@ -370,13 +371,15 @@ def test_a_password_too_old_has_days_of_grace(standin: ServerThread, system: ora
     run(system, "alter user bert profile strict")
     assert rows(system, status) == [("OPEN",)]
     with session(standin, "bert") as late:
-        assert late.warning is not None and late.warning.full_code == "ORA-28002"
+        assert late.warning is not None
+        assert late.warning.full_code == "ORA-28002"
         assert late.warning.message.startswith("ORA-28002: the password will expire within 7 days")
         late.ping()
     assert rows(system, status) == [("EXPIRED(GRACE)",)]
     run(system, "alter profile strict limit password_grace_time unlimited")
     with session(standin, "bert") as late:
-        assert late.warning is not None and late.warning.full_code == "ORA-28011"
+        assert late.warning is not None
+        assert late.warning.full_code == "ORA-28011"
     run(system, "alter profile strict limit password_grace_time 0.0000001")
     assert rows(system, status) == [("EXPIRED",)]
     with pytest.raises(oracledb.DatabaseError, match="ORA-28001"):

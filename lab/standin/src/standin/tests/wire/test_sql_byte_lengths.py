@@ -116,4 +116,6 @@ def test_what_fits_in_gbk_and_not_here_is_an_error_of_the_import(
     Import(postgres_dsn, parse([*words, "remap_schema=HIS:FROM_GBK"], "x.log"), log).run()
     said = capsys.readouterr().out
     system.cursor().execute("drop user from_gbk cascade")
-    assert log.errors == 1 and "ORA-31693" in said and "ORA-12899" in said, said
+    assert log.errors == 1, said
+    assert "ORA-31693" in said, said
+    assert "ORA-12899" in said, said

@@ -96,7 +96,8 @@ def test_what_a_column_takes_by_default_is_the_servers_time_whoever_asks(abroad:
             )
             made_at, on_day, local, local_day, zone = cursor.fetchone()
             assert timedelta(0) <= local - local_day < timedelta(seconds=1)
-            assert timedelta(0) <= made_at - on_day < timedelta(seconds=5) and zone == "+08:00"
+            assert timedelta(0) <= made_at - on_day < timedelta(seconds=5)
+            assert zone == "+08:00"
             assert timedelta(minutes=round((made_at - local).total_seconds() / 60)) == SHANGHAI - NEW_YORK
             cursor.execute(
                 "UPDATE clock_stamps SET made_at = SYSTIMESTAMP WHERE made_at <= SYSTIMESTAMP - INTERVAL '0' SECOND"
@@ -107,7 +108,8 @@ def test_what_a_column_takes_by_default_is_the_servers_time_whoever_asks(abroad:
             )
             cursor.execute("SELECT made_at, on_day, SYSDATE FROM clock_stamps WHERE on_day < TRUNC(SYSDATE)")
             made_at, on_day, now = cursor.fetchone()
-            assert abs(made_at - on_day) < timedelta(seconds=5) and now - on_day >= timedelta(hours=23)
+            assert abs(made_at - on_day) < timedelta(seconds=5)
+            assert now - on_day >= timedelta(hours=23)
         finally:
             cursor.execute("DROP TABLE clock_stamps PURGE")
 

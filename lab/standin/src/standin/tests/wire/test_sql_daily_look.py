@@ -45,7 +45,8 @@ def test_a_change_is_seen_in_the_change_number(system: oracledb.Cursor) -> None:
     before = one(system, look)
     system.execute("create table zz_scn (a number)")
     try:
-        assert before is not None and before < (one(system, look) or before)
+        assert before is not None
+        assert before < (one(system, look) or before)
     finally:
         system.execute("drop table zz_scn")
 
@@ -60,7 +61,9 @@ def test_parameters_are_there(system: oracledb.Cursor, name: str, value: str) ->
 def test_counters_of_the_own_session_go_up(system: oracledb.Cursor) -> None:
     look = "select m.value from v$mystat m, v$statname n where n.statistic# = m.statistic# and n.name = 'execute count'"
     first, second = one(system, look), one(system, look)
-    assert first is not None and second is not None and first < second
+    assert first is not None
+    assert second is not None
+    assert first < second
     assert one(system, look.replace("v$mystat", "v$sesstat").replace("execute count", "user nothings")) is None
 
 
@@ -72,7 +75,8 @@ def test_nls_views_follow_the_session(system: oracledb.Cursor) -> None:
     system.execute("alter session set nls_territory = 'GERMANY' nls_language = 'FRENCH'")
     query = "select parameter, value from nls_session_parameters where parameter like 'NLS_%'"
     settings = dict(system.execute(query).fetchall())
-    assert settings["NLS_TERRITORY"] == "GERMANY" and settings["NLS_NUMERIC_CHARACTERS"] == ",."
+    assert settings["NLS_TERRITORY"] == "GERMANY"
+    assert settings["NLS_NUMERIC_CHARACTERS"] == ",."
     assert settings["NLS_LANGUAGE"] == settings["NLS_DATE_LANGUAGE"] == "FRENCH"
     assert one(system, "select value from v$nls_parameters where parameter = 'NLS_CHARACTERSET'") == ("AL32UTF8",)
 
@@ -85,7 +89,9 @@ def test_segments_grow_with_their_rows(system: oracledb.Cursor) -> None:
         system.execute("insert into zz_grows select rpad('x', 100, 'x') from dual connect by level <= 5000")
         system.connection.commit()
         large = one(system, look.format("user_segments"))
-        assert small is not None and large is not None and small < large
+        assert small is not None
+        assert large is not None
+        assert small < large
         assert one(system, look.format("dba_segments") + " and owner = 'SYSTEM'") == large
     finally:
         system.execute("drop table zz_grows")

@@ -67,7 +67,9 @@ def test_used_and_free_space_are_the_file(system: oracledb.Cursor) -> None:
         for view in ("dba_segments", "dba_free_space", "dba_data_files")
     )
     used, free, whole = system.execute(f"select {', '.join(sums)} from dual").fetchone()
-    assert used > 0 and free > 0 and used + free == whole
+    assert used > 0
+    assert free > 0
+    assert used + free == whole
 
 
 def test_who_waits_for_whom(standin: ServerThread, waiting: tuple[int, int], system: oracledb.Cursor) -> None:

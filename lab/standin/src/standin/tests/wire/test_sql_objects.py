@@ -173,7 +173,8 @@ def test_what_is_there_is_compiled_and_stays_as_good_as_it_was(session: oracledb
         cursor.execute("alter procedure zz_good compile debug")
         assert cursor.warning is None
         cursor.execute("alter procedure zz_bad compile")
-        assert cursor.warning is not None and cursor.warning.full_code == "DPY-7000"
+        assert cursor.warning is not None
+        assert cursor.warning.full_code == "DPY-7000"
     finally:
         cursor.execute("drop procedure zz_good")
         cursor.execute("drop procedure zz_bad")

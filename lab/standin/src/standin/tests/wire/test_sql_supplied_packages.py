@@ -35,9 +35,15 @@ def test_random_values_lie_where_they_should_and_a_seed_repeats_them(cursor: ora
         "dbms_random.random, dbms_random.normal from dual connect by level <= 200"
     )
     for one, between, upper, mixed, whole, _ in cursor.execute(query).fetchall():
-        assert 0 <= one < 1 and 10 <= between < 20 and -(2**31) <= whole < 2**31
-        assert len(upper) == 8 and upper.isalpha() and upper.isupper()
-        assert len(mixed) == 9 and mixed.isalnum() and mixed == mixed.upper()
+        assert 0 <= one < 1
+        assert 10 <= between < 20
+        assert -(2**31) <= whole < 2**31
+        assert len(upper) == 8
+        assert upper.isalpha()
+        assert upper.isupper()
+        assert len(mixed) == 9
+        assert mixed.isalnum()
+        assert mixed == mixed.upper()
     drawn = []
     for seed in (42, 42, 43):
         cursor.callproc("dbms_random.seed", [seed])

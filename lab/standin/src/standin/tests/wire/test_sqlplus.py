@@ -120,7 +120,8 @@ def test_scripts_call_one_another_with_arguments_and_are_spooled(sqlplus: Run, t
     assert done.stdout == "outer one\nfirst two\nsecond\n"
     said = sqlplus("spool log\nprompt kept\nspool off\nprompt lost\n@nosuch\n! echo from the shell\n").stdout
     assert (tmp_path / "log.lst").read_text() == "kept\n"
-    assert 'SP2-0310: unable to open file "nosuch.sql"' in said and "from the shell" in said
+    assert 'SP2-0310: unable to open file "nosuch.sql"' in said
+    assert "from the shell" in said
 
 
 @pytest.mark.thorough
@@ -135,7 +136,8 @@ def test_scripts_call_one_another_with_arguments_and_are_spooled(sqlplus: Run, t
 )
 def test_an_error_ends_a_script_as_whenever_says(sqlplus: Run, how: str, status: int, goes_on: bool) -> None:
     done = sqlplus(f"whenever sqlerror {how}\nselect * from nowhere;\nprompt went on\n")
-    assert "ORA-00942" in done.stdout and ("went on" in done.stdout, done.returncode) == (goes_on, status)
+    assert "ORA-00942" in done.stdout
+    assert ("went on" in done.stdout, done.returncode) == (goes_on, status)
 
 
 @pytest.mark.thorough

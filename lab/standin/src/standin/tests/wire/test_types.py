@@ -60,7 +60,8 @@ def test_not_a_number_and_infinity_come_back(connection: oracledb.Connection) ->
     cursor.setinputsizes(oracledb.DB_TYPE_BINARY_DOUBLE, oracledb.DB_TYPE_BINARY_DOUBLE)
     cursor.execute("select :1, :2 from dual", [float("nan"), float("-inf")])
     nan, infinity = cursor.fetchone()
-    assert nan != nan and infinity == float("-inf")
+    assert nan != nan
+    assert infinity == float("-inf")
 
 
 def test_rowid_is_shown_as_oracle_shows_it(connection: oracledb.Connection, fake: FakeDatabase) -> None:

@@ -50,7 +50,8 @@ def test_array_insert_and_fetch_of_ten_thousand_rows(his: oracledb.Connection, l
     cursor.arraysize = 1000
     cursor.execute("select id, name, paid from ledger order by id")
     rows = cursor.fetchall()
-    assert len(rows) == 10_000 and rows[9999] == (9999, "p9999", 2499.75)
+    assert len(rows) == 10_000
+    assert rows[9999] == (9999, "p9999", 2499.75)
 
 
 def test_double_key_is_an_integrity_error_and_keeps_the_transaction(his: oracledb.Connection, ledger: str) -> None:

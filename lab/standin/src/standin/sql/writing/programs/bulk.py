@@ -115,7 +115,8 @@ def _saving(w: ProgramWriter, work: list[str], step: str) -> list[str]:
 def _rounds(w: ProgramWriter, node: plsql.Forall, name: str) -> tuple[list[str], str, list[Declared]]:
     """What comes before the loop, its head, and the subscript's declaration when it is no counter."""
     if node.of is None:
-        assert node.low and node.high
+        assert node.low
+        assert node.high
         return [], f"FOR {quote(name)} IN round({w.value(node.low)})::int..round({w.value(node.high)})::int", []
     place = changed_place(w, node.of)
     keys, counter = w.temporary(Shape("int[]")), quote(f"forall${node.start}")

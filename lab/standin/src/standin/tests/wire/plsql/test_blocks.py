@@ -34,4 +34,6 @@ def test_what_the_compiler_says(his: oracledb.Connection, block: str, message: s
         cursor.execute(block)
     cursor.execute("drop function zz_whole")
     error = caught.value.args[0]
-    assert error.code == 6550 and message in error.message and error.offset == offset
+    assert error.code == 6550
+    assert message in error.message
+    assert error.offset == offset

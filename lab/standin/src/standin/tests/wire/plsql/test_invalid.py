@@ -12,7 +12,8 @@ def test_a_broken_procedure_is_stored_invalid_with_its_error(his: oracledb.Conne
     cursor = his.cursor()
     cursor.execute(BROKEN)
     try:
-        assert cursor.warning is not None and cursor.warning.full_code == "DPY-7000"
+        assert cursor.warning is not None
+        assert cursor.warning.full_code == "DPY-7000"
         cursor.execute("select line, position, text, attribute from user_errors where name = 'ZZ_BROKEN'")
         assert cursor.fetchall() == [(4, 1, 'PLS-00103: Encountered the symbol "END"', "ERROR")]
         cursor.execute("select object_type, status from user_objects where object_name = 'ZZ_BROKEN'")

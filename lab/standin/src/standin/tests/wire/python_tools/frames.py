@@ -27,4 +27,5 @@ with adbc_driver_oracle.dbapi.connect(f"oracle://his:secret@{sys.argv[1]}") as c
         cursor.execute("DROP TABLE ad_ward")
     connection.commit()
     tables = connection.adbc_get_objects(depth="tables", db_schema_filter="HIS").read_all().to_pylist()
-    assert tables and "AD_WARD" not in str(tables)
+    assert tables
+    assert "AD_WARD" not in str(tables)
