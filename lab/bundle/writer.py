@@ -76,9 +76,8 @@ def _collect_files(replica: SiteReplica, folder: Path, scratch: Path, say: Say) 
     versions = {f"image {tag}": _read_image_packages(tag) for tag in tags}
     tags += _list_application_images(replica.settings)
     versions["images"] = {tag: str(replica.client.images.get(tag).id) for tag in tags}
-    secret_files = replica.settings.state.parent.glob(
-        f"*/{replica.settings.secrets.relative_to(replica.settings.state)}"
-    )
+    state = replica.settings.state
+    secret_files = state.parent.glob(f"*/{replica.settings.secrets.relative_to(state)}")
     secrets = scan.list_secret_texts({path: read_secrets(path) for path in secret_files})
     say(_("downloading the packages, and packing the images"))
     with temporary_apt_config() as apt, ThreadPoolExecutor() as pool:

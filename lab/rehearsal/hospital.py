@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cached_property, partial
 
 import oracledb
 from testinfra.host import Host
@@ -18,17 +18,16 @@ from lab.core.problems import Problem, format_problem_lines, parse_problem_patte
 from lab.core.text import SEMICOLON, _
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.readings.cluster_log import record_cluster_events
+from lab.rehearsal.readings.cluster import record_cluster_events
 from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.health import wait_for_database
 from lab.rehearsal.run.people import NO_INVOICES, make_reply
 from lab.rehearsal.run.runbook import Steps
-from lab.rehearsal.run.steady_state import wait_for_database
 from lab.rehearsal.run.targets import Target, resolve_target
 from lab.rehearsal.systems.disk_array import DiskArray
 from lab.rehearsal.systems.emergency.day import EmergencyServerPeriod
 from lab.rehearsal.systems.emergency.server import EmergencyServer, get_emergency_server
-from lab.rehearsal.systems.offline import OfflineWorkSimulation
-from lab.rehearsal.systems.own_paper import PaperFormsSimulation
+from lab.rehearsal.systems.offline import OfflineWorkSimulation, PaperFormsSimulation
 from lab.rehearsal.systems.standby.site import StandbySite
 from lab.replica.database import connect_as_schema_owner, connect_as_system, dsn_on_management_network
 from lab.replica.docker.backend import LabBackend
@@ -134,11 +133,9 @@ class Server(Host):  # type: ignore[misc]
         registry.wait_for_boot(replica, self.name)
         host = replica.topology.host(self.name)
         if host.server_class == "appserver" and host.is_in_second_site == (find_primary_site(replica.topology) == DR):
-            wait_until(
-                lambda: can_appserver_commit_transaction(replica.topology, self.name),
-                max(START_SECONDS, host.vars.get("his_service_timeout", 0)),
-                _("{} to commit").format(self.name),
-            )
+            can_commit = partial(can_appserver_commit_transaction, replica.topology, self.name)
+            timeout_s = max(START_SECONDS, host.vars.get("his_service_timeout", 0))
+            wait_until(can_commit, timeout_s, _("{} to commit").format(self.name))
 
 
 class Hospital:
@@ -198,12 +195,10 @@ class Hospital:
 
         `lab faults inject --help` lists the roles and groups. Raises BadInput if `target` is unknown.
         """
-        needs_active = target in (Target.ACTIVE, Target.PASSIVE)
-        active = (
-            wait_until(self.replica.find_active_node, ACTIVE_NODE_TIMEOUT_S, _("one node to have the service address"))
-            if needs_active
-            else ""
-        )
+        active: str | None = ""
+        if target in (Target.ACTIVE, Target.PASSIVE):
+            what = _("one node to have the service address")
+            active = wait_until(self.replica.find_active_node, ACTIVE_NODE_TIMEOUT_S, what)
         return [Server(self, name, target) for name in resolve_target(self.replica.topology, target, active or "")]
 
     @cached_property
@@ -310,11 +305,9 @@ class Hospital:
     def wait_for_failover(self, from_: Server) -> Server:
         """Wait until the database has left the node `from_` and all clients are served. Return the new active node."""
         context, old = self.context, from_.name
-        wait_until(
-            lambda: context.sampler.active_node not in (None, old),
-            context.scenario.recovery_with_misscount_s,
-            _("the database to leave {}").format(old),
-        )
+        what = _("the database to leave {}").format(old)
+        timeout_s = context.scenario.recovery_with_misscount_s
+        wait_until(lambda: context.sampler.active_node not in (None, old), timeout_s, what)
         self.wait_for_service()
         successor = self.active
         record_cluster_events(self.replica, context.record, successor.name, context.faults.injected_at, old)
@@ -348,10 +341,8 @@ class Hospital:
                 problems[:] = run_replica_health_checks(self.replica).problems
             return any(problem.matches(symptom) for problem in problems if on is None or problem.host == on.name)
 
-        what, seconds = (
-            _("`lab status` to report {}").format(symptom),
-            self.context.scenario.recovery_with_misscount_s,
-        )
+        what = _("`lab status` to report {}").format(symptom)
+        seconds = self.context.scenario.recovery_with_misscount_s
         wait_until(reported, seconds, what, interval=1, context=lambda: SEMICOLON.join(format_problem_lines(problems)))
 
     def hold_fault(self, seconds: float = 10.0) -> None:

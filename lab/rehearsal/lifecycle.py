@@ -17,7 +17,7 @@ from lab.core.errors import LabError, TimedOut
 from lab.core.text import SEMICOLON, _
 from lab.rehearsal.hospital import RunbookSkipped
 from lab.rehearsal.observers import Span, observe
-from lab.rehearsal.readings.cluster_state import store_cluster_state
+from lab.rehearsal.readings.cluster import store_cluster_state
 from lab.rehearsal.readings.snapshots import get_snapshots
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.systems.application_recovery import get_recovery
@@ -35,7 +35,7 @@ def run(context: RunContext, test_body: Callable[[], object]) -> None:
     __tracebackhide__ = True
     with context.cleanups, observe(context, Span.RUN), _restore_afterwards(context):
         _reach_steady_state(context)
-        with observe(context, Span.WORKLOAD), context.session, ExitStack() as errors:
+        with observe(context, Span.WORKLOAD), context.session.closing_on_error(), ExitStack() as errors:
             _start_workload(context)
             error = _run_test_body(context, test_body, errors)
             started = _heal(context, errors)

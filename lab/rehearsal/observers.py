@@ -12,14 +12,12 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager, nullco
 from dataclasses import replace
 from enum import Enum, auto
 
-from lab.rehearsal.readings.database_clients import read_database_clients
+from lab.rehearsal.readings.environment import read_database_clients
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.sampler import postpone_full_garbage_collections
 from lab.rehearsal.systems.application_recovery import get_recovery
 from lab.rehearsal.systems.copies.backup import watch_backups
-from lab.rehearsal.systems.standby.sampler import (
-    sample_sites,
-)
+from lab.rehearsal.systems.standby.sampler import sample_sites
 from lab.replica.docker.pressure import ProcessorSampler, find_server_containers
 from lab.replica.health.versions import read_versions_and_timeouts_by_group
 from lab.replica.site.application_servers import keep_application_logs
@@ -53,9 +51,8 @@ def watch_application(context: RunContext) -> AbstractContextManager[None]:
 def keep_logs(context: RunContext) -> AbstractContextManager[None]:
     """Store the log of the site's own application, if any, with the run."""
     replica, folder = context.replica, context.record.folder.path / "application"
-    return (
-        keep_application_logs(replica, folder) if replica.settings.site and replica.site.application else nullcontext()
-    )
+    has_application = replica.settings.site and replica.site.application
+    return keep_application_logs(replica, folder) if has_application else nullcontext()
 
 
 @contextmanager
@@ -74,7 +71,7 @@ def sample_processors(context: RunContext) -> Iterator[None]:
 @contextmanager
 def sample_nodes(context: RunContext) -> Iterator[None]:
     """Sample which nodes have the database open."""
-    with postpone_full_garbage_collections(), context.sampler:
+    with postpone_full_garbage_collections(), context.sampler.sampling():
         yield
 
 

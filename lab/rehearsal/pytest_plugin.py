@@ -43,9 +43,8 @@ def pytest_read_marks(config: pytest.Config, items: list[pytest.Function]) -> No
     """
     if marked := [item for item in items if item.get_closest_marker("rehearses")]:
         try:
-            (config.pluginmanager.get_plugin(SUITE_PLUGIN) or _register_suite(config, marked)).read_rehearsal_marks(
-                marked
-            )
+            suite = config.pluginmanager.get_plugin(SUITE_PLUGIN) or _register_suite(config, marked)
+            suite.read_rehearsal_marks(marked)
         except LabError as error:
             raise pytest.UsageError(error.format_one_line()) from None
 
@@ -70,11 +69,9 @@ def _register_suite(config: pytest.Config, items: list[pytest.Function]) -> Rehe
         os.environ["LAB_SITE"] = str(Path(site).resolve())
     settings = load_updated_settings(config.getoption("lab"))
     worker = os.environ.get("PYTEST_XDIST_WORKER", "gw0")  # with -n, each further worker has a replica of its own
-    suite = (
-        RehearsalSuitePlugin(SiteReplica(settings))
-        if worker == "gw0"
-        else RehearsalSuitePlugin(SiteReplica(settings.settings_for_second_lab(worker)), keep=False)
-    )
+    is_first = worker == "gw0"
+    own = settings if is_first else settings.settings_for_second_lab(worker)
+    suite = RehearsalSuitePlugin(SiteReplica(own), keep=is_first)
     config.pluginmanager.register(suite, SUITE_PLUGIN)
     return suite
 

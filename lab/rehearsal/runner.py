@@ -20,20 +20,14 @@ from lab.plan.clause import ClauseKind
 from lab.plan.limits import limits_from_dict
 from lab.rehearsal import lifecycle
 from lab.rehearsal.hospital import Hospital, RehearsalBody
-from lab.rehearsal.readings.cluster_state import store_cluster_state
+from lab.rehearsal.readings.cluster import store_cluster_state
 from lab.rehearsal.readings.control import ensure_control_experiment, read_control_result
-from lab.rehearsal.readings.departures import add_plan_record
-from lab.rehearsal.readings.proof import find_unproved_clauses
-from lab.rehearsal.readings.versions import (
-    describe_machine,
-    package_versions,
-    read_git_state,
-)
+from lab.rehearsal.readings.departures import add_plan_record, find_unproved_clauses
+from lab.rehearsal.readings.environment import describe_machine, package_versions, read_git_state
+from lab.rehearsal.run.clients import Session
 from lab.rehearsal.run.context import RunContext
-from lab.rehearsal.run.headroom import fit_load_to_machine
 from lab.rehearsal.run.record import RunRecord
-from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import Session
+from lab.rehearsal.run.scenario import Scenario, fit_load_to_machine
 from lab.replica import provision
 from lab.replica.configuration import hash_configuration_parts
 from lab.replica.docker.lock import lab_lock

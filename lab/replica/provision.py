@@ -33,9 +33,7 @@ from lab.replica.docker.orphans import remove_orphaned_docker_objects
 from lab.replica.docker.secrets import load_or_generate_secrets
 from lab.replica.docker.servers import ContainerSpecFactory, list_volume_names_for_server_type
 from lab.replica.docker.startup import ReplicaStartupMonitor
-from lab.replica.docker.status import (
-    can_appserver_commit_transaction,
-)
+from lab.replica.docker.status import can_appserver_commit_transaction
 from lab.replica.docker.volume import (
     ensure_disk_volumes_initialised,
     ensure_volume,
@@ -231,7 +229,7 @@ def prepare_image_store(replica: SiteReplica, progress: Say = ignore_progress_me
     replica.settings.bmc_ca_file.write_text(secrets["bmc_authority"])
     standby.write_broker_key(replica.topology, secrets["standby_keys"]["database"])
     replica.topology.write_inventory()
-    return ImageStore(replica.client, replica.topology, secrets, progress)
+    return ImageStore(replica.client, replica.settings, replica.topology, secrets, progress)
 
 
 def _follow_size_of_data(replica: SiteReplica, progress: Say) -> bool:
@@ -347,7 +345,7 @@ def _wait_until_serving(
 ) -> None:
     progress = monitor.say
     progress(_("waiting for the servers to boot"))
-    registry.wait_for_boot(replica, *(host.name for host in replica.topology.hosts_without_cold_spares))
+    registry.wait_for_boot(replica)
     application, servers = replica.site.application_settings, replica.topology.group("appservers")
     # Without its database, a site's application would start again and again, and slow down the cluster.
     too_early = [host.name for host in servers if application and host.container in started_containers]

@@ -15,7 +15,7 @@ from lab.core.errors import BadInput, StepFailed
 from lab.core.installation import require_sample_extra
 from lab.core.text import SEMICOLON, _, labelled
 from lab.core.wait import wait_until
-from lab.rehearsal.run.ledger import StaffLedger
+from lab.rehearsal.run.people import StaffLedger
 from lab.rehearsal.systems.offline import ANNOUNCER
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica

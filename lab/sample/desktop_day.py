@@ -68,15 +68,8 @@ class CashierPcSimulation(OfflineWorkSimulation):
             raise StepFailed(_("The main system's patients cannot be read"), where=str(error)) from None
         first = int(time.time()) % FORM_NUMBERS + 1
         main = str(Target.OUTPATIENT)
-        self.paper = PaperWorkSimulation(
-            app_server_url(context.replica, main),
-            main,
-            context.staff_ledger,
-            newer,
-            patients,
-            first,
-            context.record.now,
-        )
+        url = app_server_url(context.replica, main)
+        self.paper = PaperWorkSimulation(url, main, context.staff_ledger, newer, patients, first, context.record.now)
         context.reads.append(self._read_pc_and_paper_records)
         self.paper.create_prescription_before_outage()
 

@@ -24,7 +24,7 @@ from lab.rehearsal.run.clients import MIN_OUTAGE_S
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.runbook import Step, Steps
 from lab.rehearsal.run.targets import FaultAndTarget, Target
-from lab.rehearsal.systems import array_power
+from lab.rehearsal.systems import disk_array
 from lab.rehearsal.systems.emergency.day import DECLARER
 from lab.rehearsal.systems.offline import ANNOUNCER
 from lab.replica.docker.array import HEALTHY, array_status, read_controller_status
@@ -87,7 +87,7 @@ class FullEscalation:
     def find_the_disks_blank(self) -> str:
         """Perform step H: start the array, which then loses the data of both disks."""
         topology = self.context.replica.topology
-        array_power.start_array(self.context.replica)
+        disk_array.start_array(self.context.replica)
         disks = [host.name for host in topology.group("disks")]
         self._since["lost"] = self.context.faults.inject(*LOST, disks, kind="loss")
         wait_until(
@@ -208,9 +208,8 @@ class FullEscalation:
         begin, log = record.now(), f"{record.folder.path.name}-restore"
         steps = select_entries(record.folder.timeline, Kind.STEP)
         dumps = [step.detail.backup.dumpfile for step in steps if step.detail.backup]
-        run_playbook(
-            replica.settings, RESTORE, {"restore_on": self._backup_on, "db_restore_dumpfile": dumps[-1]}, log_name=log
-        )
+        variables = {"restore_on": self._backup_on, "db_restore_dumpfile": dumps[-1]}
+        run_playbook(replica.settings, RESTORE, variables, log_name=log)
         detail = HostDetail(host=self._backup_on)
         record.add_timeline_entry(Kind.RESTORE, begin, detail, name="restore", until=record.now())
         disks_lost.delete_backups_of_wiped_disks(replica)

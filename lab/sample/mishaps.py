@@ -20,15 +20,11 @@ from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.health import wait_for_database
 from lab.rehearsal.run.people import ManualStepResponder
 from lab.rehearsal.run.runbook import Step, Steps
-from lab.rehearsal.run.steady_state import wait_for_database
 from lab.rehearsal.run.targets import FaultAndTarget, Target
-from lab.rehearsal.systems.copies.nightly import (
-    ActivatedCopySummary,
-    connect_to_emergency_schema,
-    read_copy_summary,
-)
+from lab.rehearsal.systems.copies.nightly import ActivatedCopySummary, connect_to_emergency_schema, read_copy_summary
 from lab.rehearsal.systems.emergency.day import BATCH, DECLARER, PROCEDURE
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.execution import CompletedCommand
@@ -184,13 +180,8 @@ class Mishaps:
         with TemporaryDirectory(prefix="desk-") as folder, ManualStepResponder(Path(folder), work):
             extra = {"human_step_desk": folder, **self.context.runbook.variables}
             log = f"{self.context.record.folder.path.name}-again"
-            result = run_playbook(
-                self.context.replica.settings,
-                read_emergency_plan().procedure(PROCEDURE).playbook,
-                extra,
-                check=False,
-                log_name=log,
-            )
+            playbook = read_emergency_plan().procedure(PROCEDURE).playbook
+            result = run_playbook(self.context.replica.settings, playbook, extra, check=False, log_name=log)
         stopped_at_j = [task for task in result.failed if task.play.startswith("3.2.1-J ")]
         if not stopped_at_j or self._opened() != before:
             raise StepFailed(_("The playbook cannot be repeated"), where=f"see {result.log}")
@@ -208,13 +199,8 @@ class Mishaps:
         reply = repair()
         self.day.server.stop_application()
         self.day.server.command("close")
-        with self._blocked_command(
-            connect_as_schema_owner(self.context.replica),
-            HOLD_ROLLS,
-            IN_THE_MIDDLE,
-            *MERGE,
-            begun=self._something_arrived,
-        ):
+        main = connect_as_schema_owner(self.context.replica)
+        with self._blocked_command(main, HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived):
             self._kill("merge")
         self._fail_main_during_merge()
         self._merge_with_empty_shelves()
@@ -264,13 +250,8 @@ class Mishaps:
 
     def _fail_main_during_merge(self) -> None:
         (active,) = self.context.faults.resolve(Target.ACTIVE)
-        with self._blocked_command(
-            connect_as_schema_owner(self.context.replica),
-            HOLD_ROLLS,
-            IN_THE_MIDDLE,
-            *MERGE,
-            begun=self._something_arrived,
-        ):
+        main = connect_as_schema_owner(self.context.replica)
+        with self._blocked_command(main, HOLD_ROLLS, IN_THE_MIDDLE, *MERGE, begun=self._something_arrived):
             self.context.faults.inject(*POWER, [active], kind="loss")
         self._reopen_during_merge()
         self.context.faults.heal()

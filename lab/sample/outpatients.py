@@ -13,7 +13,7 @@ import httpx
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.core.wait import wait_until
-from lab.rehearsal.run.ledger import RETRY_TIMEOUT_S, StaffLedger
+from lab.rehearsal.run.people import RETRY_TIMEOUT_S, StaffLedger
 from lab.results.history import ClientRequestState, LedgerRecord, first_success_per_operation
 from lab.sample.operations import PATHS
 from lab.sample.orders import Patient

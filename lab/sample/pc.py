@@ -9,7 +9,7 @@ from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-from lab.rehearsal.run.ledger import StaffLedger
+from lab.rehearsal.run.people import StaffLedger
 from lab.replica.workload.outcome import RequestOutcome
 from lab.results.history import ClientRequestState
 from lab.sample.cashier.audit import invoice_check_code

@@ -7,12 +7,7 @@ from dataclasses import asdict
 import oracledb
 
 from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
-from lab.replica.comparison import (
-    Contents,
-    CopyComparison,
-    KeyedRows,
-    compare_copy,
-)
+from lab.replica.comparison import Contents, CopyComparison, KeyedRows, compare_copy
 from lab.sample.cashier.download import read_reference_data_version
 from lab.sample.pc import SimulatedCashierPc
 from lab.sample.writes import SampleRowChangeRules

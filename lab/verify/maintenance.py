@@ -21,7 +21,7 @@ from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.people import ManualStepResponder
 from lab.replica.docker.array import read_controller_status
 from lab.replica.docker.status import http_get
-from lab.replica.site.hospital import SiteReplica
+from lab.replica.handle import Replica
 
 SAMPLE_PERIOD_S = 1.0
 CLIENT_STEP = re.compile(r"(drain|resume)-(.+)")
@@ -55,7 +55,7 @@ def _move_clients(context: RunContext, renamed: Mapping[str, str], request: dict
 
 
 @contextmanager
-def measure_time_without_redundancy(replica: SiteReplica, seconds_by_group: dict[str, float]) -> Iterator[None]:
+def measure_time_without_redundancy(replica: Replica, seconds_by_group: dict[str, float]) -> Iterator[None]:
     """Store in `seconds_by_group` how long each group could not have survived a failure while the block ran."""
     probes = {
         _("database pair"): _is_pair_redundant,
@@ -64,7 +64,7 @@ def measure_time_without_redundancy(replica: SiteReplica, seconds_by_group: dict
     }
     stop = threading.Event()
 
-    def measure(is_redundant: Callable[[SiteReplica], bool]) -> float:
+    def measure(is_redundant: Callable[[Replica], bool]) -> float:
         seconds, previous = 0.0, time.monotonic()
         while not stop.wait(SAMPLE_PERIOD_S):
             redundant, now = is_redundant(replica), time.monotonic()
@@ -88,7 +88,7 @@ def can_cluster_fail_over(status_xml: str) -> bool:
     return len(status.findall(ready)) > 1 and not any(map(status.findall, obstacles))
 
 
-def _is_pair_redundant(replica: SiteReplica) -> bool:
+def _is_pair_redundant(replica: Replica) -> bool:
     try:
         node = replica.topology.group("dbservers")[0].name
         return can_cluster_fail_over(replica.exec(node, ["crm_mon", "--output-as=xml"], timeout=5).stdout)
@@ -96,11 +96,11 @@ def _is_pair_redundant(replica: SiteReplica) -> bool:
         return False
 
 
-def _are_appservers_redundant(replica: SiteReplica) -> bool:
+def _are_appservers_redundant(replica: Replica) -> bool:
     statuses = (http_get(replica.topology, host.name, "/alive")[0] for host in replica.topology.group("appservers"))
     return all(0 < status < HTTPStatus.BAD_GATEWAY for status in statuses)  # a site's application may answer 404
 
 
-def _is_array_redundant(replica: SiteReplica) -> bool:
+def _is_array_redundant(replica: Replica) -> bool:
     status = read_controller_status(replica.topology)
     return status.health == "healthy" and "silent" not in status.controllers.values()

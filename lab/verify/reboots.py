@@ -17,7 +17,7 @@ from lab.core.problems import Code, Problem
 from lab.core.text import COMMA, Say, _
 from lab.core.topology import Topology
 from lab.core.wait import wait_until
-from lab.rehearsal.run.steady_state import STEADY_SECONDS, clear_cluster_failures, wait_for_steady_state
+from lab.rehearsal.run.health import STEADY_SECONDS, clear_cluster_failures, wait_for_steady_state
 from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.changes import find_files_differing_from_image
 from lab.replica.docker.facts import RUNNING_SETTINGS, run_script_and_parse_settings

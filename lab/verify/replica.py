@@ -21,10 +21,9 @@ from lab.core.text import Say, _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.hospital import Hospital, RehearsalBody
-from lab.rehearsal.run.clients import MIN_ACKNOWLEDGED
+from lab.rehearsal.run.clients import MIN_ACKNOWLEDGED, Session
+from lab.rehearsal.run.health import STEADY_SECONDS
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import Session
-from lab.rehearsal.run.steady_state import STEADY_SECONDS
 from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica import provision

@@ -11,7 +11,7 @@ from pathlib import Path
 
 from lab.core.text import _
 from lab.replica.docker.facts import run_script_and_parse_settings
-from lab.replica.site.hospital import SiteReplica
+from lab.replica.handle import Replica
 from lab.results.state_diff import Facts, diff_replica_snapshots
 from lab.verify.leftovers import BOOKKEEPING
 
@@ -22,7 +22,7 @@ NOTHING_DONE = _(
 )
 
 
-def read_starts(replica: SiteReplica) -> Facts:
+def read_starts(replica: Replica) -> Facts:
     """Return a mark of the last start or reload of each running service and cluster resource, by server."""
     hosts = replica.topology.hosts_without_cold_spares
     with ThreadPoolExecutor(4) as pool:

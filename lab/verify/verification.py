@@ -45,25 +45,10 @@ from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
 from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.foreign_keys import query_foreign_keys
-from lab.verify.checks.schema_versions import (
-    COLUMN_TOO_NARROW_ERRORS,
-    find_unmet_need,
-)
+from lab.verify.checks.schema_versions import COLUMN_TOO_NARROW_ERRORS, find_unmet_need
 from lab.verify.checks.timeouts import describe_long_timeouts
-from lab.verify.comparison import (
-    ALSO_WITHOUT_CHANGE,
-    CAUSE_AND_PLACE,
-    OVERLOADED,
-    SERIES_NAMES,
-    Series,
-    StepComparison,
-)
-from lab.verify.decision import (
-    APPLYING,
-    ROLLING_BACK,
-    ChangeVerificationReport,
-    RehearsalPlan,
-)
+from lab.verify.comparison import ALSO_WITHOUT_CHANGE, CAUSE_AND_PLACE, OVERLOADED, SERIES_NAMES, Series, StepComparison
+from lab.verify.decision import APPLYING, ROLLING_BACK, ChangeVerificationReport, RehearsalPlan
 from lab.verify.leftovers import (
     DATABASE_SETTINGS,
     GONE,
@@ -463,10 +448,7 @@ class ChangeTrial:
             seconds = report.seconds_without_redundancy.setdefault(name, {})
             # Until the run ends, because a playbook may end before its servers have rejoined.
             hospital.context.cleanups.enter_context(measure_time_without_redundancy(replica, seconds))
-            with (
-                simulate_staff(hospital.context, report.change.hosts) as variables,
-                hospital.disturbance(name),
-            ):
+            with simulate_staff(hospital.context, report.change.hosts) as variables, hospital.disturbance(name):
                 error = _catch_failure(partial(run_at_low_priority, partial(action, variables)))
             _abort_if_hopeless(hospital, error)
 

@@ -14,7 +14,7 @@ from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.hospital import Hospital
-from lab.rehearsal.readings.cluster_log import parse_cluster_log
+from lab.rehearsal.readings.cluster import parse_cluster_log
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import rehearse
 from lab.replica.site.hospital import SiteReplica

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.settings import LabSettings, runs_root_folder
-from lab.rehearsal.readings.versions import read_git_state
+from lab.rehearsal.readings.environment import read_git_state
 from lab.results.store import write_atomically
 
 

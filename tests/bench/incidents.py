@@ -19,8 +19,8 @@ from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
 from lab.plan.limits import Limits
 from lab.rehearsal.hospital import Hospital
+from lab.rehearsal.run.health import clear_cluster_failures
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.steady_state import clear_cluster_failures
 from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.runner import rehearse
 from lab.replica import provision

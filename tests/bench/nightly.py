@@ -11,11 +11,13 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field, replace
 from statistics import median
 from typing import Any
+from unittest.mock import Mock
 
 import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import Say
+from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.systems.emergency.server import EmergencyServer
 from lab.replica import provision
 from lab.replica.database import connect_as_schema_owner
@@ -30,7 +32,6 @@ from lab.replica.faults.processes import (
 )
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.hospital import SiteReplica
-from lab.results.timeline import Detail, EntryKind
 from tests.bench.figures import two_digits
 from tests.bench.filling import fill
 
@@ -50,22 +51,6 @@ ROOM = 4.0  # bytes of the array for each byte of data: tables, their index, the
 PLANNED_GB, GIGABIT = 40, 117e6
 BUDGET_HOURS = {"export": 1.0, "import": 4.0, "all": 6.0}
 Values = dict[str, Any]
-
-
-@dataclass
-class Quiet:
-    """A timeline that discards the nightly copy's events."""
-
-    say: Say
-
-    def now(self) -> float:
-        """Return seconds on the monotonic clock."""
-        return time.monotonic()
-
-    def add_timeline_entry(
-        self, kind: EntryKind[Detail], time: float, detail: Detail, *, name: str = "", until: float | None = None
-    ) -> None:
-        """Discard the event."""
 
 
 @dataclass
@@ -202,7 +187,7 @@ def _one_size(lab: SiteReplica, gigabytes: float, say: Say) -> Values:
 
 def _round(lab: SiteReplica, gigabytes: float, say: Say) -> Values:
     """Time a nightly copy, then the same copy with the engine's own tools."""
-    server = EmergencyServer(lab, Quiet(say), TIMEOUT_S)
+    server = EmergencyServer(lab, RunRecord(Mock(), say), TIMEOUT_S)  # its timeline is discarded
     active = lab.find_active_node()
     if active is None:
         raise StepFailed("No node has the database open", todo="Run `lab reset`")

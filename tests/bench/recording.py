@@ -14,11 +14,7 @@ import click
 
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
-from lab.rehearsal.readings.versions import (
-    describe_machine,
-    package_versions,
-    read_git_state,
-)
+from lab.rehearsal.readings.environment import describe_machine, package_versions, read_git_state
 from lab.results.store import write_atomically
 
 PAGE = PROJECT / "docs/measurements.md"

@@ -9,8 +9,8 @@ from lab.core.wait import deliberate_sleep
 from lab.plan.limits import Limits
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.health import SETTLING_SECONDS
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.steady_state import SETTLING_SECONDS
 from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.systems.copies.audit import get_copy_audit

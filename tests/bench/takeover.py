@@ -16,7 +16,7 @@ from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation, Limits
 from lab.rehearsal.hospital import Hospital
-from lab.rehearsal.run.steady_state import STEADY_SECONDS
+from lab.rehearsal.run.health import STEADY_SECONDS
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals

@@ -14,7 +14,7 @@ import pytest
 
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
-from lab.rehearsal.run.host_checks import run_testinfra_checks
+from lab.rehearsal.run.health import run_testinfra_checks
 from lab.replica import provision
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica

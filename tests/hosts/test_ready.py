@@ -10,7 +10,7 @@ from pydantic import SecretStr
 
 from lab.core.text import Language, local
 from lab.plan.production import NightlyJobCheckSettings
-from lab.rehearsal.run.steady_state import wait_for_steady_state
+from lab.rehearsal.run.health import wait_for_steady_state
 from lab.replica.health.check import ONE_NODE
 from lab.replica.health.checks.expiry import check_bmc_access_and_certificate
 from lab.replica.health.checks.replica import HAPROXY

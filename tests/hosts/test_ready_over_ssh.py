@@ -14,7 +14,7 @@ from click.testing import CliRunner
 from lab.cli.commands.ready import command
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
-from lab.rehearsal.run.steady_state import clear_cluster_failures
+from lab.rehearsal.run.health import clear_cluster_failures
 from lab.replica import provision
 from lab.replica.database import connect_as_system
 from lab.replica.docker.engine import connect

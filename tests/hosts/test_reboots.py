@@ -7,7 +7,7 @@ from collections.abc import Iterator
 import pytest
 
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.run.steady_state import wait_for_steady_state
+from lab.rehearsal.run.health import wait_for_steady_state
 from lab.replica.docker.boot import wait_booted
 from lab.replica.faults import registry
 from lab.replica.faults.cables import list_unplugged_networks

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from lab.core.text import Say
 from lab.rehearsal.hospital import Hospital
-from lab.rehearsal.run.session import Session
+from lab.rehearsal.run.clients import Session
 from lab.rehearsal.runner import rehearse
 from lab.replica import provision
 from lab.replica.site.hospital import SiteReplica

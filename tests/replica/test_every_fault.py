@@ -14,7 +14,7 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.problems import Problem, format_problem_lines
 from lab.core.topology import LAN
 from lab.core.wait import wait_until
-from lab.rehearsal.run.steady_state import clear_cluster_failures, wait_for_steady_state
+from lab.rehearsal.run.health import clear_cluster_failures, wait_for_steady_state
 from lab.rehearsal.systems.emergency.server import UNIT
 from lab.replica import provision
 from lab.replica.docker.array import read_controller_status

@@ -8,7 +8,7 @@ import pytest
 
 from lab.core.problems import Problem, Severity
 from lab.core.wait import wait_until
-from lab.rehearsal.run.steady_state import wait_for_steady_state
+from lab.rehearsal.run.health import wait_for_steady_state
 from lab.replica.health.checks.replica import HAPROXY
 from lab.replica.health.runner import run_checks, run_replica_health_checks
 from lab.replica.health.targets import make_replica_health_check_targets

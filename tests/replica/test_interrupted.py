@@ -14,7 +14,7 @@ import pytest
 
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
-from lab.rehearsal.run.steady_state import wait_for_steady_state
+from lab.rehearsal.run.health import wait_for_steady_state
 from lab.replica import provision
 from lab.replica.faults import registry
 from lab.replica.site.hospital import SiteReplica

@@ -13,7 +13,7 @@ import oracledb
 import pytest
 
 from lab.core.wait import deliberate_sleep
-from lab.rehearsal.run.steady_state import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
+from lab.rehearsal.run.health import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
 from lab.rehearsal.run.targets import Target, resolve_target
 from lab.replica import provision
 from lab.replica.docker.standby import find_primary_site

@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from lab.core.settings import make_settings
-from lab.rehearsal.run.steady_state import wait_for_steady_state
+from lab.rehearsal.run.health import wait_for_steady_state
 from lab.replica import provision
 from lab.replica.docker.cleanup import switch_off_servers
 from lab.replica.site.hospital import SiteReplica

@@ -10,7 +10,7 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.rehearsal.run.steady_state import wait_for_steady_state
+from lab.rehearsal.run.health import wait_for_steady_state
 from lab.replica import provision
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.facts import read_settings_of_all_components

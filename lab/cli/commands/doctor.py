@@ -192,9 +192,8 @@ def _store_engine_test_results(replica: SiteReplica, smoke_test: EngineSmokeTest
     log.parent.mkdir(exist_ok=True)
     write_atomically(log, smoke_test.log)
     if timeouts:
-        replica.change_settings(
-            variables={**variables, **{group: {**variables.get(group, {}), **timeouts} for group in GROUPS}}
-        )
+        changed = {group: {**variables.get(group, {}), **timeouts} for group in GROUPS}
+        replica.change_settings(variables={**variables, **changed})
 
 
 def _find_missing_machine_features(replica: SiteReplica, say: Say) -> Iterator[LabError]:
@@ -214,9 +213,8 @@ def _find_startup_problems(replica: SiteReplica, say: Say) -> Iterator[LabError]
     except LabError as error:
         yield error
         return
-    running = sum(
-        server.status == RUNNING for server in cleanup.list_lab_containers(client, replica.settings, "server")
-    )
+    servers = cleanup.list_lab_containers(client, replica.settings, "server")
+    running = sum(server.status == RUNNING for server in servers)
     missing = len(replica.topology.hosts_without_cold_spares) - running
     if missing:
         needs = preflight.estimate_remaining_needs(client, replica.settings, before_trial=True)

@@ -34,9 +34,8 @@ def command(options: Options, purge: bool) -> None:
         if (comparison := replica.settings.settings_for_second_lab("verify")).state.exists():
             with suppress(LabBusy), lab_lock(comparison):  # a comparison that still runs removes its own replicas
                 for side in ("before", "after"):
-                    removed.update(
-                        provision.down(SiteReplica(replica.settings.settings_for_second_lab(side)), purge=purge)
-                    )
+                    second = SiteReplica(replica.settings.settings_for_second_lab(side))
+                    removed.update(provision.down(second, purge=purge))
         removed.update(provision.down(replica, purge=purge, progress=say))
     if not removed["containers"]:
         with convert_docker_errors():

@@ -66,9 +66,8 @@ def list_faults_command(options: Options, names: tuple[str, ...], present: bool)
     if present:
         require_no_running_drill(settings)
         with progress(_("checking the servers"), quiet=options.json):
-            present_now = [
-                entry for entry in describe_detected_faults(SiteReplica(settings)) if entry.split()[0] in faults
-            ]
+            detected = describe_detected_faults(SiteReplica(settings))
+            present_now = [entry for entry in detected if entry.split()[0] in faults]
         options.print_json_or_text({"present": present_now}, NEWLINE.join(present_now) or NONE.in_(language))
         return
     topology = read_topology(settings)

@@ -9,7 +9,7 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, StepFailed
 from lab.core.text import NEWLINE, SEMICOLON, _
-from lab.rehearsal.run.steady_state import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
+from lab.rehearsal.run.health import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
 from lab.replica.cluster_timing import restore_default_timing
 from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.lock import lab_lock

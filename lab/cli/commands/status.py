@@ -47,9 +47,8 @@ def command(options: Options, metrics: bool) -> int:
 
         return print_server_states_during_drill(options)
     with progress(_("checking the servers"), quiet=options.json or metrics), ThreadPoolExecutor(1) as pool:
-        copy = pool.submit(
-            read_emergency_server_status, replica.topology, verify=not metrics
-        )  # too heavy for every scrape
+        # Verifying the copy is too heavy for every scrape.
+        copy = pool.submit(read_emergency_server_status, replica.topology, verify=not metrics)
         status = run_replica_health_checks(replica)
     if status.is_switched_off:
         raise LabNotRunning(_("Lab {!r} is not up").format(status.lab), todo=_("Run `lab up`"))

@@ -31,6 +31,5 @@ def command(options: Options) -> None:
     with lab_lock(replica.settings), convert_docker_errors(), progress(quiet=options.json):
         count = switch_off_servers(replica.client, replica.topology)
     message = SWITCHED_OFF if count else _("Nothing was switched off: the lab {} has no servers from this folder.")
-    options.print_json_or_text(
-        {"lab": replica.settings.name, "containers": count}, message.format(replica.settings.name)
-    )
+    name = replica.settings.name
+    options.print_json_or_text({"lab": name, "containers": count}, message.format(name))

@@ -45,10 +45,7 @@ from lab.verify.impact import (
     with_needed_standby,
 )
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
-from lab.verify.verification import (
-    create_comparison_folder,
-    verify_change,
-)
+from lab.verify.verification import create_comparison_folder, verify_change
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.
 

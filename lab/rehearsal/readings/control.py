@@ -21,7 +21,7 @@ from lab.rehearsal.readings.snapshots import (
     read_servers_and_dictionary,
     without_changes_by_application,
 )
-from lab.rehearsal.run.steady_state import STEADY_SECONDS, wait_for_steady_state
+from lab.rehearsal.run.health import STEADY_SECONDS, wait_for_steady_state
 from lab.replica.database import connect_as_system
 from lab.replica.docker.servers import list_volume_names_for_server_type
 from lab.replica.docker.volume import find_image_that_initialised_disks
@@ -44,6 +44,7 @@ from lab.services.emergency.datapump import (
 SCHEMA, DUMP = "LAB_CONTROL", "lab-control.dmp"
 MOVE = "switchover"  # as a recorded fault, it is healed even after a kill
 RESTART_TIMEOUT_S, DATA_PUMP_TIMEOUT_S = 300.0, 1800.0
+SQLPLUS = ("sqlplus", "-s", "/", "as", "sysdba")
 USERS = "SELECT username, oracle_maintained FROM all_users"
 
 
@@ -132,9 +133,8 @@ class ControlExperiment:
 
     def _take_snapshot(self) -> None:
         wait_for_steady_state(self.replica, power_on=True, quick=True)  # the rehearsals report an unhealthy replica
-        self._snapshots.append(
-            read_servers_and_dictionary(self.replica, self._snapshots[-1] if self._snapshots else {})
-        )
+        expected = self._snapshots[-1] if self._snapshots else {}
+        self._snapshots.append(read_servers_and_dictionary(self.replica, expected))
         if unread := sorted(set(list_compared_parts(self.replica)) - self._snapshots[-1].keys()):
             raise StepFailed(_("These parts did not report their state: {}").format(", ".join(unread)))
 
@@ -149,7 +149,7 @@ class ControlExperiment:
 
     def _read_scn_argument(self) -> str:
         script = f"{SCN_QUERY};\nEXIT\n"
-        answer = self.replica.exec(self._wait_for_active_node(), ["sqlplus", "-s", "/", "as", "sysdba"], stdin=script)
+        answer = self.replica.exec(self._wait_for_active_node(), SQLPLUS, stdin=script)
         if argument := re.search(r"flashback_scn=\d+", answer.stdout):
             return argument[0]
         raise StepFailed(_("The current SCN cannot be read"), where=find_error_cause(answer.stdout))
@@ -172,9 +172,7 @@ class ControlExperiment:
 
     def _execute_as_sysdba(self, node: str, statement: str) -> None:
         script = f"{statement};\nEXIT\n"
-        answer = self.replica.exec(
-            node, ["sqlplus", "-s", "/", "as", "sysdba"], stdin=script, timeout=DATA_PUMP_TIMEOUT_S
-        )
+        answer = self.replica.exec(node, SQLPLUS, stdin=script, timeout=DATA_PUMP_TIMEOUT_S)
         if error := find_error_cause(answer.stdout):
             raise StepFailed(error, where=SCHEMA)
 

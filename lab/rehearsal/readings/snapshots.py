@@ -13,15 +13,10 @@ import oracledb
 from lab.core.errors import TimedOut
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
+from lab.rehearsal.run.clients import ReplicaState
 from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.record import Rows, RunRecord
-from lab.rehearsal.run.session import ReplicaState
-from lab.replica.database import (
-    connect_as_schema_owner,
-    connect_as_system,
-    find_primary_database,
-    stop_on_denied_logon,
-)
+from lab.replica.database import connect_as_schema_owner, connect_as_system, find_primary_database, stop_on_denied_logon
 from lab.replica.docker.dictionary import read_data_dictionary
 from lab.replica.docker.facts import list_replica_components, read_settings_of_all_components
 from lab.replica.site.application import mark_new_tables_harmless
@@ -101,15 +96,12 @@ class Snapshots:
         """
         before = self.before
         assert before is not None, "begin() comes first"
-        what = _("the final reads")
-        return wait_until(
-            lambda: self._without_keys_of_others(
-                find_primary_database(self.replica).final_rows(before.data, self._read_data()[0])
-            ),
-            TIMEOUT_S,
-            what,
-            interval=1,
-        )
+
+        def read() -> Rows:
+            rows = find_primary_database(self.replica).final_rows(before.data, self._read_data()[0])
+            return self._without_keys_of_others(rows)
+
+        return wait_until(read, TIMEOUT_S, _("the final reads"), interval=1)
 
     def _take_snapshot(self, expected: Facts) -> ReplicaState:
         errors: list[str] = []
@@ -166,9 +158,8 @@ def without_changes_by_application(replica: SiteReplica, before: Facts, after: F
         return before, after
     if application.creates_schema:
         after = mark_new_tables_harmless(before, after, site.owner)
-    return application.without_writable_files(before, replica.topology), application.without_writable_files(
-        after, replica.topology
-    )
+    before = application.without_writable_files(before, replica.topology)
+    return before, application.without_writable_files(after, replica.topology)
 
 
 def _diff_servers(before: Facts, after: Facts) -> ServerStates:

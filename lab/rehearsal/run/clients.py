@@ -1,11 +1,11 @@
-"""The simulated clients of one run: starting them, redirecting them, and waiting until they are served."""
+"""The simulated clients: those of one run, and the session that keeps them running for the next."""
 
 from __future__ import annotations
 
 import uuid
 from collections import Counter
-from collections.abc import Iterable
-from contextlib import suppress
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 
 from lab.core.errors import LabError, TimedOut
@@ -13,14 +13,14 @@ from lab.core.text import COMMA, _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import Session
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.handle import Replica
 from lab.replica.site.diagnosis import explain_timeout_with_connect_string
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.left_out import list_titles
 from lab.replica.site.site import DATABASE
-from lab.replica.workload.config import RedirectClientsMessage, WorkloadConfig
+from lab.replica.snapshot import Snapshot
+from lab.replica.workload.config import RedirectClientsMessage, ResumeClientsMessage, WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.checkers.checker import WITH_PEOPLE
@@ -29,6 +29,7 @@ from lab.results.checkers.user_outages import HANGING_S
 from lab.results.details import RedirectDetail, WorkloadDetail
 from lab.results.history import LOCUST, LOCUST_USER, PROBE, READ, IncrementalLedgerReader
 from lab.results.metadata import WorkloadParameters
+from lab.results.state_diff import Facts
 from lab.results.summary import describe_rate
 from lab.results.timeline import Kind
 
@@ -38,6 +39,94 @@ RARE_OPERATION_TIMEOUT_S = 30.0  # time-out for the rarest operation to occur a 
 BACKLOG_TIMEOUT_S = 30.0
 PROMPT_S = 0.5  # the time of a prompt answer
 QUIET_S = 2.0  # without a failed or hanging request, after which a backlog has cleared
+
+
+@dataclass(frozen=True)
+class ReplicaState:
+    """A snapshot of the replica's data and configuration, taken while the clients are paused.
+
+    Attributes:
+        servers: The files and settings of each server or other component that could be read.
+        zone: The offset of the database clock from UTC, in seconds.
+    """
+
+    data: Snapshot
+    servers: Facts
+    zone: int
+
+
+@dataclass
+class Session:
+    """The runs that follow each other on one replica.
+
+    Attributes:
+        reuse_clients: Whether the clients are kept for the next run, until `close` is called.
+        module: The Python module that runs the clients. If empty, the site's default module is used.
+    """
+
+    reuse_clients: bool = False
+    module: str = ""
+    _open: WorkloadProcess | None = None
+    _snapshot: ReplicaState | None = None
+
+    @contextmanager
+    def closing_on_error(self) -> Iterator[None]:
+        """Close the session if the block raises an error."""
+        try:
+            yield
+        except BaseException:
+            self.close()
+            raise
+
+    def open_clients(self, new_process: WorkloadProcess) -> WorkloadProcess:
+        """Return a running process of simulated clients that has the configuration of `new_process`.
+
+        The previous rehearsal's process is reused if its configuration matches. Otherwise that process is
+        stopped, and `new_process` is started.
+        """
+        self._open = self._try_reuse_clients(new_process) or new_process.__enter__()
+        return self._open
+
+    def release_clients(self, clients: WorkloadProcess) -> None:
+        """Pause the clients if the next rehearsal can reuse them; otherwise stop them.
+
+        In both cases, the ledger (the log of the clients' requests) is complete afterwards.
+        """
+        if self.reuse_clients and clients.is_running and all(home == server for home, server in clients.used.items()):
+            clients.pause()
+        else:
+            clients.close()
+
+    def keep_snapshot(self, snapshot: ReplicaState | None) -> None:
+        """Keep the final snapshot of a run that left the replica healthy."""
+        self._snapshot = snapshot
+
+    def pop_snapshot(self) -> ReplicaState | None:
+        """Return the kept snapshot, once. With one, the replica is still in the steady state."""
+        snapshot = self._snapshot
+        self._snapshot = None
+        return snapshot
+
+    def close(self) -> None:
+        """Stop the clients, and forget the snapshot. A second call does nothing."""
+        if self._open is not None:
+            self._open.close()
+        self._open = None
+        self._snapshot = None
+
+    def _try_reuse_clients(self, new_process: WorkloadProcess) -> WorkloadProcess | None:
+        running = self._open
+        if running is None or not running.is_running or _lasting_config(running) != _lasting_config(new_process):
+            self.close()
+            return None
+        config = new_process.config
+        running.resume(ResumeClientsMessage(config.history, config.epoch, config.run, config.seed))
+        return running
+
+
+def _lasting_config(clients: WorkloadProcess) -> tuple[str, WorkloadConfig]:
+    """Return the clients' configuration without the values that differ from run to run."""
+    return clients.module, replace(clients.config, history="", epoch=0.0, run="", seed=0)
 
 
 @dataclass
@@ -91,9 +180,8 @@ class Clients:
     def warm_up(self) -> None:
         """Start the clients, and wait until their service is as usual. Raises TimedOut."""
         is_reused = self.start()
-        self.wait_for_service(
-            settle_s=0 if is_reused else self.scenario.warm_up_s, timeout_s=self.scenario.start_timeout_s
-        )
+        settle_s = 0 if is_reused else self.scenario.warm_up_s
+        self.wait_for_service(settle_s=settle_s, timeout_s=self.scenario.start_timeout_s)
         if is_reused:
             self._wait_for_prompt_answers()
         self._wait_for_latency_baseline()
@@ -109,9 +197,8 @@ class Clients:
         self.finish_settling()
         self.process.raise_if_exited()  # their silence would be judged as an outage
         detail = WorkloadDetail(cpu_pressure=self._pressure.cpu_wait_fraction)
-        self.record.add_timeline_entry(
-            Kind.WORKLOAD, self._workload_began, detail, name="desks", until=self.record.now()
-        )
+        now = self.record.now()
+        self.record.add_timeline_entry(Kind.WORKLOAD, self._workload_began, detail, name="desks", until=now)
         self.session.release_clients(self.process)
 
     def redirect(self, home_server: str, server: str) -> str:
@@ -203,24 +290,16 @@ class Clients:
             return all(counts[kind] >= self.scenario.served for kind in kinds)
 
         with suppress(LabError):
-            wait_until(
-                enough,
-                self.scenario.pace.stretch_wait(RARE_OPERATION_TIMEOUT_S),
-                _("every kind of operation"),
-                interval=0.3,
-            )
+            timeout_s = self.scenario.pace.stretch_wait(RARE_OPERATION_TIMEOUT_S)
+            wait_until(enough, timeout_s, _("every kind of operation"), interval=0.3)
 
     def wait_for_outage(self) -> None:
         """Wait until no client operation has succeeded for MIN_OUTAGE_S seconds.
 
         Raises TimedOut if no such outage occurs within a minute.
         """
-        wait_until(
-            lambda: self.seconds_since_last_success() >= MIN_OUTAGE_S,
-            60,
-            _("the clients to lose service"),
-            interval=0.5,
-        )
+        what = _("the clients to lose service")
+        wait_until(lambda: self.seconds_since_last_success() >= MIN_OUTAGE_S, 60, what, interval=0.5)
 
     def wait_for_backlog(self) -> str:
         """Wait until the clients have caught up after a stop, and return the simulated person's reply.

@@ -8,15 +8,14 @@ from functools import cached_property, wraps
 from typing import Any, TypeVar, cast
 
 from lab.rehearsal.run.burst import BurstRecorder
-from lab.rehearsal.run.clients import Clients
+from lab.rehearsal.run.clients import Clients, Session
 from lab.rehearsal.run.faults import Faults
 from lab.rehearsal.run.health import Health
-from lab.rehearsal.run.ledger import StaffLedger
+from lab.rehearsal.run.people import StaffLedger
 from lab.rehearsal.run.record import Rows, RunRecord
 from lab.rehearsal.run.runbook import Runbook
 from lab.rehearsal.run.sampler import DatabaseNodeSampler
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import Session
 from lab.replica.site.hospital import SiteReplica
 from lab.results.history import LedgerFileWriter
 

@@ -7,7 +7,7 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from types import TracebackType
+from functools import partial
 
 from lab.core.errors import LabError
 from lab.replica.database import DatabaseProcessScanner, find_nodes_running_database
@@ -47,24 +47,20 @@ class DatabaseNodeSampler:
     store_sample: Callable[[NodeStateSample], None]
     last: NodeStateSample | None = None
     _stop: threading.Event = field(default_factory=threading.Event)
-    _threads: list[threading.Thread] = field(default_factory=list)
 
-    def __enter__(self) -> DatabaseNodeSampler:
-        for work, arguments in (
-            (self._poll_nodes_running_database, (DatabaseProcessScanner(self.replica),)),
-            (self._sample_storage_lock_loop, ()),
-        ):
-            thread = threading.Thread(target=work, args=arguments, daemon=True, name=f"sampler {work.__name__}")
+    @contextmanager
+    def sampling(self) -> Iterator[None]:
+        """Sample while the block runs."""
+        poll = partial(self._poll_nodes_running_database, DatabaseProcessScanner(self.replica))
+        threads = [threading.Thread(target=work, daemon=True) for work in (poll, self._sample_storage_lock_loop)]
+        for thread in threads:
             thread.start()
-            self._threads.append(thread)
-        return self
-
-    def __exit__(
-        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
-    ) -> None:
-        self._stop.set()
-        for thread in self._threads:
-            thread.join(timeout=15)
+        try:
+            yield
+        finally:
+            self._stop.set()
+            for thread in threads:
+                thread.join(timeout=15)
 
     @property
     def active_node(self) -> str | None:

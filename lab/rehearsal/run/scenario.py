@@ -1,9 +1,10 @@
-"""The settings of a rehearsal, fixed before it begins."""
+"""The settings of a rehearsal, fixed before it begins, with a load that leaves this machine room for a failover."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
+from functools import cache
 from pathlib import Path
 from typing import Self
 
@@ -12,8 +13,14 @@ from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import Limits
 from lab.plan.traits import Traits
-from lab.replica.workload.config import RateAndTimeouts
+from lab.replica.docker.pressure import measure_capacity
+from lab.replica.workload.config import MIN_LOAD_SHARE, RateAndTimeouts
+from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.control import ControlResult
+
+# The least capacity, in reference processors, for each share of the full load. There are only a few steps,
+# so that the runs of one machine can be compared.
+LOAD_SHARES = ((1.7, 1.0), (1.3, 0.6), (0.6, 0.4))
 
 
 @dataclass(frozen=True)
@@ -127,7 +134,24 @@ class Scenario:
         times = {name: 86_400.0 for name in self.limits.as_dict() if name.endswith("_s") and name != "sustained_s"}
         times["rpo_s"] = self.limits.rpo_s and times["rpo_s"]  # a slow machine is no excuse for a loss
         limits = self.limits.with_overrides({**times, "failed_attempts": None, "min_operations": 1})
-        timeouts = {
-            name: getattr(self, name) * 5 for name in ("start_timeout_s", "recovery_timeout_s", "healthy_timeout_s")
-        }
+        names = ("start_timeout_s", "recovery_timeout_s", "healthy_timeout_s")
+        timeouts = {name: getattr(self, name) * 5 for name in names}
         return replace(self, limits=limits, served=1, settle_s=1.5, **timeouts)
+
+
+@cache
+def choose_load_share() -> float:
+    """Measure this machine, and return the share (0 to 1) of the full rate of patients and probes that suits it.
+
+    It is measured once, so all runs of one command have the same rate.
+    """
+    capacity = measure_capacity(enough=LOAD_SHARES[0][0])
+    return next((share for needed, share in LOAD_SHARES if capacity >= needed), MIN_LOAD_SHARE)
+
+
+def fit_load_to_machine(scenario: Scenario) -> Scenario:
+    """Return the scenario with the rate that suits this machine. Drills and exercises keep their own."""
+    if scenario.purpose in WITH_PEOPLE:
+        return scenario
+    share = scenario.load_share or choose_load_share()
+    return replace(scenario, pace=scenario.pace.limit_to_share(share))

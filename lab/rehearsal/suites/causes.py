@@ -13,11 +13,11 @@ from lab.core.text import SEMICOLON, _, labelled
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import RunResult, required_runbook_steps
+from lab.replica.handle import Replica
 from lab.replica.images.engines.oracle import read_image_digest
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.trial import REPORT
 from lab.replica.queries import REJECTED
-from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.checker import CheckerCategory
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category, list_failed_queries
 from lab.results.checkers.overload import OVERLOAD
@@ -38,7 +38,7 @@ class Cause(Enum):
     OTHER = _("Other causes")
 
 
-def read_doctor_failures(replica: SiteReplica) -> dict[str, str]:
+def read_doctor_failures(replica: Replica) -> dict[str, str]:
     """Return step -> message for the failures of this lab's last `lab doctor`, if it tried the present image."""
     with suppress(OSError, ValueError, LookupError, TypeError):  # without a report, everything is tried
         report = json.loads((replica.settings.state / REPORT).read_text(encoding="utf-8"))

@@ -11,7 +11,7 @@ from lab.core.settings import selected_site_folder
 from lab.core.text import Language, _, local
 from lab.plan.catalogue import NO_STANDBY, EmergencyPlan
 from lab.plan.clause import Clause, ClauseKind
-from lab.rehearsal.readings.proof import find_unproved_clauses
+from lab.rehearsal.readings.departures import find_unproved_clauses
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.replica.site.site import Site

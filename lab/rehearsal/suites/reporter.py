@@ -46,10 +46,7 @@ class ResultTableReporter:
         """The suite's outcome; pass only if every planned rehearsal has passed, and all of it was checked."""
         complete = len(self.results) == len(self._suite.planned) and not self._list_errors()
         return worst_outcome(
-            [
-                *(run.verdict.verdict for run in self.results),
-                Outcome.PASS if complete else Outcome.UNKNOWN,
-            ]
+            [*(run.verdict.verdict for run in self.results), Outcome.PASS if complete else Outcome.UNKNOWN]
         )
 
     def _list_errors(self) -> list[str]:

@@ -14,15 +14,9 @@ from lab.core.errors import BadInput, LabError, QueryRejected
 from lab.core.text import Say, _
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.hospital import Hospital, RehearsalBody
-from lab.rehearsal.run.session import Session
+from lab.rehearsal.run.clients import Session
 from lab.rehearsal.runner import RunResult, rehearse
-from lab.rehearsal.suites.causes import (
-    SNAPSHOT,
-    STANDBY_CREATE,
-    STANDBY_REMOVE,
-    depends_on_step,
-    read_doctor_failures,
-)
+from lab.rehearsal.suites.causes import SNAPSHOT, STANDBY_CREATE, STANDBY_REMOVE, depends_on_step, read_doctor_failures
 from lab.rehearsal.suites.marks import Rehearsal, build_rehearsal_from_test
 from lab.replica import provision
 from lab.replica.docker.lock import lab_lock

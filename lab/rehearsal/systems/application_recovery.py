@@ -72,9 +72,8 @@ class ApplicationRecovery:
         self._context.cleanups.callback(self._context.session.close)  # its users have lost their logins
         with ThreadPoolExecutor() as threads:  # the health checks report a restart that fails
             for host in self._replica.topology.group("appservers"):
-                threads.submit(
-                    self._replica.exec, host.name, ["systemctl", "restart", "ce@*"], timeout=RESTART_TIMEOUT_S
-                )
+                restart = ["systemctl", "restart", "ce@*"]
+                threads.submit(self._replica.exec, host.name, restart, timeout=RESTART_TIMEOUT_S)
 
     def _watch(self) -> None:
         next_logon_at = 0.0

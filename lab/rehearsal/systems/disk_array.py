@@ -10,6 +10,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from docker.models.containers import Container
+
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
@@ -17,7 +19,6 @@ from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.record import Rows
 from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target
-from lab.rehearsal.systems import array_power
 from lab.rehearsal.systems.copies.audit import get_copy_audit
 from lab.rehearsal.systems.copies.mirror import compare_disks
 from lab.replica.docker.array import (
@@ -30,8 +31,10 @@ from lab.replica.docker.array import (
     scrub_and_repair_disks,
     set_rebuild_rate,
 )
+from lab.replica.docker.containers import RUNNING
 from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults import registry
+from lab.replica.handle import Replica
 from lab.results.details import ArrayDetail, ScrubDetail
 from lab.results.timeline import NO_DETAIL, Kind, select_entries
 
@@ -39,6 +42,8 @@ NOTICE_SECONDS = 30.0
 REBUILD_SECONDS = 600.0
 SLOW_REBUILD = 4 << 20  # bytes a second: slow enough to inject a fault during the rebuild
 CORRUPT = "corrupt-disk"
+STOP_SECONDS = 10
+OWNER_SECONDS = 60.0
 
 
 @dataclass
@@ -105,9 +110,8 @@ class DiskArray:
         at = record.folder.timeline[-1].time
         get_copy_audit(self.context).record_comparison("mirror", "LUN", lambda: compare_disks(replica), at)
         if scrub:
-            record.add_timeline_entry(
-                Kind.SCRUB, at, ScrubDetail.from_json(scrub_and_repair_disks(replica.topology)), name="scrub"
-            )
+            detail = ScrubDetail.from_json(scrub_and_repair_disks(replica.topology))
+            record.add_timeline_entry(Kind.SCRUB, at, detail, name="scrub")
         return {}
 
     def record_status(self, when: str, concerns: list[str] | None = None) -> None:
@@ -137,11 +141,11 @@ class DiskArray:
 
     def shut_down(self) -> str:
         """Stop the controllers, then the disks. Return a message."""
-        return array_power.shut_down_array(self.context.replica)
+        return shut_down_array(self.context.replica)
 
     def start(self) -> str:
         """Start the array, wait until a controller owns the disks, and rebuild any failed disk. Return a message."""
-        return array_power.start_array(self.context.replica)
+        return start_array(self.context.replica)
 
     def wait_until_healthy(self) -> str:
         """Add failed disks to the mirror again, and wait until the rebuild is complete. Raises TimedOut."""
@@ -169,9 +173,8 @@ class DiskArray:
             return _("the part has been replaced")
         serial = f"D{secrets.token_hex(4).upper()}"
         disk = self.context.replica.topology.group("disks")[0].name
-        self.context.replica.container(disk).put_archive(
-            DISK_DIRECTORY, _pack_json_as_tar("disk.json", {"serial": serial})
-        )
+        label = _pack_json_as_tar("disk.json", {"serial": serial})
+        self.context.replica.container(disk).put_archive(DISK_DIRECTORY, label)
         return _("disk 1 has been replaced by {}").format(serial)
 
     def _try_rebuild(self) -> bool:
@@ -203,3 +206,33 @@ def _pack_json_as_tar(name: str, content: dict[str, Any]) -> bytes:
         entry.size, entry.mode = len(text), 0o600
         tar.addfile(entry, io.BytesIO(text))
     return archive.getvalue()
+
+
+def shut_down_array(replica: Replica) -> str:
+    """Stop the containers of the disk array: first the controllers, then the disks.
+
+    A paused container is killed. Return a message that says that the array is off.
+    """
+    for container in [*_get_group_containers(replica, "controllers"), *_get_group_containers(replica, "disks")]:
+        if container.status == RUNNING:
+            container.stop(timeout=STOP_SECONDS)
+        elif container.status == "paused":
+            container.kill()
+    return _("the controllers and disks are off")
+
+
+def start_array(replica: Replica) -> str:
+    """Start the disk array, and wait until one of its controllers has taken control of the disks.
+
+    Then start to rebuild any failed disks, and return a status message. Raises TimedOut or StepFailed.
+    """
+    for container in [*_get_group_containers(replica, "disks"), *_get_group_containers(replica, "controllers")]:
+        container.start()
+    topology = replica.topology
+    wait_until(lambda: read_controller_status(topology).disks, OWNER_SECONDS, _("a controller to own the disks"))
+    replaced = rebuild_failed_disks(topology)
+    return _("the array serves again; {} disks are being rebuilt").format(len(replaced))
+
+
+def _get_group_containers(replica: Replica, group: str) -> list[Container]:
+    return [replica.container(host.name) for host in replica.topology.group(group)]

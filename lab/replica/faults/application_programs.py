@@ -48,9 +48,8 @@ class HangApplicationFault(ApplicationInstanceFault):
 
     def inject(self, replica: Replica, host: str) -> str:
         """Suspend the program's processes."""
-        return processes.suspend_processes_and_confirm(
-            list_application_pids(replica, host, self.instance), self.instance
-        )
+        pids = list_application_pids(replica, host, self.instance)
+        return processes.suspend_processes_and_confirm(pids, self.instance)
 
     def heal(self, replica: Replica, host: str) -> None:
         """Resume the program's processes."""
@@ -58,9 +57,8 @@ class HangApplicationFault(ApplicationInstanceFault):
 
     def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return a message if the program's processes are suspended, or an empty string otherwise."""
-        return processes.describe_suspended_processes(
-            list_application_pids(replica, host, self.instance), self.instance
-        )
+        pids = list_application_pids(replica, host, self.instance)
+        return processes.describe_suspended_processes(pids, self.instance)
 
 
 class KillHttpServer(Fault):

@@ -184,8 +184,9 @@ def start_stopped_servers(replica: Replica) -> list[str]:
 
 
 def wait_for_boot(replica: Replica, *hosts: str) -> None:
-    """Wait for the servers to boot, start their enabled services, and finish healing them. Raises TimedOut."""
-    containers = (replica.topology.host(host).container for host in hosts)
+    """Wait for these servers, or all, to boot; start their services, and finish healing them. Raises TimedOut."""
+    servers = map(replica.topology.host, hosts) if hosts else replica.topology.hosts_without_cold_spares
+    containers = (host.container for host in servers)
     wait_for_boot_and_start_services(containers, get_engine(replica.settings.engine).default_timeouts["start"])
     finish_healing(replica)
 

@@ -140,17 +140,14 @@ class ShellFault(Fault):
         Raises:
             StepFailed: The script failed, and the caller gave an error text in `error_text`.
         """
-        address, service = (
-            replica.topology.host(host).addresses.get(LAN, ""),
-            replica.topology.service_addresses["db_vip"],
-        )
+        address = replica.topology.host(host).addresses.get(LAN, "")
+        service = replica.topology.service_addresses["db_vip"]
         pair = ",".join(node.addresses[LAN] for node in replica.topology.group("dbservers"))
         vips, scan = " ".join(replica.topology.node_vips.values()), " ".join(replica.topology.scan_addresses)
         variables = f"node={host} address={address} vips='{vips}' scan='{scan}' pair={pair} service_address={service}"
         text = f"export {variables}; {script}"
-        result = replica.exec(
-            server, ["bash", "-euc", 'eval "$(cat)"'], stdin=text, timeout=self._timeout_s, check=False
-        )
+        command = ["bash", "-euc", 'eval "$(cat)"']
+        result = replica.exec(server, command, stdin=text, timeout=self._timeout_s, check=False)
         if error_text and result.status:
             output = result.stderr.strip() or result.stdout.strip() or _("exit status {}").format(result.status)
             raise StepFailed(_("{} {} on {}").format(self.name, error_text, server), where=output.splitlines()[-1])

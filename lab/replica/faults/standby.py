@@ -122,9 +122,8 @@ class InterSiteLinkCutFault(ShellFault):
         ]
         for server in self._running_affected_servers(replica, host):
             sources = ", ".join(main_room if topology.host(server).is_in_second_site else second_site)
-            replica.exec(
-                server, ["nft", f"table inet wan {{ chain c0 {{ {INPUT} ip saddr {{ {sources} }} drop; }}; }}"]
-            )
+            rules = f"table inet wan {{ chain c0 {{ {INPUT} ip saddr {{ {sources} }} drop; }}; }}"
+            replica.exec(server, ["nft", rules])
 
     def _list_affected_servers(self, replica: Replica, host: str) -> list[str]:
         groups = ("dbservers", "standby", "standby_appservers")

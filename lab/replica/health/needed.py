@@ -55,11 +55,9 @@ def _find_needed(server: HealthCheckTarget) -> set[str]:
     """Return the service's resources and the fence devices, with all that these depend on."""
     cluster = server.cluster_status_xml
     depends_on = _map_dependencies(cluster, server.ask_for_xml(READ_RULES))
-    waiting = [
-        *list_service_resources(server),
-        *list_fence_devices(cluster),
-        *([SERVICE_CHECK] if server.replica else []),
-    ]
+    waiting = [*list_service_resources(server), *list_fence_devices(cluster)]
+    if server.replica:
+        waiting.append(SERVICE_CHECK)
     needed = set()
     while waiting:
         name = waiting.pop()

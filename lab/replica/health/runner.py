@@ -73,11 +73,8 @@ class RunnableHealthCheck:
         return CheckResult(self.check_name, name, dependants, tuple(dict.fromkeys(problems)))
 
     def _collect_problems(self) -> Iterator[Problem]:
-        arguments = {
-            "server": self.server,
-            "replica": self.server.replica,
-            "procedure": next(iter(self.procedures), None),
-        }
+        procedure = next(iter(self.procedures), None)
+        arguments = {"server": self.server, "replica": self.server.replica, "procedure": procedure}
         try:
             yield from self.function(*(arguments[name] for name in _list_parameters(self.function)))
         except HealthCheckAborted as stopped:

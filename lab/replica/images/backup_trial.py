@@ -61,7 +61,7 @@ def _run_role(emergency: GoldenImageBuilder, keeper: str, node: str) -> dict[str
     inventory = _write_inventory(emergency, {"dbservers": node, "emergency": keeper})
     host = emergency.topology.group("dbservers")[0].name
     run_playbook(
-        emergency.topology.settings, PLAYBOOK, on_event=keep_facts, inventory=inventory, limit=host, timeout_s=TIMEOUT_S
+        emergency.settings, PLAYBOOK, on_event=keep_facts, inventory=inventory, limit=host, timeout_s=TIMEOUT_S
     )
     return dict(facts[FIGURES])
 
@@ -72,6 +72,6 @@ def _write_inventory(builder: GoldenImageBuilder, container_by_group: dict[str, 
     for group, container in container_by_group.items():
         host = builder.topology.group(group)[0].name
         inventory["all"]["children"][group]["hosts"][host]["ansible_host"] = container
-    path = builder.topology.settings.state / "backup-trial-inventory.yml"
+    path = builder.settings.state / "backup-trial-inventory.yml"
     path.write_text(yaml.safe_dump(inventory))
     return path

@@ -10,7 +10,7 @@ from typing import Any
 import docker
 import yaml
 
-from lab.core.settings import ANSIBLE
+from lab.core.settings import ANSIBLE, LabSettings
 from lab.core.text import Say, _
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
@@ -34,6 +34,7 @@ class GoldenImageBuilder:
     """
 
     client: docker.DockerClient
+    settings: LabSettings
     topology: Topology
     image: str
     secrets: dict[str, Any]
@@ -60,11 +61,11 @@ class GoldenImageBuilder:
             self.client.images.get(self.image).id,
             hash_ansible_roles_and_playbook(roles, PLAYBOOK),
             [hash_code_installed_by_ansible_role(role) for role in roles],
-            self.topology.settings.size,
+            self.settings.size,
             [self.secrets["oracle_password"], self.secrets["his_password"]],
             self.topology.lun_size_bytes,
         )
-        return f"lab-{self.topology.settings.name}-oradata:{content}"
+        return f"lab-{self.settings.name}-oradata:{content}"
 
     def _build_image(self, tag: str) -> None:
         self.say(_("creating the hospital's database"))
@@ -74,7 +75,7 @@ class GoldenImageBuilder:
                 self.load_schema_and_data(name)
                 run_in_container(name, [*ON_A_VOLUME, "lab-engine", "stop"], timeout=120)
                 run_in_container(name, [*ON_A_VOLUME, "lab-storage", "detach"], timeout=60)
-            settings = self.topology.settings
+            settings = self.settings
             labels = {
                 **shared_image_labels("golden", tag.rsplit(":", 1)[1]),
                 **docker_labels_for_lab_object(settings, "golden"),
@@ -86,9 +87,9 @@ class GoldenImageBuilder:
     @contextmanager
     def temporary_volume(self, purpose: str = "oradata") -> Iterator[str]:
         """Create an empty Docker volume for database files, yield its name, and remove it afterwards."""
-        name = f"{self.topology.settings.name}-build-{purpose}"
+        name = f"{self.settings.name}-build-{purpose}"
         self._remove_volume(name)
-        self.client.volumes.create(name, labels=docker_labels_for_lab_object(self.topology.settings, "build"))
+        self.client.volumes.create(name, labels=docker_labels_for_lab_object(self.settings, "build"))
         try:
             yield name
         finally:
@@ -101,10 +102,8 @@ class GoldenImageBuilder:
         """Boot a temporary standalone database server on the volume, and yield its container name."""
         needs = SERVER_REQUIREMENTS["dbserver"]
         rights = {"capabilities": needs.capabilities, "mounts": needs.mounts, "binds": (f"{volume}:{ORADATA}:rw",)}
-        with temporary_booted_container(
-            self.client, self.topology.settings, host, self.image, networks=networks, **rights
-        ):
-            yield build_container_name(self.topology.settings, host)
+        with temporary_booted_container(self.client, self.settings, host, self.image, networks=networks, **rights):
+            yield build_container_name(self.settings, host)
 
     def create_database(self, container: str) -> None:
         """Create and open a new database in the container. Raises StepFailed."""
@@ -114,19 +113,13 @@ class GoldenImageBuilder:
 
     def load_schema_and_data(self, container: str) -> None:
         """Load the hospital's schema and data into the container's database. Raises StepFailed."""
-        inventory = self.topology.settings.state / "golden-inventory.yml"
+        inventory = self.settings.state / "golden-inventory.yml"
         shared = self.topology.inventory["all"]["vars"]
         hosts = {HOST: {"ansible_host": container}}
         inventory.write_text(yaml.safe_dump({"all": {"vars": shared, "children": {GROUP: {"hosts": hosts}}}}))
         variables = pack_code_and_get_ansible_variables(list_ansible_roles_for_group(PLAYBOOK, GROUP))
         run_playbook(
-            self.topology.settings,
-            PLAYBOOK,
-            variables,
-            inventory=inventory,
-            log_name="golden",
-            tags=["run"],
-            timeout_s=900,
+            self.settings, PLAYBOOK, variables, inventory=inventory, log_name="golden", tags=["run"], timeout_s=900
         )
 
     def _remove_volume(self, volume: str) -> None:

@@ -54,6 +54,7 @@ class ImageStore:
     """A builder and cache of the Docker images that one lab needs."""
 
     client: docker.DockerClient
+    settings: LabSettings
     topology: Topology
     secrets: dict[str, Any]
     say: Say
@@ -71,14 +72,14 @@ class ImageStore:
                 return LabDockerImageTags(pair.result() | hosts, golden, (data.image, plain))
             except BaseException:
                 # the others are not waited for
-                kill_processes_with_env(env_entry_marking_lab_processes(self.topology.settings.state))
+                kill_processes_with_env(env_entry_marking_lab_processes(self.settings.state))
                 raise
 
     def build_shared_images(self) -> list[str]:
         """Build the missing images that hold no passwords and no data, and return their tags. Raises LabError."""
         with lock_image_cache(self.say):
             base = ensure_base_image(self.client, self.say)
-            engine = get_engine(self.topology.settings.engine).ensure_image(self.client, base, self.say)
+            engine = get_engine(self.settings.engine).ensure_image(self.client, base, self.say)
             return [base, engine, self._ensure_parent_image(DATABASE, engine), self._ensure_parent_image(PLAIN, base)]
 
     def make_initial_database_builder(self, base_image: str) -> GoldenImageBuilder:
@@ -89,10 +90,9 @@ class ImageStore:
         Raises:
             LabError: An image cannot be built.
         """
-        source = get_engine(self.topology.settings.engine).ensure_image(self.client, base_image, self.say)
-        return GoldenImageBuilder(
-            self.client, self.topology, self._ensure_parent_image(DATABASE, source), self.secrets, self.say
-        )
+        source = get_engine(self.settings.engine).ensure_image(self.client, base_image, self.say)
+        image = self._ensure_parent_image(DATABASE, source)
+        return GoldenImageBuilder(self.client, self.settings, self.topology, image, self.secrets, self.say)
 
     def make_db_builder_from_host_image(self, group: str) -> GoldenImageBuilder:
         """Return a builder that creates a database using the Docker image of this inventory group's first host.
@@ -134,17 +134,11 @@ class ImageStore:
             self.say(_("configuring the servers {}").format(KIND_TITLES[kind]))
             plans = [
                 DockerImageBuildSpec(
-                    host.name,
-                    parent_image,
-                    tag,
-                    _make_image_labels(self.topology.settings, "host", tag),
-                    host.groups[0],
+                    host.name, parent_image, tag, _make_image_labels(self.settings, "host", tag), host.groups[0]
                 )
                 for tag, host in missing.items()
             ]
-            build_images(
-                self.client, self.topology.settings, SITE, plans, inventory=self.topology.inventory, tag="configure"
-            )
+            build_images(self.client, self.settings, SITE, plans, inventory=self.topology.inventory, tag="configure")
         return tags
 
     def _compute_parent_image_tag(self, kind: str, source_image: str) -> str:
@@ -154,7 +148,7 @@ class ImageStore:
             self._image_id(source_image),
             hash_ansible_roles_and_playbook(roles, BAKE),
             [hash_code_installed_by_ansible_role(role) for role in roles],
-            self.topology.settings.engine if kind == DATABASE else "",
+            self.settings.engine if kind == DATABASE else "",
             *self._list_application_debian_packages(),
         )
         return f"lab-{kind}:{content}"
@@ -164,12 +158,12 @@ class ImageStore:
 
         Both common images get them: the emergency server runs the application too, and later steps have no network.
         """
-        application = self.topology.settings.variables.get("appservers", {}).get("app_server_own", {})
+        application = self.settings.variables.get("appservers", {}).get("app_server_own", {})
         return sorted(application.get("packages", ()))
 
     def _build_parent_image(self, kind: str, source_image: str, tag: str) -> None:
         plan = DockerImageBuildSpec(
-            f"{kind}-servers", source_image, tag, _make_image_labels(self.topology.settings, "shared", tag), kind
+            f"{kind}-servers", source_image, tag, _make_image_labels(self.settings, "shared", tag), kind
         )
         children: dict[str, Any] = {kind: {"hosts": {plan.host: {}}}}
         inventory = {"all": {"vars": self.topology.inventory["all"]["vars"], "children": children}}
@@ -179,14 +173,7 @@ class ImageStore:
         }
         with temporary_apt_config() if self._list_application_debian_packages() else nullcontext() as apt:
             build_images(
-                self.client,
-                self.topology.settings,
-                BAKE,
-                [plan],
-                inventory=inventory,
-                tag="bake",
-                extra_vars=variables,
-                apt=apt,
+                self.client, self.settings, BAKE, [plan], inventory=inventory, tag="bake", extra_vars=variables, apt=apt
             )
 
     def _compute_host_image_tags(self, hosts: list[Host], parent_image: str) -> dict[str, str]:
@@ -202,7 +189,7 @@ class ImageStore:
             group: hash_ansible_roles_and_playbook(list_ansible_roles_for_group(SITE, group), SITE)
             for group in {host.groups[0] for host in hosts}
         }
-        lab = self.topology.settings.name
+        lab = self.settings.name
         names = {host.name: host.groups[0] if host.vars.get("lab_one_image") else host.name for host in hosts}
         return {
             h.name: f"lab-{lab}-{names[h.name]}:{hash_values(source, config_hash, roles[h.groups[0]])}" for h in hosts

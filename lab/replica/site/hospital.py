@@ -162,9 +162,8 @@ def make_hospital_database(
         BadInput: The hospital's configuration folder is invalid.
     """
     site, dsn = read_site(replica.settings.site), dsn or f"{replica.topology.service_addresses['db_vip']}:1521/XEPDB1"
-    addresses = addresses or {
-        host.name: f"http://{host.addresses['lan']}" for host in replica.topology.group("appservers")
-    }
+    servers = replica.topology.group("appservers")
+    addresses = addresses or {host.name: f"http://{host.addresses['lan']}" for host in servers}
     return site.load_site_plugin(DatabasePlugin(make_default_hospital_database)).database(replica, site, dsn, addresses)
 
 

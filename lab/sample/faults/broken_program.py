@@ -71,9 +71,8 @@ class FaultyApplicationPatch(ApplicationInstanceFault):
         """
         if not self.ends:
             return self.describe_if_present(replica, host)
-        result = replica.exec(
-            host, ["systemctl", "show", "-p", "NRestarts", "--value", self.unit], timeout=10, check=False
-        )
+        command = ["systemctl", "show", "-p", "NRestarts", "--value", self.unit]
+        result = replica.exec(host, command, timeout=10, check=False)
         restarts = int(result.stdout.strip() or 0)
         return (
             _("the patched {} has ended, restarts by systemd: {}").format(self.instance, restarts) if restarts else ""

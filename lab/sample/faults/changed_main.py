@@ -74,9 +74,8 @@ class PasswordExpired(Fault):
 
     def describe_if_present(self, replica: Replica, host: str) -> str:
         """Return evidence that the password has expired, or ""."""
-        expired = "EXPIRED" in self._run_as_sysdba(
-            replica, "SELECT account_status FROM dba_users WHERE username = 'HIS';"
-        )
+        status = self._run_as_sysdba(replica, "SELECT account_status FROM dba_users WHERE username = 'HIS';")
+        expired = "EXPIRED" in status
         return "HIS: EXPIRED" if expired else ""
 
     def leftovers(self, replica: Replica) -> list[str]:

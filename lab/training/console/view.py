@@ -17,7 +17,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.replica.database import find_nodes_running_database
 from lab.replica.docker.status import LabStatus
 from lab.replica.faults.catalogue import fault_title
-from lab.replica.site.hospital import SiteReplica
+from lab.replica.handle import Replica
 from lab.results.details import FaultDetail, StepDetail
 from lab.results.metadata import RunMetadata
 from lab.results.records import require
@@ -58,7 +58,7 @@ class CachedLabStatusView:
     `look()` returns the states of the servers and departments. The result is cached for one second.
     """
 
-    def __init__(self, replica: SiteReplica) -> None:
+    def __init__(self, replica: Replica) -> None:
         self.replica, self.drill_state = replica, DrillState.for_lab(replica.settings)
         self.look, self._emergency = (
             TimedCache(self._build_status_screen_content, 1),

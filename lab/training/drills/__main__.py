@@ -24,9 +24,8 @@ def main() -> int:
     # apart from rehearsals, whose times are compared
     os.environ["LAB_RUNS"] = str(ensure_private_runs_folder() / "drills")
     try:
-        session = DrillSession(
-            SiteReplica(settings), get_drill_by_name(drill_state.read_drill_json()["drill"]), drill_state
-        )
+        drill = get_drill_by_name(drill_state.read_drill_json()["drill"])
+        session = DrillSession(SiteReplica(settings), drill, drill_state)
         result = session.run(lambda text: print(text, flush=True))
     except LabError as error:
         drill_state.update_drill_json(problem=error.format_one_line())

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from lab.core.errors import LabError, StepFailed
 from lab.core.text import Text, _
 from lab.rehearsal.run.context import RunContext
-from lab.rehearsal.systems import array_power
+from lab.rehearsal.systems import disk_array
 from lab.replica.docker.array import rebuild_failed_disks
 from lab.replica.docker.containers import SWITCHED_OFF
 from lab.replica.faults.fault import RepairerRole
@@ -104,7 +104,7 @@ class SimulatedEngineer:
         self.drill_state.log_event("power-on" if on else "power-off", host)
         if on:
             return Text("\n", "\n").join(map(self.switch_on, array if host == ARRAY else [host]))
-        array_power.shut_down_array(replica) if host == ARRAY else cut_power(replica, host)
+        disk_array.shut_down_array(replica) if host == ARRAY else cut_power(replica, host)
         return _("{} is off.").format(host)
 
     def switch_on(self, host: str) -> Text:

@@ -111,12 +111,8 @@ def perform_trainee_action(
     elif action.run:
         _run_shell_command(replica, replace_host_aliases(action.run, host_by_alias))
     for host in resolve_host_names(action.at, host_by_alias, replica):
-        typed = partial(
-            replica.exec,
-            host,
-            ["bash", "-c", replace_host_aliases(action.do or action.until, host_by_alias)],
-            timeout=180,
-        )
+        script = replace_host_aliases(action.do or action.until, host_by_alias)
+        typed = partial(replica.exec, host, ["bash", "-c", script], timeout=180)
         wait_until(typed, TIMEOUT_S, action.until, interval=1) if action.until else typed(check=False)
 
 

@@ -21,9 +21,9 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import Limits
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.health import clear_cluster_failures
 from lab.rehearsal.run.people import ManualStepResponder
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.steady_state import clear_cluster_failures
 from lab.rehearsal.runner import rehearse
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.faults import registry
@@ -99,9 +99,8 @@ class DrillSession:
 
     def run(self, say: Say) -> dict[str, Any]:
         """Run the drill and return its scored result. Raise LabError if the faults could not be injected."""
-        rehearsed = rehearse(
-            Hospital(self.replica), build_drill_scenario(self.drill, self.replica.site), self._run_session, say
-        )
+        scenario = build_drill_scenario(self.drill, self.replica.site)
+        rehearsed = rehearse(Hospital(self.replica), scenario, self._run_session, say)
         if rehearsed.error and not self.work.began:
             raise rehearsed.error
         events = self.drill_state.events()
@@ -235,9 +234,7 @@ class DrillSession:
         """Heal all faults and start all servers after an unsolved drill."""
         with suppress(LabError):  # the steady state says what is left
             self.context.faults.heal(power_on=True)
-            registry.wait_for_boot(
-                self.replica, *(host.name for host in self.replica.topology.hosts_without_cold_spares)
-            )
+            registry.wait_for_boot(self.replica)
             registry.heal_all(self.replica)
 
     def handle_request(self, request: Mapping[str, Any]) -> str:
@@ -326,9 +323,8 @@ class DrillSession:
         if isinstance(reply, dict):
             return (words.APPROVED if reply["approved"] else words.SCREEN).format(**reply)
         if not reply:
-            appservers = [
-                host.name for host in self.replica.topology.hosts.values() if host.server_class == "appserver"
-            ]
+            hosts = self.replica.topology.hosts.values()
+            appservers = [host.name for host in hosts if host.server_class == "appserver"]
             if not (homes := [name for name in appservers if name in self.context.clients.process.used]):
                 raise BadInput(_("No call is needed: your clients use the service address"))
             require_known_name(whom, homes, _("application server"))

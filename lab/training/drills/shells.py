@@ -6,13 +6,13 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from lab.core.errors import LabError
-from lab.replica.site.hospital import SiteReplica
+from lab.replica.handle import Replica
 from lab.training.drills.state import DrillState, DrillTimelineEvent
 
 HISTORY = "/root/.lab-shell"  # where `lab shell` has bash keep what is typed, each command after a line `#<Unix time>`
 
 
-def log_shell_history(replica: SiteReplica, drill_state: DrillState, start_time: float) -> None:
+def log_shell_history(replica: Replica, drill_state: DrillState, start_time: float) -> None:
     """Copy the commands that the trainee typed on the servers into the drill's event log.
 
     Skip commands that are already logged, or that were typed before the Unix time `start_time`.

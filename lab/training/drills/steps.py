@@ -7,7 +7,7 @@ from collections.abc import Mapping, Sequence
 from datetime import datetime
 
 from lab.core.text import _
-from lab.replica.site.hospital import SiteReplica
+from lab.replica.handle import Replica
 from lab.training.drills.drill import GradedRunbookStep, require_known_name
 from lab.training.drills.state import DrillTimelineEvent
 
@@ -24,7 +24,7 @@ POWER = {"switched-on": "StartedAt", "switched-off": "FinishedAt"}
 InjectedFaults = Sequence[Sequence[str]]  # (fault, host)
 
 
-def build_host_aliases(injected_faults: InjectedFaults, replica: SiteReplica) -> dict[str, str]:
+def build_host_aliases(injected_faults: InjectedFaults, replica: Replica) -> dict[str, str]:
     """Map the server aliases used in drill files to host names, given the injected (fault, host) pairs.
 
     The alias `injected_faults` is the server with the first fault, and `struck2` is the server with the last
@@ -45,7 +45,7 @@ def replace_host_aliases(command: str, host_by_alias: Mapping[str, str]) -> str:
     return re.sub(r"\{(\w+)\}", lambda match: host_by_alias.get(match[1], match[0]), command)
 
 
-def resolve_host_names(text: str, host_by_alias: Mapping[str, str], replica: SiteReplica) -> list[str]:
+def resolve_host_names(text: str, host_by_alias: Mapping[str, str], replica: Replica) -> list[str]:
     """Convert space-separated server names and aliases to a list of host names.
 
     `host_by_alias` maps aliases to host names. The word `active` means the active database node. Raise BadInput
@@ -61,7 +61,7 @@ def resolve_host_names(text: str, host_by_alias: Mapping[str, str], replica: Sit
 
 
 def find_times_step_was_performed(
-    replica: SiteReplica,
+    replica: Replica,
     step: GradedRunbookStep,
     hosts: Sequence[str],
     events: Sequence[DrillTimelineEvent],
@@ -89,7 +89,7 @@ def find_times_step_was_performed(
 
 
 def _find_step_times_on_host(
-    replica: SiteReplica, event_kind: str, host: str, events: Sequence[DrillTimelineEvent]
+    replica: Replica, event_kind: str, host: str, events: Sequence[DrillTimelineEvent]
 ) -> list[float]:
     if event_kind in POWER:
         return [datetime.fromisoformat(replica.container(host).attrs["State"][POWER[event_kind]]).timestamp()]

@@ -16,7 +16,7 @@ from itertools import pairwise
 from lab.core.errors import LabError
 from lab.plan.traits import AllowedStop
 from lab.replica.faults.leftovers import PROGRAMS
-from lab.replica.site.hospital import SiteReplica
+from lab.replica.handle import Replica
 from lab.results.checkers.overload import explain_miss
 from lab.results.run_data import RunData
 from lab.results.verdict import Miss
@@ -71,7 +71,7 @@ class Stop:
         return self.cause == StopCause.TRAINEE and self.seconds > MAX_STOP_S
 
 
-def observe_application(replica: SiteReplica, stop: Stop, server: str, all_servers: Collection[str]) -> None:
+def observe_application(replica: Replica, stop: Stop, server: str, all_servers: Collection[str]) -> None:
     """Note in a stop that still lasts whether the application was stopped or restarted as the runbooks do it.
 
     `server` is the application server of the stopped clients. Its journal would not survive a reboot.
@@ -91,7 +91,7 @@ def observe_application(replica: SiteReplica, stop: Stop, server: str, all_serve
             stop.is_application_stopped = all(program["ActiveState"] != "active" for program in programs)
 
 
-def _read_programs(replica: SiteReplica, server: str) -> list[dict[str, str]]:
+def _read_programs(replica: Replica, server: str) -> list[dict[str, str]]:
     """Return systemd's properties of each program that has run on an application server. A site may have only one."""
     programs = []
     for block in replica.exec(server, SHOW_PROGRAMS.split(), timeout=5).stdout.strip().split("\n\n"):

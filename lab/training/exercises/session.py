@@ -190,9 +190,8 @@ class ExerciseSession(DrillSession):
         with self._switching:
             if self.fallback and self.exercise.system is not SystemInUse.MAIN:
                 context.faults.heal(BACKBONE_FAULT.fault)
-                wait_until(
-                    get_emergency_server(context).is_application_working, 60, _("the emergency server to answer")
-                )
+                server = get_emergency_server(context)
+                wait_until(server.is_application_working, 60, _("the emergency server to answer"))
                 self.fallback.restore_main_system()
             elif self.trouble:
                 self._remove_faults_and_start_servers()

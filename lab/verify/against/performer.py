@@ -18,8 +18,8 @@ from lab.core.settings import LabSettings, make_settings
 from lab.core.text import Language, local
 from lab.core.timing import TimingProfile
 from lab.rehearsal.hospital import Hospital, RehearsalBody
+from lab.rehearsal.run.clients import Session
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import Session
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.replica import provision

@@ -10,7 +10,7 @@ from lab.core.errors import StepFailed
 from lab.core.privacy import mask_data_in_error
 from lab.core.settings import PROJECT, LabSettings, state_root_folder
 from lab.core.text import Say, _
-from lab.rehearsal.run.headroom import choose_load_share
+from lab.rehearsal.run.scenario import choose_load_share
 from lab.replica.docker.lock import lab_lock
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
@@ -19,31 +19,18 @@ from lab.verify.against.git import temporary_checkout
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.foreign_keys import query_foreign_keys
-from lab.verify.checks.schema_versions import (
-    LoadedSchema,
-    check_new_version,
-    read_loaded_schema,
-)
+from lab.verify.checks.schema_versions import LoadedSchema, check_new_version, read_loaded_schema
 from lab.verify.checks.timeouts import describe_site_timeouts
 from lab.verify.comparison import SERIES_NAMES, Series
 from lab.verify.decision import ChangeVerificationReport, RehearsalPlan
 from lab.verify.measurement import ORACLE_ERROR
-from lab.verify.verification import (
-    create_comparison_folder,
-    measure_steps,
-    prepare_machine,
-)
+from lab.verify.verification import create_comparison_folder, measure_steps, prepare_machine
 
 SQL_ERROR = re.compile(rf"{ORACLE_ERROR.pattern}|PLS-\d{{5}}")
 
 
 def compare_with_commit(
-    commit: str,
-    rehearsal_plan: RehearsalPlan,
-    settings: LabSettings,
-    say: Say,
-    *,
-    keep_replicas: bool = False,
+    commit: str, rehearsal_plan: RehearsalPlan, settings: LabSettings, say: Say, *, keep_replicas: bool = False
 ) -> ChangeVerificationReport:
     """Compare the working tree with a Git commit, and return the report.
 

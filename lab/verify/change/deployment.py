@@ -128,9 +128,8 @@ def roll_back(
     if change.migration and change.has_liquibase_rollback:
         roll_back_liquibase(replica, change.migration)
     not_applied = _run_sql(replica, change.back_sql, is_rollback=True) if change.back_sql else []
-    not_applied += (
-        _run_playbook(replica, change, change.back_playbook, playbook_variables) if change.back_playbook else []
-    )
+    if change.back_playbook:
+        not_applied += _run_playbook(replica, change, change.back_playbook, playbook_variables)
     if change.variables:
         _apply_variables(replica, original_variables, change)
     return not_applied
@@ -180,16 +179,8 @@ def _run_playbook(
 ) -> list[str]:
     events, settings = list[Event](), usual_ansible_settings(playbook) | change.ansible_environment
     with temporary_inventory(replica.topology, change) as file:
-        result = provision.apply(
-            replica,
-            playbook,
-            variables,
-            on_event=events.append,
-            check=False,
-            environment=settings,
-            inventory=file,
-            limit="",
-        )
+        options: dict[str, Any] = {"environment": settings, "inventory": file, "limit": ""}
+        result = provision.apply(replica, playbook, variables, on_event=events.append, check=False, **options)
     errors = {message: event["event_data"] for event in events if (message := ansible_task_error_message(event))}
     if errors:
         places = (f"{message} ({playbook.name}: {data['task']}, {data['host']})" for message, data in errors.items())

@@ -23,11 +23,10 @@ from lab.core.text import Say, _
 from lab.replica.docker.engine import connect
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.lock import lock_image_cache
-from lab.replica.handle import convert_docker_errors
+from lab.replica.handle import Replica, convert_docker_errors
 from lab.replica.images.apt import SUITE, temporary_apt_config
 from lab.replica.images.base import ensure_base_image, run_in_temp_container
 from lab.replica.images.content import hash_values
-from lab.replica.site.hospital import SiteReplica
 from lab.verify.checks.tasks import PackageLists
 
 FETCH_SCRIPT = Path(__file__).with_name("fetch_packages.sh")
@@ -103,7 +102,7 @@ def _list_packages(archive: Path, index_name: str) -> set[str]:
     return names
 
 
-def offer_repository_to_servers(replica: SiteReplica, archive: Path) -> None:
+def offer_repository_to_servers(replica: Replica, archive: Path) -> None:
     """Make the repository in `archive` the only source of packages for each running server of the replica."""
     containers = [replica.container(host.name) for host in replica.topology.hosts_without_cold_spares]
     with convert_docker_errors(), ThreadPoolExecutor(4) as pool:

@@ -16,7 +16,7 @@ import pytest
 from lab.core.errors import QueryRejected
 from lab.core.wait import wait_until
 from lab.rehearsal.readings import snapshots as states
-from lab.rehearsal.run import steady_state
+from lab.rehearsal.run import health
 from lab.rehearsal.run.health import Health
 from lab.rehearsal.run.record import RunRecord
 from lab.replica.docker import dictionary
@@ -120,10 +120,10 @@ def test_a_rejected_health_check_is_stored_and_is_no_error(check, hide, record, 
     hide(name)
     problems = check()
     status = Mock(checked=problems, errors=[problem for problem in problems if problem.severity == "error"])
-    monkeypatch.setattr(steady_state, "_run_quick_health_checks", lambda _: [])
-    monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda _, **options: status)
+    monkeypatch.setattr(health, "_run_quick_health_checks", lambda _: [])
+    monkeypatch.setattr(health, "run_replica_health_checks", lambda _, **options: status)
     store = Health(Mock(), Mock(), record)._record_status
-    assert steady_state.wait_for_steady_state(Mock(), 0, on_status=store) == []
+    assert health.wait_for_steady_state(Mock(), 0, on_status=store) == []
     assert code in record.folder.run.failed_queries["steady-state"][0]
 
 

@@ -22,8 +22,7 @@ from lab.plan import runbook_words as words
 from lab.plan.clause import Clause, Condition
 from lab.plan.procedure import Procedure
 from lab.rehearsal.run.context import RunContext
-from lab.rehearsal.run.runbook import Steps
-from lab.rehearsal.run.steps import BackupHandler
+from lab.rehearsal.run.runbook import BackupHandler, Steps
 from lab.replica.docker.status import can_appserver_commit_transaction
 from lab.results.details import BackupFigures, PlannedStopDetail, StepDetail
 from lab.results.timeline import Kind

@@ -13,7 +13,7 @@ PLAN = read_emergency_plan()
 FRAMEWORK = ("cli", "core", "measure", "plan", "rehearsal", "replica/health", "results/report", "training", "verify")
 NAME_THEIR_PROCEDURES = {
     # the simulated staff
-    *(f"rehearsal/systems/{name}.py" for name in ("disk_array", "emergency/day", "offline", "own_paper")),
+    *(f"rehearsal/systems/{name}.py" for name in ("disk_array", "emergency/day", "offline")),
     "rehearsal/systems/standby/site.py",
     # the training on the fallback systems and the second site
     *("training/drills/fallback.py", "training/drills/session.py"),

@@ -9,8 +9,8 @@ import pytest
 
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.rehearsal.run import broken_part
-from lab.rehearsal.run.broken_part import SWITCH_PATH, BrokenPart
+from lab.rehearsal.run import faults
+from lab.rehearsal.run.faults import SWITCH_PATH, BrokenPart
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.faults.registry import get_fault_by_name
 from lab.replica.workload.config import UseProgramMessage
@@ -52,10 +52,10 @@ class Replica:
 @pytest.fixture
 def replica(monkeypatch: pytest.MonkeyPatch) -> Replica:
     replica = Replica()
-    monkeypatch.setattr(broken_part, "array_status", replica.array_status)
-    monkeypatch.setattr(broken_part, "read_controller_status", replica.array_status)
-    monkeypatch.setattr(broken_part, "MOVING_S", 0)
-    monkeypatch.setattr(broken_part, "REQUEST_TIMEOUT_S", 0)
+    monkeypatch.setattr(faults, "array_status", replica.array_status)
+    monkeypatch.setattr(faults, "read_controller_status", replica.array_status)
+    monkeypatch.setattr(faults, "MOVING_S", 0)
+    monkeypatch.setattr(faults, "REQUEST_TIMEOUT_S", 0)
     return replica
 
 

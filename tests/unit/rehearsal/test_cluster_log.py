@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.rehearsal.readings.cluster_log import parse_cluster_log
+from lab.rehearsal.readings.cluster import parse_cluster_log
 
 HEAD = "1763874000.250000 dbserver-b pacemaker-controld[12]:"
 LOG = f"""\

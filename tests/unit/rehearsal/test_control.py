@@ -10,7 +10,7 @@ import pytest
 
 from lab.core.capabilities import FREE_EDITION
 from lab.rehearsal.readings import control
-from lab.rehearsal.readings.proof import find_unproved_clauses
+from lab.rehearsal.readings.departures import find_unproved_clauses
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import _add_control_result
 from lab.replica.docker.execution import CompletedCommand

@@ -8,7 +8,7 @@ import jinja2
 import yaml
 
 from lab.core.settings import PROJECT
-from lab.rehearsal.readings.database_clients import read_database_clients
+from lab.rehearsal.readings.environment import read_database_clients
 from lab.replica.site.database import SiteDatabase
 from lab.replica.workload.config import RateAndTimeouts
 

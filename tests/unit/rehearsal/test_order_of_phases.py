@@ -17,10 +17,9 @@ from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
 from lab.rehearsal import lifecycle
 from lab.rehearsal.observers import OBSERVERS, Span
-from lab.rehearsal.run.clients import Clients
+from lab.rehearsal.run.clients import Clients, Session
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.scenario import Scenario
-from lab.rehearsal.run.session import Session
 from lab.rehearsal.run.targets import Target, resolve_target
 from lab.replica.faults import registry
 from lab.replica.workload.process import ClientsCrashed

@@ -5,7 +5,7 @@ from dataclasses import replace
 import pytest
 
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.readings.proof import LOOSER_LIMITS, NOT_TRIGGERED, find_unproved_clauses
+from lab.rehearsal.readings.departures import LOOSER_LIMITS, NOT_TRIGGERED, find_unproved_clauses
 from lab.rehearsal.suites import coverage
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.results.checkers.judge import compute_run_verdict

@@ -11,7 +11,7 @@ import pytest
 from lab.core.errors import StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.rehearsal.run.ledger import RETRY_TIMEOUT_S
+from lab.rehearsal.run.people import RETRY_TIMEOUT_S
 from lab.rehearsal.systems.standby import losses, site
 from lab.rehearsal.systems.standby.readings import NewPrimaryReader
 from lab.replica import database

@@ -9,7 +9,7 @@ from unittest.mock import Mock
 import pytest
 
 from lab.rehearsal.readings.snapshots import Snapshots
-from lab.rehearsal.run.session import ReplicaState
+from lab.rehearsal.run.clients import ReplicaState
 from lab.replica.snapshot import TableSnapshot
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
 from lab.results.metadata import RunMetadata, WorkloadParameters

@@ -9,7 +9,7 @@ from unittest.mock import MagicMock, Mock
 import pytest
 
 from lab.core.problems import Code, Problem, format_problem_lines
-from lab.rehearsal.run import steady_state
+from lab.rehearsal.run import health
 from lab.replica.health.needed import as_warning
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.report.table import list_notes
@@ -38,19 +38,19 @@ def test_waiting_for_steady_state_checks_health_and_times_out(
     monkeypatch.setattr(
         "lab.core.wait._sleep_or_raise_on_cancel", lambda slept, what: now.__setitem__(0, now[0] + slept)
     )
-    monkeypatch.setattr(steady_state, "_run_quick_health_checks", Mock(side_effect=chain(quick, repeat([]))))
-    monkeypatch.setattr(steady_state, "run_replica_health_checks", check)
-    assert steady_state.wait_for_steady_state(Mock(), 9, hold) == format_problem_lines(full)
+    monkeypatch.setattr(health, "_run_quick_health_checks", Mock(side_effect=chain(quick, repeat([]))))
+    monkeypatch.setattr(health, "run_replica_health_checks", check)
+    assert health.wait_for_steady_state(Mock(), 9, hold) == format_problem_lines(full)
     assert (now[0], check.call_count) == (seconds, full_checks)
 
 
 @pytest.mark.parametrize(("errors", "timeouts_s"), [(FAILED, [10]), (OFF + FAILED, [10]), (OFF, [10, 110])])
 def test_a_failed_unit_ends_the_first_wait_and_no_wait_is_silent(monkeypatch, errors: list, timeouts_s: list) -> None:
     wait = Mock(return_value=format_problem_lines(errors))
-    monkeypatch.setattr(steady_state, "wait_for_steady_state", wait)
-    monkeypatch.setattr(steady_state, "run_replica_health_checks", lambda lab, **options: Mock(errors=errors))
+    monkeypatch.setattr(health, "wait_for_steady_state", wait)
+    monkeypatch.setattr(health, "run_replica_health_checks", lambda lab, **options: Mock(errors=errors))
     messages: list[str] = []
-    reasons = steady_state.wait_unless_broken(MagicMock(), messages.append, lambda error: False, print)
+    reasons = health.wait_unless_broken(MagicMock(), messages.append, lambda error: False, print)
     assert [call.args[1] for call in wait.call_args_list] == timeouts_s
     assert errors[-1].text in reasons[0]
     assert errors[-1].text in messages[0]
@@ -58,10 +58,10 @@ def test_a_failed_unit_ends_the_first_wait_and_no_wait_is_silent(monkeypatch, er
 
 def test_a_warning_of_the_quick_checks_is_not_waited_for(monkeypatch: pytest.MonkeyPatch) -> None:
     result = Mock(problems=[as_warning(Code.RESOURCE_STOPPED("job"))])
-    monkeypatch.setattr(steady_state, "make_replica_health_check_targets", Mock())
-    monkeypatch.setattr(steady_state, "run_checks", lambda *_: [result])
+    monkeypatch.setattr(health, "make_replica_health_check_targets", Mock())
+    monkeypatch.setattr(health, "run_checks", lambda *_: [result])
     lab = Mock(status=lambda ask_servers: Mock(errors=[]))
-    assert steady_state.wait_for_steady_state(lab, 0, quick=True) == []
+    assert health.wait_for_steady_state(lab, 0, quick=True) == []
 
 
 def test_a_run_on_an_unhealthy_replica_reports_only_that() -> None:

@@ -15,7 +15,7 @@ from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.run.people import ManualStepResponder
 from lab.rehearsal.run.record import RunRecord
-from lab.rehearsal.run.steps import PlaybookStepRecorder
+from lab.rehearsal.run.runbook import PlaybookStepRecorder
 from lab.results.metadata import RunMetadata
 from lab.results.store import RunFolderWriter
 from lab.results.timeline import Kind, select_entries

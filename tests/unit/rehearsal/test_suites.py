@@ -123,7 +123,7 @@ def test_nothing_that_performs_a_rehearsal_reads_a_limit() -> None:
     files = [path for path in files if path.parent.name not in ("checkers", "suites")]  # they apply or set limits
     readers = {path.name for path in files if re.search(r"(?<!lab\.plan)\.limits\b", path.read_text(encoding="utf-8"))}
     assert readers == {
-        "departures.py",  # after the run, it records who chose them
+        "departures.py",  # after the run, it records who chose them, and what they prove
         "runner.py",
         "scenario.py",
         "proof.py",

@@ -13,7 +13,7 @@ from lab.core.settings import LabSettings
 from lab.core.timing import TimingProfile
 from lab.core.topology import read_topology
 from lab.plan.catalogue import read_emergency_plan
-from lab.rehearsal.readings.proof import find_unproved_clauses
+from lab.rehearsal.readings.departures import find_unproved_clauses
 from lab.replica.cluster_timing import CONFIGURATION, apply_timing_profile, restore_default_timing
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import RunData

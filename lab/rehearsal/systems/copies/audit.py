@@ -147,13 +147,8 @@ class CopyAudit:
         """
         with self._measure_audit_time():
             try:
-                return (
-                    _read_contents_with_retry(
-                        self.replica, partial(connect_as_schema_owner, self.replica), keys_from, timeout_s
-                    )
-                    if self.enabled
-                    else {}
-                )
+                connector = partial(connect_as_schema_owner, self.replica)
+                return _read_contents_with_retry(self.replica, connector, keys_from, timeout_s) if self.enabled else {}
             except QueryRejected as error:
                 self.record.store_failed_queries("copy-contents", [error.what])
                 return {}

@@ -19,7 +19,7 @@ from lab.core.wait import wait_until
 from lab.plan.procedure import Procedure
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.record import Rows
-from lab.rehearsal.run.steps import BackupHandler
+from lab.rehearsal.run.runbook import BackupHandler
 from lab.rehearsal.systems.copies.audit import (
     TIMEOUT_S,
     CopyAudit,
@@ -88,13 +88,11 @@ class BackupAudit:
         if self._after and (after := self._after.result() or self.audit.read_main_database(self.before, TIMEOUT_S)):
             name = self._dumpfile
             keeper = self._backup_ansible_variables["keeper"]
-            self.audit.record_comparison(
-                "backup", f"{self._host}:{name}", partial(self._restore_and_compare_rows, after), self._time
-            )
+            compare = partial(self._restore_and_compare_rows, after)
+            self.audit.record_comparison("backup", f"{self._host}:{name}", compare, self._time)
             if self._is_kept:
-                self.audit.record_comparison(
-                    "kept-backup", name, partial(self._compare_dump_checksums, keeper), self._time
-                )
+                compare = partial(self._compare_dump_checksums, keeper)
+                self.audit.record_comparison("kept-backup", name, compare, self._time)
         return {}
 
     @cached_property
@@ -104,10 +102,8 @@ class BackupAudit:
         return {name.removeprefix("logical_backup_"): value for name, value in {**values, **self.variables}.items()}
 
     def _compare_dump_checksums(self, second_host: str) -> CopyComparison:
-        original, second = (
-            self._read_dump_sha256(self._host, self._backup_ansible_variables["path"]),
-            self._read_dump_sha256(second_host, DATA_PUMP_DIR),
-        )
+        original = self._read_dump_sha256(self._host, self._backup_ansible_variables["path"])
+        second = self._read_dump_sha256(second_host, DATA_PUMP_DIR)
         return CopyComparison(1).add_difference(second_host, "file", int(not second or second != original))
 
     def _read_dump_sha256(self, host: str, folder: str) -> str:
@@ -140,11 +136,9 @@ class BackupAudit:
 
         The copied files are deleted when the `with` block ends.
         """
-        replica, folder, path = (
-            self.audit.replica,
-            f"{DATA_PUMP_DIR}/{SCRATCH}",
-            f"{self._backup_ansible_variables['path']}/{self._dumpfile}",
-        )
+        replica = self.audit.replica
+        folder = f"{DATA_PUMP_DIR}/{SCRATCH}"
+        path = f"{self._backup_ansible_variables['path']}/{self._dumpfile}"
         node = str(wait_until(replica.find_active_node, TIMEOUT_S, _("one node to have the database open")))
         if replica.exec(self._host, ["test", "-f", path], check=False).status:
             raise UnreadableDatabaseCopy(_("the file is missing"))

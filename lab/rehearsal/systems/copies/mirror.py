@@ -15,7 +15,7 @@ from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
 from lab.replica.comparison import CopyComparison
 from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults.processes import PROC, get_container_init_pid
-from lab.replica.site.hospital import SiteReplica
+from lab.replica.handle import Replica
 from lab.services.array.block_store import BLOCK
 from lab.services.array.metadata import DATA_OFFSET
 
@@ -23,7 +23,7 @@ CHUNK = 64 * BLOCK
 TIMEOUT_S = 15.0  # for a write to reach both disks
 
 
-def compare_disks(replica: SiteReplica) -> CopyComparison:
+def compare_disks(replica: Replica) -> CopyComparison:
     """Compare each mirrored disk of the disk array with the first disk, block by block.
 
     Raises UnreadableDatabaseCopy if a disk cannot be read.

@@ -8,8 +8,8 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import _
+from lab.replica.handle import Replica
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.site.hospital import SiteReplica
 from lab.services.emergency.tables import list_transaction_tables
 
 SEQUENCES = """
@@ -37,7 +37,7 @@ class ActivatedCopySummary:
         }
 
 
-def read_copy_summary(replica: SiteReplica, schema: str) -> ActivatedCopySummary:
+def read_copy_summary(replica: Replica, schema: str) -> ActivatedCopySummary:
     """Read the sequence values and the total row count of a database copy on the emergency server.
 
     Only rows of the application's tables are counted. Raises StepFailed if the copy cannot be read.
@@ -49,7 +49,7 @@ def read_copy_summary(replica: SiteReplica, schema: str) -> ActivatedCopySummary
             raise StepFailed(_("The emergency server's copy cannot be read"), where=str(error)) from None
 
 
-def emergency_connect_string(replica: SiteReplica, network: str = "lan") -> str:
+def emergency_connect_string(replica: Replica, network: str = "lan") -> str:
     """Return the Oracle connect string (`address:port/service`) of the emergency server's database.
 
     The LAN address accepts connections only while the emergency system is activated.
@@ -58,7 +58,7 @@ def emergency_connect_string(replica: SiteReplica, network: str = "lan") -> str:
     return f"{address}:1521/{get_engine(replica.settings.engine).service}"
 
 
-def connect_to_emergency_schema(replica: SiteReplica, schema: str) -> oracledb.Connection:
+def connect_to_emergency_schema(replica: Replica, schema: str) -> oracledb.Connection:
     """Connect to the emergency server's database as the user `schema`, who owns a nightly copy.
 
     Raises StepFailed if the connection fails.

@@ -11,10 +11,10 @@ from lab.core.errors import LabError, StepFailed
 from lab.core.text import _
 from lab.rehearsal.readings.snapshots import get_snapshots
 from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.health import wait_for_database
 from lab.rehearsal.run.people import NO_DEPARTMENTS
 from lab.rehearsal.run.record import Rows
 from lab.rehearsal.run.runbook import Step, Steps
-from lab.rehearsal.run.steady_state import wait_for_database
 from lab.rehearsal.systems.copies.audit import get_copy_audit
 from lab.rehearsal.systems.copies.nightly import (
     ActivatedCopySummary,
@@ -138,11 +138,9 @@ class EmergencyServerPeriod:
 
     def _record_activation_decision(self) -> str:
         self._before_opening = read_copy_summary(self.context.replica, self.server.status()["current"]["schema"])
-        record, status, silence = (
-            self.context.record,
-            self.server.status(),
-            round(self.context.clients.seconds_since_last_success(), 1),
-        )
+        record = self.context.record
+        status = self.server.status()
+        silence = round(self.context.clients.seconds_since_last_success(), 1)
         detail = DecisionDetail(who=DECLARER, silent_s=silence, copy_age_s=status["age_s"], concerns=status["concerns"])
         record.add_timeline_entry(Kind.DECISION, record.now(), detail, name=EMERGENCY_DECISION)
         return _("no client has had an answer for {} s; the copy is {:.0f} s old").format(silence, status["age_s"])
@@ -152,9 +150,8 @@ class EmergencyServerPeriod:
         assert self._before_opening is not None
         schema = self.server.status()["opening"]["schema"]
         opened = read_copy_summary(self.context.replica, schema)
-        self._compare_opened_copy = get_copy_audit(self.context).begin_check_of_activation(
-            schema, self.context.cleanups
-        )
+        audit = get_copy_audit(self.context)
+        self._compare_opened_copy = audit.begin_check_of_activation(schema, self.context.cleanups)
         raised = opened.sequence_advances_since(self._before_opening)
         counts = {"business": opened.business, "sequences": len(self._before_opening.sequences)}
         self.rows.append({"record": "opened copy", **counts, "raised": raised})
@@ -187,9 +184,8 @@ class EmergencyServerPeriod:
             probed=self.context.clients.process.config.probed,
             **options,
         )
-        self.clients = WorkloadProcess(
-            config, record.folder.log_folder / "emergency-desks.log", module=module
-        ).__enter__()
+        log = record.folder.log_folder / "emergency-desks.log"
+        self.clients = WorkloadProcess(config, log, module=module).__enter__()
         self.context.clients.wait_for_service(self.server.name, for_clients=self.clients)
         self._finish_check_of_activation()
 

@@ -6,48 +6,31 @@ import json
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
-from typing import Any, Protocol
+from typing import Any
 
 import httpx
 
 from lab.core.errors import LabError, StepFailed
 from lab.core.shell import ShellScript
-from lab.core.text import Say, _
+from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.systems.copies.audit import CopyAudit, get_copy_audit
 from lab.replica.docker.servers import COPIES
 from lab.replica.docker.servers import EMERGENCY_SETTINGS as SETTINGS
-from lab.replica.site.hospital import SiteReplica
+from lab.replica.handle import Replica
 from lab.results.details import AlarmDetail, CopyContentsDetail, NightDetail, NightlyCopy
-from lab.results.timeline import Detail, EntryKind, Kind
+from lab.results.timeline import Kind
 
 NIGHTLY_COPY_TIMEOUT_S = 300.0
 UNIT, TIMER, WATCH_TIMER = "emergency-nightly.service", "emergency-nightly.timer", "emergency-watch.timer"
 UNITS = (UNIT, "emergency-watch.service")
-COPY_START_S, COPY_DUE_S = (
-    2,
-    12,
-)  # seconds from the start of the timers until the nightly copy begins, and until it must be ready
+COPY_START_S = 2  # from the start of the timers until the nightly copy begins
+COPY_DUE_S = 12  # and until it must be ready
 TIMERS_SCRIPT = ShellScript(__file__, "timers.sh")
 PROGRAMS = ("haproxy.service", "ce@00.service", "ce@01.service")
 Values = dict[str, Any]
-
-
-class TimelineRecorder(Protocol):
-    """A receiver of progress messages and timeline entries, such as `RunRecord`."""
-
-    @property
-    def say(self) -> Say:
-        """The function that prints progress."""
-
-    def now(self) -> float:
-        """Return the seconds since the run began."""
-
-    def add_timeline_entry(
-        self, kind: EntryKind[Detail], time: float, detail: Detail, *, name: str = "", until: float | None = None
-    ) -> None:
-        """Add an entry to the timeline."""
 
 
 @dataclass
@@ -60,8 +43,8 @@ class EmergencyServer:
         allowance_s: How many seconds longer a slow engine may take for a copy's export and import.
     """
 
-    replica: SiteReplica
-    record: TimelineRecorder
+    replica: Replica
+    record: RunRecord
     timeout: float = NIGHTLY_COPY_TIMEOUT_S
     audit: CopyAudit | None = None
     allowance_s: int = 0
@@ -105,9 +88,8 @@ class EmergencyServer:
         """Add a summary of the current nightly database copy's contents to the run's timeline."""
         facts = self.command("facts")
         detail = CopyContentsDetail.from_json(facts)
-        self.record.add_timeline_entry(
-            Kind.COPY, self.record.now(), detail, name=f"{facts['schema']} of {facts['moment']}"
-        )
+        name = f"{facts['schema']} of {facts['moment']}"
+        self.record.add_timeline_entry(Kind.COPY, self.record.now(), detail, name=name)
 
     def audit_stored_copies_for_changes(self) -> None:
         """Check that the stored nightly database copies have not changed since they were made."""
@@ -160,12 +142,8 @@ class EmergencyServer:
 
     def wait_for_next_copy_start(self, previous_start_time: str) -> None:
         """Wait until a nightly copy begins after the one that began at `previous_start_time`. Raises TimedOut."""
-        wait_until(
-            lambda: self.last_copy_start_time() != previous_start_time,
-            COPY_START_S + 60,
-            _("the timer to start a nightly copy"),
-            interval=0.5,
-        )
+        what = _("the timer to start a nightly copy")
+        wait_until(lambda: self.last_copy_start_time() != previous_start_time, COPY_START_S + 60, what, interval=0.5)
 
     def last_copy_start_time(self) -> str:
         """Return the start time of the last nightly copy; empty before the first."""
@@ -253,9 +231,8 @@ class EmergencyServer:
         """
         before, begin = self.snapshot_before_nightly_copy(), self.record.now()
         self.record.say(_("nightly copy: {}").format(timeline_name))
-        self.replica.exec(
-            self.name, ["lab-emergency", "nightly", "--way", "straight"], timeout=self._copy_timeout_s, check=False
-        )
+        command = ["lab-emergency", "nightly", "--way", "straight"]
+        self.replica.exec(self.name, command, timeout=self._copy_timeout_s, check=False)
         return self.wait_and_record_copy_result(timeline_name, before, begin)
 
     def wait_and_record_copy_result(self, timeline_name: str, status_before: Values, start_time: float) -> Values:

@@ -12,7 +12,7 @@ from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.rehearsal.run.clients import app_server_url
 from lab.rehearsal.run.context import RunContext, once_per_run
-from lab.rehearsal.run.ledger import RETRY_TIMEOUT_S
+from lab.rehearsal.run.people import RETRY_TIMEOUT_S
 from lab.replica.database import find_dsn_of_site
 from lab.replica.site.hospital import HospitalDatabase, make_hospital_database
 from lab.replica.workload.outcome import RepeatedOperation
@@ -116,13 +116,10 @@ class FailoverLosses:
         return self._sites
 
     def _read_idempotency_keys(self, site: str) -> set[str]:
-        (keys,) = wait_until(  # in a list, because an empty set is an answer too
-            lambda: [self._database_of_site(site).read_operation_keys()],
-            READ_TIMEOUT_S,
-            _("the database to answer"),
-            interval=0.3,
-        )
-        return keys
+        def read() -> list[set[str]]:  # in a list, because an empty set is an answer too
+            return [self._database_of_site(site).read_operation_keys()]
+
+        return wait_until(read, READ_TIMEOUT_S, _("the database to answer"), interval=0.3)[0]
 
     def _database_of_site(self, site: str, appservers: dict[str, str] | None = None) -> HospitalDatabase:
         replica = self.context.replica

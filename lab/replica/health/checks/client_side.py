@@ -10,10 +10,10 @@ from lab.core.problems import Code
 from lab.core.shell import ShellScript
 from lab.core.topology import LAN, SCAN_NAME
 from lab.replica.faults.rac import PRINT_CONNECT_STRINGS
+from lab.replica.handle import Replica
 from lab.replica.health.check import APPSERVERS, Check, Problems
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.site.hospital import SiteReplica
 
 NETWORK = ShellScript(__file__, "network.sh")
 RETRANSMITTING_SOCKET = re.compile(r"([\d.]+)\]?:\d+ +timer:\((?:on|persist),[^,]*,(\d+)\)")
@@ -21,7 +21,7 @@ DEAD_AFTER_RETRANSMISSIONS = 3
 
 
 @Check(APPSERVERS, name="connect_string")
-def check_connect_string_survives_failover(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_connect_string_survives_failover(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Review the connect strings of the sample's programs, both in their settings file and as they are running.
 
     RETRY_COUNT is not required, because their connection pool repeats a failed logon itself. They use no JDBC.
@@ -37,7 +37,7 @@ def check_connect_string_survives_failover(server: HealthCheckTarget, replica: S
                 yield Code.CONNECT_STRING_WEAK(weakness, message)
 
 
-def _require_standby_server(text: str, replica: SiteReplica) -> Problems:
+def _require_standby_server(text: str, replica: Replica) -> Problems:
     string, standby = parse_connect_string(text), replica.topology.group("standby")[0]
     named = {**replica.topology.raw["vars"], **standby.vars}["db_engine_services"]
     services = {get_engine(replica.settings.engine).service, *named}
@@ -48,13 +48,12 @@ def _require_standby_server(text: str, replica: SiteReplica) -> Problems:
 
 
 @Check(APPSERVERS, name="database_names")
-def check_scan_and_vip_names_resolve(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_scan_and_vip_names_resolve(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Check that the SCAN name has all its addresses, and that the VIP names in its redirects have the right ones."""
     expected = {f"{node}-vip": {vip} for node, vip in replica.topology.node_vips.items()}
     expected[SCAN_NAME] = set(replica.topology.scan_addresses)
-    expected |= {
-        host.name: {host.addresses[LAN]} for host in replica.topology.hosts.values() if "standby" in host.groups
-    }
+    hosts = replica.topology.hosts.values()
+    expected |= {host.name: {host.addresses[LAN]} for host in hosts if "standby" in host.groups}
     entries = [line.split() for line in server.run(f"getent -s files hosts {' '.join(expected)}").stdout.splitlines()]
     for name, addresses in expected.items():
         if (actual := {address for address, *names in entries if name in names}) != addresses:
@@ -62,7 +61,7 @@ def check_scan_and_vip_names_resolve(server: HealthCheckTarget, replica: SiteRep
 
 
 @Check(APPSERVERS, measures=True, name="database_addresses")
-def check_scan_listeners_and_vips_answer(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_scan_listeners_and_vips_answer(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Check that this server gets an answer from each SCAN listener and both VIPs, or from the standby server."""
     if replica.topology.host(server.name).is_in_second_site:
         address = replica.topology.group("standby")[0].addresses[LAN]
@@ -77,7 +76,7 @@ def check_scan_listeners_and_vips_answer(server: HealthCheckTarget, replica: Sit
 
 
 @Check(APPSERVERS, measures=True, name="database_connections")
-def check_no_dead_database_connections(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_no_dead_database_connections(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Report TCP connections to the database on which this server keeps sending data that are not acknowledged."""
     standby = replica.topology.with_second_site.group("standby")[0]
     databases = {*replica.topology.service_addresses.values(), standby.addresses[LAN]}

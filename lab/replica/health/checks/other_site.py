@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from lab.core.problems import Code
 from lab.core.text import _
+from lab.replica.handle import Replica
 from lab.replica.health.check import (
     APPSERVERS,
     DATABASE_SERVERS,
@@ -18,7 +19,6 @@ from lab.replica.health.check import (
 )
 from lab.replica.health.checks.system import list_differing_files
 from lab.replica.health.server import HealthCheckTarget
-from lab.replica.site.hospital import SiteReplica
 
 PASSWORD, SETTINGS, FAILOVER_SETTINGS = "/etc/his/password", "/etc/his/ce.env", "/etc/lab-standby/failover.json"
 SAME_IN_BOTH_SITES = {
@@ -35,7 +35,7 @@ HASH_FAILOVER_PASSWORD = (
 
 
 @Check((*DATABASE_SERVERS, *APPSERVERS), [SWITCHOVER, FAILOVER], name="same_in_both_sites")
-def check_files_equal_across_sites(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_files_equal_across_sites(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Report what differs between a server of the standby's site and all servers of its kind in the primary's."""
     groups = APPSERVERS if server.described.group in APPSERVERS else DATABASE_SERVERS
     if server.in_primary_site:
@@ -55,7 +55,7 @@ def check_files_equal_across_sites(server: HealthCheckTarget, replica: SiteRepli
 
 
 @Check(STANDBY, [FAILOVER], name="failover_password")
-def check_failover_has_current_password(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_failover_has_current_password(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Check that `lab-failover` has the application's password. A logon with an old one could lock the account."""
     used = {peer.read_command_output(HASH_PASSWORD) for peer in _list_serving(server, APPSERVERS)}
     if server.read_command_output(HASH_FAILOVER_PASSWORD) not in used:

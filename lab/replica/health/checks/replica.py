@@ -18,9 +18,9 @@ from lab.replica.docker.changes import without_comments
 from lab.replica.docker.status import can_appserver_commit_transaction, http_get, read_emergency_server_status
 from lab.replica.faults.application_programs import PROGRAMS
 from lab.replica.faults.cables import list_unplugged_networks
+from lab.replica.handle import Replica
 from lab.replica.health.check import APPLIANCES, APPSERVERS, DATABASE_SERVERS, RUNNING, Check, Problems
 from lab.replica.health.server import HealthCheckTarget
-from lab.replica.site.hospital import SiteReplica
 from lab.results.store import write_atomically
 
 HAPROXY = "/etc/haproxy/haproxy.cfg"
@@ -41,7 +41,7 @@ LOSS_REPORTED = 0.05
 
 
 @Check((*RUNNING, *APPLIANCES, "spares"), name="hardware")
-def check_cables_and_server_status(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_cables_and_server_status(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Report the server's unplugged network cables, and the problems already found by the lab's status.
 
     Those problems concern the server's power, the disk array, the standby or a failed test transaction.
@@ -51,7 +51,7 @@ def check_cables_and_server_status(server: HealthCheckTarget, replica: SiteRepli
 
 
 @Check(DATABASE_SERVERS, name="engine")
-def check_database_can_start_here(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_database_can_start_here(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Check that the database could be started on this node, and that the primary's data files are intact.
 
     The standby's files are read by `examine_standby`.
@@ -67,7 +67,7 @@ def check_database_can_start_here(server: HealthCheckTarget, replica: SiteReplic
 
 
 @Check(DATABASE_SERVERS, name="services")
-def check_database_services_run(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_database_services_run(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Check that the primary offers each of its named services."""
     if server.runs_primary_database:
         listed = server.read_command_output("lab-engine services status || [ $? = 5 -o $? = 7 ]")
@@ -75,7 +75,7 @@ def check_database_services_run(server: HealthCheckTarget, replica: SiteReplica)
 
 
 @Check(DATABASE_SERVERS, measures=True, name="active_node")
-def check_storage_speed_and_vip(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_storage_speed_and_vip(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Check the primary for slow storage, and each server for a conflict on an address at which it serves."""
     if server.runs_primary_database and server.run("lab-engine probe").rc == SLOW_STORAGE:
         yield Code.STORAGE_SLOW()
@@ -85,7 +85,7 @@ def check_storage_speed_and_vip(server: HealthCheckTarget, replica: SiteReplica)
 
 
 @Check(DATABASE_SERVERS, measures=True, name="network")
-def check_packet_loss_mtu_and_port(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_packet_loss_mtu_and_port(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Check the database node's LAN for packet loss, a wrong MTU and a blocked listener port.
 
     A ping problem is reported only if it occurs with every running application server.
@@ -98,9 +98,8 @@ def check_packet_loss_mtu_and_port(server: HealthCheckTarget, replica: SiteRepli
         yield problem
     elif not server.is_down:
         try:
-            socket.create_connection(
-                (replica.topology.host(server.name).addresses[LAN], LISTENER_PORT), timeout=2
-            ).close()
+            address = replica.topology.host(server.name).addresses[LAN]
+            socket.create_connection((address, LISTENER_PORT), timeout=2).close()
         except TimeoutError:
             yield Code.PORT_BLOCKED(LISTENER_PORT)
         except OSError:
@@ -118,7 +117,7 @@ def _find_ping_problem(server: HealthCheckTarget, address: str) -> Problem | Non
 
 
 @Check((*APPSERVERS, "emergency"), name="application")
-def check_application_health(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_application_health(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Check the application on this server.
 
     Report an outdated release, an invalid HAProxy configuration, a refused database logon, and
@@ -161,7 +160,7 @@ def _compare_haproxy_with_its_file(server: HealthCheckTarget) -> Problems:
 
 
 @Check(APPSERVERS, measures=True, name="speed")
-def check_application_response_time(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_application_response_time(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Check that the application server's recent operations and its commits are not slow.
 
     The fastest of three test commits is compared with the median time from earlier checks.
@@ -184,14 +183,14 @@ def check_application_response_time(server: HealthCheckTarget, replica: SiteRepl
             write_atomically(path, json.dumps([*earlier[-COMMITS_KEPT:], seconds]))
 
 
-def _measure_test_commit_seconds(replica: SiteReplica, appserver: str) -> float:
+def _measure_test_commit_seconds(replica: Replica, appserver: str) -> float:
     start = time.monotonic()
     can_appserver_commit_transaction(replica.topology, appserver)
     return time.monotonic() - start
 
 
 @Check(["emergency"], measures=True, name="emergency_copy")
-def check_emergency_server_db_copy(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
+def check_emergency_server_db_copy(server: HealthCheckTarget, replica: Replica) -> Problems:
     """Report the emergency server's problems, such as a failed or outdated nightly database copy."""
     if not server.unreachable_reason:
         status = read_emergency_server_status(replica.topology)

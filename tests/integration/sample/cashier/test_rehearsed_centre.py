@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from lab.rehearsal.run.ledger import StaffLedger
+from lab.rehearsal.run.people import StaffLedger
 from lab.results.history import LedgerFileWriter
 from lab.sample import centre
 from lab.sample.orders import PaperPrescriptionOrExam, read_patients

@@ -12,7 +12,7 @@ TOPOLOGY = read_topology(LabSettings("t"))
 
 def tags(secret: str = "a", image: str = "1") -> dict[str, str]:
     client: Any = SimpleNamespace(images=SimpleNamespace(get=lambda _: SimpleNamespace(id=image)))
-    store = ImageStore(client, TOPOLOGY, {"secret": secret}, print)
+    store = ImageStore(client, TOPOLOGY.settings, TOPOLOGY, {"secret": secret}, print)
     return store._compute_host_image_tags(list(TOPOLOGY.hosts.values()), "shared")
 
 
@@ -29,7 +29,9 @@ def test_another_secret_or_another_shared_image_makes_every_image_again() -> Non
 def test_an_applications_packages_change_both_shared_images() -> None:
     client: Any = SimpleNamespace(images=SimpleNamespace(get=lambda _: SimpleNamespace(id="1")))
     java = LabSettings("t", variables={"appservers": {"app_server_own": {"packages": ["default-jre-headless"]}}})
-    first_store, other = (ImageStore(client, topology, {}, print) for topology in (TOPOLOGY, read_topology(java)))
+    first_store, other = (
+        ImageStore(client, topology.settings, topology, {}, print) for topology in (TOPOLOGY, read_topology(java))
+    )
     assert first_store._compute_parent_image_tag(PLAIN, "base") != other._compute_parent_image_tag(PLAIN, "base")
     assert first_store._compute_parent_image_tag(DATABASE, "base") != other._compute_parent_image_tag(DATABASE, "base")
 

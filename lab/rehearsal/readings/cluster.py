@@ -1,9 +1,11 @@
-"""The cluster's state and logs for a run that does not pass, and the cluster's reason for a missing failover."""
+"""What the cluster tells: the times of a failover from its log, and its state and reasons if a run does not pass."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import suppress
+from dataclasses import dataclass
 from pathlib import Path
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
@@ -11,9 +13,13 @@ from lab.core.errors import LabError
 from lab.core.ownership import replace_file
 from lab.core.privacy import list_secret_values, mask_secrets
 from lab.core.text import SEMICOLON, _
+from lab.rehearsal.run.record import RunRecord
 from lab.replica.faults.processes import is_running
 from lab.replica.faults.switchover import GROUP
-from lab.replica.site.hospital import SiteReplica
+from lab.replica.handle import Replica
+from lab.results.details import HostDetail, NodeFailoverDetail, ResourceDetail
+from lab.results.records import Record
+from lab.results.timeline import NO_DETAIL, EntryKind, Kind
 
 STATUS = "crm_mon -1 --include=all --inactive --output-as=xml"
 CONSTRAINTS = "cibadmin --query --scope constraints"  # other sections hold passwords
@@ -22,9 +28,16 @@ WHY = f"crm_resource --why --resource {GROUP}"
 JOURNAL = "journalctl --no-pager --output=short-precise --lines=2000"
 TIMEOUT_S = 10
 MAX_REASONS = 4
+LINE = re.compile(r"^(?P<time>\d+\.\d+) \S+ (?P<program>[\w.-]+)(?:\[\d+\])?: (?P<text>.*)$")
+DETECTED = re.compile(
+    r"A processor failed|state is now lost|Result of monitor operation for (database|storage|vip) on \S+: "
+    r"(?!ok)|will be fenced"
+)
+FENCED = re.compile(r"Operation 'off' .*?(?:targeting|\[\d+\]).*?(?P<host>dbserver-\w+).*(?:OK|complete)", re.I)
+STARTED = re.compile(r"Result of start operation for (?P<resource>storage|database|vip) on (?P<host>\S+): (ok|0)")
 
 
-def store_cluster_state(replica: SiteReplica, folder: Path, moment: str) -> str:
+def store_cluster_state(replica: Replica, folder: Path, moment: str) -> str:
     """Store the state and the log of each running node as `cluster-NODE-MOMENT.log`, without secrets.
 
     Returns:
@@ -45,7 +58,7 @@ def store_cluster_state(replica: SiteReplica, folder: Path, moment: str) -> str:
     return SEMICOLON.join(list(dict.fromkeys(reasons))[:MAX_REASONS])
 
 
-def _ask_node(replica: SiteReplica, node: str) -> dict[str, str]:
+def _ask_node(replica: Replica, node: str) -> dict[str, str]:
     secrets = list_secret_values(replica.secrets)
     answers = {}
     for command in (STATUS, CONSTRAINTS, SCORES, WHY, JOURNAL):
@@ -95,3 +108,71 @@ def _list_constraints_on(resources: set[str], status: Element, constraints: Elem
     for constraint in constraints:
         if constraint.tag != "rsc_location" and resources & {constraint.get("rsc"), constraint.get("then")}:
             yield constraint.attrib["id"]
+
+
+@dataclass(frozen=True)
+class ClusterEvent:
+    """An event in the cluster's log. `time` is in Unix seconds; `kind` is detected, fenced or started."""
+
+    time: float
+    kind: str
+    host: str
+    text: str
+    resource: str = ""
+
+
+def parse_cluster_log(lines: Iterator[str] | list[str]) -> list[ClusterEvent]:
+    """Parse the cluster's events from the output of `journalctl -o short-unix`."""
+    events = []
+    for line in lines:
+        head = LINE.match(line)
+        if head and (event := _parse_event(float(head["time"]), head["text"])):
+            events.append(event)
+    return events
+
+
+def _parse_event(time: float, text: str) -> ClusterEvent | None:
+    if match := STARTED.search(text):
+        return ClusterEvent(time, "started", match["host"], text, match["resource"])
+    if match := FENCED.search(text):
+        return ClusterEvent(time, "fenced", match["host"], text)
+    if DETECTED.search(text):
+        return ClusterEvent(time, "detected", "", text)
+    return None
+
+
+def record_cluster_events(
+    replica: Replica, record: RunRecord, log_host: str, fault_time: float, old_active_node: str | None
+) -> None:
+    """Copy the failover events since `fault_time` from the cluster's log to the run's timeline.
+
+    Args:
+        log_host: The node whose Pacemaker and Corosync log is read.
+        old_active_node: The node that was active before the fault.
+    """
+    command = ["journalctl", "--no-pager", "-o", "short-unix", "-u", "pacemaker", "-u", "corosync", "--since", "-5min"]
+    try:
+        text = replica.exec(log_host, command, timeout=20, check=False).stdout
+    except LabError:
+        return
+    replace_file(record.folder.log_folder / f"cluster-{log_host}.log", text.encode())
+    recorded: set[str] = set()
+    for event in parse_cluster_log(text.splitlines()):
+        time, kind = record.from_unix_time(event.time), event.kind
+        if kind == "started" and event.resource == "vip":
+            kind = "takeover"
+        key = event.resource if kind == "started" else kind
+        if time < fault_time or key in recorded or (event.kind == "started" and event.host == old_active_node):
+            continue
+        recorded.add(key)
+        name = event.text[:160]
+        if kind == Kind.TAKEOVER:
+            nodes = NodeFailoverDetail(from_=old_active_node, to=event.host)
+            record.add_timeline_entry(Kind.TAKEOVER, time, nodes, name=name)
+        elif kind == Kind.FENCED:
+            record.add_timeline_entry(Kind.FENCED, time, HostDetail(host=event.host), name=name)
+        elif kind == Kind.STARTED:
+            resource = ResourceDetail(resource=event.resource, host=event.host)
+            record.add_timeline_entry(Kind.STARTED, time, resource, name=name)
+        else:
+            record.add_timeline_entry(EntryKind(kind, Record), time, NO_DETAIL, name=name)
