@@ -31,7 +31,7 @@ from lab.replica.faults import registry
 
 
 def run(context: RunContext, test_body: Callable[[], object]) -> None:
-    """Lead a run through its phases. If the test body fails, its error is raised after the last one."""
+    """Lead a run through its phases. An error of the test body waits in `errors` until the last one is over."""
     __tracebackhide__ = True
     with context.cleanups, observe(context, Span.RUN), _restore_afterwards(context):
         _reach_steady_state(context)

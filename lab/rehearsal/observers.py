@@ -1,7 +1,7 @@
 """What only watches a run. `OBSERVERS` lists it all, so a new observer does not touch `lifecycle.py`.
 
 An observer is a function that takes the run's context, and returns a context manager. It watches while the block
-runs, and stores what it saw through `context.record`, or adds a function to `context.reads`.
+runs. It stores what it saw on the timeline or in `context.record.folder`, or in final.json through `context.reads`.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ class Span(Enum):
 
     RUN = auto()  # all of it: servers may be off at its beginning
     WORKLOAD = auto()  # from the first steady state to the final reads
-    WARM_UP = auto()  # while the clients start; it is over before the test body begins
+    WARM_UP = auto()  # the beginning of that, until the clients are served and the test body can begin
 
 
 @contextmanager

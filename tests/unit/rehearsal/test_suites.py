@@ -126,7 +126,6 @@ def test_nothing_that_performs_a_rehearsal_reads_a_limit() -> None:
         "departures.py",  # after the run, it records who chose them, and what they prove
         "runner.py",
         "scenario.py",
-        "proof.py",
     }  # the one stores them for the judge, the other holds them
 
 
