@@ -48,7 +48,7 @@ def _build_report_lines(report: ShiftReport) -> list[tuple[str, str]]:
         ("应缴现金 Cash due", f"{report.cash:.2f}"),
         ("清点现金 Counted", f"{report.counted:.2f}" if report.counted is not None else "-"),
         ("发票号段 Invoices", numbers or "-"),
-        ("作废退费发票 Of them taken back", ", ".join(map(str, report.rollback_run)) or "-"),
+        ("作废退费发票 Of them taken back", ", ".join(map(str, report.taken_back)) or "-"),
         ("打印机中下一张 Next form", str(report.next_no)),
         ("核对码 Proof", report.trail or "-"),
     ]

@@ -71,7 +71,7 @@ class VoidAndRefundService:
         if not row:
             raise BusinessRuleError("unknown_invoice", _("Invoice {} was not made on this PC").format(invoice_no))
         if self._store.row("SELECT 1 FROM reversal WHERE sale = ?", row[2]):
-            raise BusinessRuleError("rollback_run", _("Invoice {} is already reversed").format(invoice_no))
+            raise BusinessRuleError("taken_back", _("Invoice {} is already reversed").format(invoice_no))
         return {**json.loads(row[0]), "shift": row[1]}
 
     def _require_valid_void_or_refund_request(

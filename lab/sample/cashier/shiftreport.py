@@ -47,7 +47,7 @@ class ShiftReport:
     counted: Decimal | None
     difference: Decimal | None
     ranges: tuple[tuple[int, int], ...]
-    rollback_run: tuple[int, ...]
+    taken_back: tuple[int, ...]
     next_no: int
     trail: str | None
 
@@ -72,7 +72,7 @@ def shift_report(store: EncryptedSqliteStore, shift_id: int) -> ShiftReport:
         cash_given_back=given_back, cash=taken - given_back, counted=counted,
         difference=None if counted is None else counted - (taken - given_back),
         ranges=group_consecutive_numbers([sale["invoice_no"] for sale in sales]),
-        rollback_run=tuple(reversal["invoice_no"] for reversal in reversals),
+        taken_back=tuple(reversal["invoice_no"] for reversal in reversals),
         next_no=head[7], trail=_read_shift_check_code(store, shift_id),
     )  # fmt: skip
 

@@ -100,6 +100,6 @@ WORDS = {
     "removeUser": _("Remove a user"),
     "difference": _("Difference"),
     "ranges": _("Invoice numbers"),
-    "rollback_run": _("Invoices taken back"),
+    "taken_back": _("Invoices taken back"),
 }
 SCRIPT = f"const WORDS = {json.dumps({name: text.as_dict() for name, text in WORDS.items()})};"

@@ -52,8 +52,8 @@ def test_cashier_workflow_works_over_http(program: CashierProgram, world: World)
     assert answer["job"] is None
     assert answer["state"]["shift"]["next_no"] == 1006
     assert (world.directory / "printed" / "1005.pdf").read_bytes().startswith(b"%PDF")
-    rollback_run = {"kind": "void", "reason": "typo", "witness": "P21"}
-    assert page.post("/api/invoices/1005/reverse", json=rollback_run).json()["patient_share"] == "-0.60"
+    taken_back = {"kind": "void", "reason": "typo", "witness": "P21"}
+    assert page.post("/api/invoices/1005/reverse", json=taken_back).json()["patient_share"] == "-0.60"
     assert page.post("/api/invoices/1005/reprint", json={"reason": "torn"}).json()["job"] is None
     for text in ("amxl4", "C0012", "c004999", "西林499"):
         assert page.get("/api/search", params={"q": text}).json()
