@@ -33,7 +33,7 @@ from lab.replica.faults import registry
 def run(context: RunContext, test_body: Callable[[], object]) -> None:
     """Lead a run through its phases. An error of the test body waits in `errors` until the last one is over."""
     __tracebackhide__ = True
-    with context.cleanups, observe(context, Span.RUN), _restore_afterwards(context):
+    with context.cleanups, observe(context, Span.ALL), _restore_afterwards(context), observe(context, Span.PHASES):
         _reach_steady_state(context)
         with observe(context, Span.WORKLOAD), context.session.closing_on_error(), ExitStack() as errors:
             _start_workload(context)

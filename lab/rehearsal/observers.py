@@ -29,8 +29,9 @@ Observer = Callable[[RunContext], AbstractContextManager[object]]
 class Span(Enum):
     """The part of a run that an observer watches."""
 
-    RUN = auto()  # all of it: servers may be off at its beginning
-    WORKLOAD = auto()  # from the first steady state to the final reads
+    ALL = auto()  # also the last clean-up, after which every server is on
+    PHASES = auto()  # from the wait for the first steady state to the final reads
+    WORKLOAD = auto()  # the same, without that wait
     WARM_UP = auto()  # the beginning of that, until the clients are served and the test body can begin
 
 
@@ -88,7 +89,8 @@ def read_versions(context: RunContext) -> Iterator[None]:
 
 
 OBSERVERS: dict[Span, list[Observer]] = {
-    Span.RUN: [watch_application, keep_logs, sample_processors],
+    Span.ALL: [watch_application, keep_logs],
+    Span.PHASES: [sample_processors],
     Span.WORKLOAD: [sample_nodes, sample_sites, watch_backups],
     Span.WARM_UP: [read_versions],
 }

@@ -55,7 +55,7 @@ def test_packages_are_cached_and_their_scripts_run_only_on_the_server(tmp_path: 
     provision.prepare_image_store(lab)
     (playbook := tmp_path / "install.yml").write_text(PLAYBOOK)
     image = ensure_base_image(lab.client, say)
-    with temporary_booted_container(lab.client, lab, "server", image, networks=(("none", ""),)) as server:
+    with temporary_booted_container(lab.client, lab.settings, "server", image, networks=(("none", ""),)) as server:
         host = {"ansible_connection": "docker", "ansible_host": server.name, "lab_name": lab.settings.name}
         (inventory := tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": {"server": host}}}))
         copy_repository_into_container(server, archive)

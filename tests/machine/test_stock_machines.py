@@ -15,7 +15,6 @@ from lab.core.settings import make_settings
 from lab.replica.docker import containers
 from lab.replica.docker.engine import connect
 from lab.replica.images import apt, base, host_probe
-from lab.replica.site.hospital import SiteReplica
 from standin.tests.wire.postgres import private_postgres
 
 pytestmark = pytest.mark.machine
@@ -75,12 +74,12 @@ def test_a_minimal_debian_from_a_registry_becomes_a_server(client, monkeypatch) 
     monkeypatch.setattr(base, "RECIPE_VERSION", "test")
     monkeypatch.setattr(base, "_pull_debian_image", lambda: minimal)
     monkeypatch.delattr(base, "build_minimal_debian_image")
-    assert list(host_probe.find_machine_problems(client, SiteReplica(make_settings("abilities")), print)) == []
+    assert list(host_probe.find_machine_problems(client, make_settings("abilities"), print)) == []
     client.images.remove(f"lab-base:{base.hash_base_image_inputs()}")
 
 
 def test_the_doctor_names_the_one_ability_that_is_missing(client, monkeypatch) -> None:
-    lab = SiteReplica(make_settings("abilities"))
+    lab = make_settings("abilities")
     assert list(host_probe.find_machine_problems(client, lab.settings, print)) == []
     monkeypatch.setitem(containers.MOUNTING, "device_cgroup_rules", [])
     (problem,) = host_probe.find_machine_problems(client, lab.settings, print)

@@ -165,8 +165,9 @@ def test_observers_watch_their_span_of_the_run(done: list[str]) -> None:
         OBSERVERS[span].append(partial(watch, span))
     lifecycle.run(stage(done), lambda: done.append("test"))
     assert done == [
-        *("begin RUN", "steady before", "begin WORKLOAD", "begin WARM_UP", "desks", "end WARM_UP", "test"),
-        *("repaired", "steady after", "every kind", "rest", "read", "end WORKLOAD", "healed", "end RUN", "afterwards"),
+        *("begin ALL", "begin PHASES", "steady before", "begin WORKLOAD", "begin WARM_UP", "desks", "end WARM_UP"),
+        *("test", "repaired", "steady after", "every kind", "rest", "read", "end WORKLOAD", "end PHASES"),
+        *("healed", "end ALL", "afterwards"),
     ]
 
 
