@@ -8,6 +8,7 @@ READY := $(VENV)/.ready
 DEVELOPS := $(VENV)/.develops
 SPHINX_READY := $(VENV)/.sphinx
 PYTHON ?= python3
+RELEASE := $(shell sed -n 's/^version = "\(.*\)"/\1/p' pyproject.toml)
 # Options for `make start` and `make rehearse`, e.g. ARGS="--lang zh".
 ARGS ?=
 # Every program that is started would compile all of its Python anew.
@@ -15,7 +16,7 @@ unexport PYTHONDONTWRITEBYTECODE
 COMPILE = $(BIN)/uv pip compile --quiet --python-version 3.11 --generate-hashes --no-emit-index-url --no-header \
 	--no-emit-package lab-standin
 
-.PHONY: docs generate help setup environment privileges start rehearse test check test-unit test-clients test-containers test-replica test-standin test-setups test-all test-vm rehearse-oracle lint bench lock wheels clean
+.PHONY: docs generate version help setup environment privileges start rehearse test check test-unit test-clients test-containers test-replica test-standin test-setups test-all test-vm rehearse-oracle lint bench lock wheels clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 16
@@ -115,24 +116,27 @@ box: $(READY) ## Build Vagrant boxes in dist/, with a new bundle inside or with 
 test-vm: ## Run the lab in a stock Debian: ARGS="programs trixie" (default), "docker forky", "bundle trixie", "array trixie" or "kernel bookworm"
 	@bash tests/vm/run $(or $(ARGS),programs trixie)
 
-# tests/tiers.py refuses skips, and omits what has passed on this very code.
+# tests/tiers.py refuses skips, takes one case of each long table, and omits what has passed.
 TIER = $(BIN)/pytest -p tests.tiers -m ""
 SHARD ?= 1/1
-SLICE = --group $(subst /, --splits ,$(SHARD)) $(if $(STORE_DURATIONS),--store-durations)
+SLICE = --group $(subst /, --splits ,$(SHARD))
 
-.PHONY: test-images test-slow-unit all-local all-replica all-rehearsals
-test-all: $(DEVELOPS) ## Every test; takes many hours, and goes on where it was stopped. SHARD=2/8 runs a part
-	@$(MAKE) --no-print-directory -j 1 --keep-going $(if $(filter 1/%,$(SHARD)),lint all-local) all-replica all-rehearsals
+.PHONY: test-images test-slow-unit all-local all-replica all-rehearsals all-setups
+test-all: $(DEVELOPS) ## Every test, with one case of each long table (or CASES=all); takes hours, and goes on where it was stopped. SHARD=2/8 runs a part
+	@$(MAKE) --no-print-directory -j 1 --keep-going $(if $(filter 1/%,$(SHARD)),lint all-local all-setups) all-replica all-rehearsals
 
 # The thorough ones of these tests mostly wait, so each processor takes two.
 all-local: $(DEVELOPS)
 	@$(TIER) $(SIDE_BY_SIDE) -n $$((2 * $$(nproc))) --timeout 1800 $(UNIT) $(CLIENTS) $(CONTAINERS)
 
 all-replica: $(DEVELOPS)
-	@$(TIER) -v --timeout 3600 $(SLICE) --durations-path tests/durations.json $(REPLICA)
+	@$(TIER) -v --timeout 3600 $(SLICE) $(REPLICA)
+
+all-setups: $(DEVELOPS)
+	@$(BIN)/python -m tests.setups --resume
 
 all-rehearsals: export LAB_NAME = rehearsals
-all-rehearsals: export LAB_RUNS = $(CURDIR)/.lab/test-runs/$(shell git rev-parse --short HEAD)
+all-rehearsals: export LAB_RUNS = $(CURDIR)/.lab/test-runs/$(RELEASE)
 all-rehearsals: $(DEVELOPS)
 	@trap '$(BIN)/lab down' EXIT; $(TIER) -v $(SLICE) --durations-path tests/rehearsals/durations.json tests/rehearsals
 	@$(BIN)/lab bench mutants
@@ -212,3 +216,9 @@ clean: ## Remove the lab of this checkout, its images and the Python environment
 
 generate: setup ## Renew the reference, the runbooks, the schemas and the Chinese catalogue; list what is to be translated
 	@$(BIN)/python -m tests.docs.generate
+
+VERSIONED = pyproject.toml lab/standin/pyproject.toml lab/replica/site/example/.ci/lab-version docs/how-to/install.md docs/zh/how-to/install.md
+version: ## Set the version everywhere: VERSION=2.5.0
+	@[[ "$(VERSION)" =~ ^[0-9]+\.[0-9]+\.[0-9]+$$ ]] || { echo "version: VERSION needs three numbers. Run: make version VERSION=$(RELEASE)" >&2; exit 2; }
+	@sed -i -E 's/(^|^version = "|lab-standin==|failover_lab-)$(subst .,\.,$(RELEASE))\b/\1$(VERSION)/' $(VERSIONED)
+	@$(MAKE) --no-print-directory generate

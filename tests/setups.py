@@ -1,7 +1,8 @@
 """`make test-setups`: the default suite in each set-up that we recommend, through the commands that a user types.
 
 A call goes on where the last one stopped: a rehearsal that has passed is not repeated, even after a new commit.
-When all have passed, the next call begins anew. Name set-ups as arguments to run only those.
+When all have passed, the next call begins anew, and so does a new version. Name set-ups as arguments to run only those.
+With `--resume`, which `make test-all` gives, a complete pass still counts where `tests/tiers.py` would count it.
 """
 
 from __future__ import annotations
@@ -24,7 +25,7 @@ from lab.results.store import list_runs_in_folder
 from lab.results.verdict import Outcome
 from tests.oracle_double import EDITIONS, build_double
 from tests.replica.test_login_application import write_site
-from tests.tiers import identify_code
+from tests.tiers import VERSION, identify_code
 
 LAB = [sys.executable, "-m", "lab.cli"]
 
@@ -92,16 +93,18 @@ def run_setup(name: str, folder: Path) -> bool:
     return status == 0 and not list_open_tests(planned, runs)
 
 
-def main(names: list[str]) -> int:
+def main(names: list[str], *, resume: bool = False) -> int:
     """Run these set-ups, or all. Return 0 if they have passed, 1 if not, and 2 for an unknown name."""
     if unknown := set(names) - SETUPS.keys():
         print(f"setups: There is no set-up {min(unknown)!r}. Use {', '.join(SETUPS)}", file=sys.stderr)
         return 2
-    root = state_root_folder() / "test-runs" / "setups"
+    root = state_root_folder() / "test-runs" / "setups" / VERSION
     passed = {name: root / name / "passed" for name in SETUPS}
     if all(path.exists() for path in passed.values()):
-        print(f"All set-ups passed last time. Deleting those runs in {root}, and beginning anew")
-        shutil.rmtree(root)
+        is_same_code = all(path.read_text() == identify_code(PROJECT) for path in passed.values())
+        if not (resume and (is_same_code or os.environ.get("KEEP_PASSES"))):
+            print(f"All set-ups passed last time. Deleting those runs in {root}, and beginning anew")
+            shutil.rmtree(root)
     chosen = names or list(SETUPS)
     for name in chosen:
         if not passed[name].exists() and run_setup(name, root / name):
@@ -112,4 +115,4 @@ def main(names: list[str]) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:]))
+    sys.exit(main([word for word in sys.argv[1:] if word != "--resume"], resume="--resume" in sys.argv))

@@ -22,6 +22,7 @@ say = print
 SOUND = {"no-fencing": {"lost-operations"}, "mirror-silently-off": {"lost-operations", "array-redundancy", "outage"}}
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("mutant", read_live_mutants(), ids=lambda mutant: mutant.name)
 @pytest.mark.catalogue
 def test_the_breakage_is_found(lab: SiteReplica, mutant: LiveMutant) -> None:

@@ -156,6 +156,7 @@ def test_a_bundle_is_written_and_read(run: Run) -> None:
     run(BUNDLE)
 
 
+@pytest.mark.table
 @pytest.mark.thorough
 @pytest.mark.catalogue
 @pytest.mark.usefixtures("lab")

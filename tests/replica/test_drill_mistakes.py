@@ -83,6 +83,7 @@ def begin(steady_lab: SiteReplica) -> Iterator[Begin]:
         wait_for_drill_result(state)
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("mistake", MISTAKES)
 def test_stopping_working_desks_fails(begin: Begin, mistake: str) -> None:
     name, action, undoing = MISTAKES[mistake]
@@ -109,6 +110,7 @@ def test_the_whole_runbook_passes_where_it_is_not_required(begin: Begin) -> None
     assert "this drill allows it" in debriefing
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("name", REBOOTED)
 def test_off_and_on_solves_only_what_it_really_repairs(begin: Begin, name: str) -> None:
     trainee = begin(name)

@@ -47,6 +47,7 @@ def test_three_drills_can_be_solved(steady_lab: SiteReplica) -> None:
     assert list((runs_root_folder() / "drills").glob("*/*/run.json")), "its run is kept apart from the rehearsals'"
 
 
+@pytest.mark.table
 @pytest.mark.thorough  # more than a minute each
 @pytest.mark.parametrize("name", [drill.id for drill in read_drills() if drill.id not in TOGETHER])
 @pytest.mark.catalogue

@@ -53,6 +53,7 @@ def reset_afterwards(needs_reset: Event) -> Iterator[None]:
     needs_reset.set()
 
 
+@pytest.mark.table
 @pytest.mark.parametrize(
     "fault",
     sorted(load_fault_definitions().values(), key=lambda fault: fault.needs_second_site),

@@ -171,6 +171,7 @@ def test_sixty_desks_work_at_once_and_a_stranger_gets_nothing(lab: SiteReplica, 
     assert len(done) == 54 * PATIENTS  # the records office only reads
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("level", [1, 2, 3])
 @pytest.mark.catalogue
 def test_a_trial_keeps_the_limits_and_is_no_evidence(new, level: int) -> None:

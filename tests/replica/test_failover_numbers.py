@@ -12,6 +12,7 @@ from tests.replica.conftest import perform
 pytestmark = pytest.mark.thorough
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("command, number", [("raise-sequences", "id "), ("invoice-numbers", "invoice_no ")])
 @pytest.mark.catalogue
 def test_a_failover_without_a_reset_hands_out_numbers_twice(lab: SiteReplica, command: str, number: str) -> None:

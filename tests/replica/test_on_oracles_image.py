@@ -104,6 +104,7 @@ def lab(request: pytest.FixtureRequest, runs: Path) -> Iterator[SiteReplica]:
         yield own
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("day", DAYS)
 def test_service_recovers_without_data_loss(lab: SiteReplica, day: str) -> None:
     for name in DAYS[day]:

@@ -51,6 +51,7 @@ def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: 
     assert re.search(why, report.reasons_to_reject_change[0]), report.reasons_to_reject_change
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("name", FIRST_LINES)
 def test_the_commands_first_line_begins_with_the_cause(name: str, capfd) -> None:
     main(["verify", str(find_change(name)), "--lab", NAME])
@@ -65,6 +66,7 @@ def test_slow_checks_are_refused_with_users_who_stay_logged_in(tmp_path: Path, m
     assert re.match(r"NO-GO  .*outage.*hang-ce00", output), output
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("tool", ["flyway", "liquibase"])
 def test_a_harmless_migration_is_go(tool: str, tmp_path: Path, capfd) -> None:
     main(["verify", "--lab", NAME, str(copy_changes_with_tools(tmp_path) / f"{tool}.yml")])
@@ -92,6 +94,7 @@ def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
     )
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("name", ["token", "index", "logons"])
 def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> None:
     """The longer token delays the failover, and a NO-GO would skip the rollback."""
@@ -104,6 +107,7 @@ def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> No
     assert NO_TRACE not in report.unexercised, report.reasons
 
 
+@pytest.mark.table
 @pytest.mark.parametrize(
     ("key", "text", "first"),
     [

@@ -110,6 +110,7 @@ def assert_switchover_closes_nothing(lab: SiteReplica) -> None:
         session.ping()
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("name", BREAKAGES)
 def test_a_breakage_is_named_and_stops_the_switchover(lab: SiteReplica, name: str) -> None:
     host, symptom, breakage, repair = BREAKAGES[name]

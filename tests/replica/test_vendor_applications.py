@@ -127,6 +127,7 @@ def test_a_war_loses_nothing_in_a_failover(tmp_path: Path) -> None:
         assert_measured_and_logged(rehearsed(lab, "3.1-one-node", "power-loss", "active"), "Apache Tomcat/9")
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("create", [create_war_site, create_keycloak_site], ids=["war", "keycloak"])
 def test_a_server_that_needs_its_database_to_start_moves_with_it(
     create: Callable[[Path], Path], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
@@ -140,6 +141,7 @@ def test_a_server_that_needs_its_database_to_start_moves_with_it(
             assert [(item.checker, item.summary) for item in run.verdict.findings if item.prevents_pass] == []
 
 
+@pytest.mark.table
 @pytest.mark.parametrize("expected", [Outcome.PASS, Outcome.FAIL, Outcome.NOT_CHECKED], ids=["all", "drops", "none"])
 def test_a_war_runs_on_last_nights_copy_and_its_merge_script_is_judged(
     expected: Outcome, tmp_path: Path, monkeypatch: pytest.MonkeyPatch

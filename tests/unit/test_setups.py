@@ -38,3 +38,13 @@ def test_a_call_goes_on_until_all_have_passed_and_then_begins_anew(tmp_path: Pat
     assert setups.main([]) == 0
     assert setups.main([]) == 0
     assert performed == [*setups.SETUPS, "two-programs", *setups.SETUPS]
+
+    performed.clear()
+    assert setups.main([], resume=True) == 0
+    monkeypatch.setattr(setups, "identify_code", lambda _root: "a later commit")
+    monkeypatch.setenv("KEEP_PASSES", "yes")
+    assert setups.main([], resume=True) == 0
+    assert performed == []
+    monkeypatch.delenv("KEEP_PASSES")
+    assert setups.main([], resume=True) == 0
+    assert performed == [*setups.SETUPS]

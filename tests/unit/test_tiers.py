@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.tiers import ALLOWED_SKIPS
+from tests.tiers import ALLOWED_SKIPS, VERSION, choose_case
 from tests.unit.verify.test_pull_request import commit
 
 pytestmark = pytest.mark.slow
@@ -16,6 +16,12 @@ def test_always(): pass
 @pytest.mark.catalogue
 @pytest.mark.parametrize("number", range(2))
 def test_case(number): assert not os.environ.get("BROKEN")
+"""
+TABLE = """
+@pytest.mark.table
+@pytest.mark.catalogue
+@pytest.mark.parametrize("name", ["gate", *(pytest.param(name, marks=pytest.mark.thorough) for name in "abcd")])
+def test_row(name): pass
 """
 
 
@@ -66,3 +72,29 @@ def test_a_failed_case_is_named_if_it_passes_without_a_change(tmp_path: Path) ->
     _status, repeated, output = run_tier(tmp_path)
     assert repeated == chosen
     assert output.count("failed earlier") == 2
+
+
+def test_a_table_gets_one_thorough_case_unless_all_are_asked_for(tmp_path: Path) -> None:
+    create_project(tmp_path, TABLE)
+    cases = [f"test_row[{name}]" for name in "abcd"]
+    chosen = choose_case((f"tests/replica/test_it.py::{case}" for case in cases), VERSION).partition("::")[2]
+    _status, ran, output = run_tier(tmp_path)
+    assert ran == {"test_row[gate]", chosen}
+    assert "3 cases of long tables are not tried" in output
+    assert run_tier(tmp_path)[1] == set(), "a second call must not move on to another case"
+    assert run_tier(tmp_path, CASES="all")[1] == {*cases} - {chosen}
+    assert run_tier(tmp_path, CASES="every")[0] == pytest.ExitCode.USAGE_ERROR
+
+
+def test_later_versions_try_the_other_cases() -> None:
+    assert {choose_case("abcd", f"2.{number}.0") for number in range(40)} == set("abcd")
+
+
+def test_kept_passes_outlive_a_commit_but_not_a_later_failure(tmp_path: Path) -> None:
+    create_project(tmp_path, CASES)
+    _status, first, _output = run_tier(tmp_path)
+    (tmp_path / "fix.py").touch()
+    assert run_tier(tmp_path, KEEP_PASSES="yes")[:2] == (0, set())
+    assert run_tier(tmp_path, BROKEN="1")[0] == 1
+    (tmp_path / "another_fix.py").touch()
+    assert run_tier(tmp_path, KEEP_PASSES="yes")[1] == first

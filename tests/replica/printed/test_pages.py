@@ -98,6 +98,7 @@ def list_complaints(run: RunResult) -> str:
     return "\n".join(map(str, [run.error, *failed]))
 
 
+@pytest.mark.table
 @pytest.mark.catalogue
 @pytest.mark.parametrize("rehearsal", REHEARSALS)
 def test_a_procedure_passes_from_its_page(
@@ -110,6 +111,7 @@ def test_a_procedure_passes_from_its_page(
     assert finished == set(pages)
 
 
+@pytest.mark.table
 @pytest.mark.catalogue
 @pytest.mark.parametrize(
     "procedure, right, wrong, complaint",
