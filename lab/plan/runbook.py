@@ -59,8 +59,7 @@ class Runbook:
     def render_markdown(self, measured_times: str = "") -> str:
         """Return the whole runbook as Markdown text.
 
-        `measured_times` is the English text for the section "Measured times". If it is empty, that section is
-        copied from the existing runbook file.
+        `measured_times` is the English text for the last section, "Measured times". Without it, there is none.
         """
         title = f"# {self.procedure.id}: {self._translate(self.procedure.title)}"
         bodies = (
@@ -69,17 +68,17 @@ class Runbook:
             self._render_steps_section(),
             self._render_verification_section(),
             self._render_rollback_section(),
-            self._render_measured_times(measured_times),
         )
         parts = [title, self._render_letterhead()]
         parts += [f"## {self._translate(head)}\n\n{body}" for head, body in zip(words.HEADINGS, bodies, strict=True)]
-        parts[-1:-1] = self._render_oracle_notes()  # the measured times are read back from the end of the file
+        parts += self._render_oracle_notes()
+        if measured_times:
+            parts += [f"## {self._translate(words.MEASURED_TIMES)}", self._translate_times(measured_times)]
         return "\n\n".join(parts) + "\n"
 
     def render_pdf(self, measured_times: str = "") -> bytes:
-        """Return the PDF for the server room. It has the replica's times only if they are given here."""
-        text = self.render_markdown(measured_times)
-        return markdown_to_pdf(text if measured_times else text.rpartition("\n## ")[0], self.language)
+        """Return the PDF for the server room. See `render_markdown`."""
+        return markdown_to_pdf(self.render_markdown(measured_times), self.language)
 
     def _render_oracle_notes(self) -> list[str]:
         notes = [note.format_markdown() for note in read_oracle_notes().values() if self.procedure.id in note.runbooks]
@@ -168,20 +167,7 @@ class Runbook:
     def _render_rollback_section(self) -> str:
         return self._translate(self.procedure.back_out) or self._translate(words.NO_BACK_OUT)
 
-    def _render_measured_times(self, measured_times: str) -> str:
-        if not self.procedure.steps:
-            return self._translate(words.NO_OWN_TIMES)
-        times = measured_times or _read_stored_measured_times(self.procedure.runbook_path(Language.EN))
+    def _translate_times(self, times: str) -> str:
         for name, title in self.fault_titles.items() if self.language is Language.ZH else ():
             times = re.sub(rf"(?<= ){name}(?= [|]| then )", title, times)
-        return (
-            words.translate_measured_times_section(times, self.language)
-            if times
-            else self._translate(words.NOT_MEASURED)
-        )
-
-
-def _read_stored_measured_times(runbook_file: Path) -> str:
-    text = runbook_file.read_text(encoding="utf-8") if runbook_file.is_file() else ""
-    section = re.search(rf"^## {words.HEADINGS[-1].en}\n+(.*)\Z", text, re.DOTALL | re.MULTILINE)
-    return section.group(1).strip() if section and section.group(1).strip() != words.NOT_MEASURED.en else ""
+        return words.translate_measured_times_section(times, self.language)

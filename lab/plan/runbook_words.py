@@ -6,7 +6,8 @@ from lab.core.text import _
 from lab.plan.clause import Condition, Language
 from lab.plan.engine_note import CLIENT_PHRASES, NO_RAC, NOTES, SIMULATED
 
-HEADINGS = (_("Trigger"), _("Who"), _("Steps"), _("Check"), _("Back-out"), _("Measured times"))
+HEADINGS = (_("Trigger"), _("Who"), _("Steps"), _("Check"), _("Back-out"))
+MEASURED_TIMES = _("Measured times")
 HEAD = _("- Version: {version} · Date: {date} · Approved by: {approved_by}\n- Call: {call}")
 DRAFT = _(
     "- Printed by release {} of the lab. It is a draft until the hospital's DBA has approved it. Signature, date: {}"
@@ -87,8 +88,6 @@ WHERE = {
 EXCLUDED_NOTE = _("Not in this hospital's plan: {why}")
 CONFIRM = _("Confirm that the departments can work and that their last entries are there. Note the time of each step.")
 NO_BACK_OUT = _("The plan does not describe one yet.")
-NOT_MEASURED = _("Not measured yet: rehearse the procedure, then `lab plan runbook PROCEDURE --write --measured`.")
-NO_OWN_TIMES = _("Rehearsed as part of other procedures; their runbooks give the times.")
 # What lab/results/report/measurements.py writes; the longest first, since the shorter ones are parts of them.
 MEASURED = (
     SIMULATED,
@@ -115,7 +114,7 @@ MEASURED = (
 
 
 def translate_measured_times_section(measured_times: str, language: Language) -> str:
-    """Translate a runbook's "Measured times" section, which is stored in English."""
+    """Translate a runbook's "Measured times" section, which is given in English."""
     for phrase in MEASURED:
         measured_times = measured_times.replace(phrase.en, phrase.in_(language))
     return measured_times

@@ -111,7 +111,7 @@ def print_clause_test_coverage(options: Options, runs: bool) -> None:
     epilog="Example: lab plan runbook 3.1-one-node --lang zh",
 )
 @click.argument("name", metavar="PROCEDURE")
-@option("--write", is_flag=True, help=_("Write it to docs/runbooks in every language; measured times are kept."))
+@option("--write", is_flag=True, help=_("Write it to docs/runbooks in every language."))
 @option("--measured", is_flag=True, help=_("Include the times of each rehearsal's newest passed run."))
 @option(
     "--on",

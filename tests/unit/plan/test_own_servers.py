@@ -105,7 +105,7 @@ def test_an_action_without_a_command_stays_on_the_page(inventory: Path, step: st
 @pytest.mark.parametrize("language", Language)
 def test_production_is_never_told_to_use_the_replicas_names(inventory: Path, language: Language) -> None:
     for procedure in PLAN.procedures.values():
-        page = Runbook(PLAN, procedure, language, inventory=inventory).render_markdown().rpartition("\n## ")[0]
+        page = Runbook(PLAN, procedure, language, inventory=inventory).render_markdown()
         without_comments = re.sub(r"(?m)^# .*", "", page)
         assert not re.findall(r"ce@|haproxy|lab-[a-z]+ |crm_|g-db|dbserver-|appserver-|\{\w+\}", without_comments)
 

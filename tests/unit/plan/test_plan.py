@@ -63,7 +63,7 @@ def test_every_runbook_exists_and_matches_the_plan(procedure: Procedure, languag
     ), "run `make generate`"
     wanted = [heading.in_(language) for heading in HEADINGS]
     if any(procedure.id in note.runbooks for note in read_oracle_notes().values()):
-        wanted.insert(-1, HEADING.in_(language))
+        wanted.append(HEADING.in_(language))
     assert [line[3:] for line in text.splitlines() if line.startswith("## ")] == wanted
 
 
@@ -175,3 +175,10 @@ def test_the_command_answers(words: list[str], capsys: pytest.CaptureFixture[str
 def test_an_unknown_clause_gives_a_one_line_error(capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["plan", "show", "9.9-Z"]) == 2
     assert capsys.readouterr().err == "lab: No clause '9.9-Z' in the plan. `lab plan list` names them\n"
+
+
+@pytest.mark.parametrize(("language", "heading"), [(Language.EN, "Measured times"), (Language.ZH, "实测时间")])
+def test_a_runbook_has_times_only_if_they_are_given(language: Language, heading: str) -> None:
+    runbook = Runbook(CATALOGUE, CATALOGUE.procedures["3.1-one-node"], language)
+    assert heading not in runbook.render_markdown()
+    assert runbook.render_markdown("| 4.2 |") == f"{runbook.render_markdown()}\n## {heading}\n\n| 4.2 |\n"

@@ -27,7 +27,7 @@ PRACTICE_PAGES = [pytest.param(on, marks=pytest.mark.thorough) for on in ("repli
 @cache
 def render(name: str, language: Language, on: str) -> tuple[str, bytes]:
     runbook = Runbook(PLAN, PLAN.procedure(name), language, on=on)
-    return runbook.render_markdown().rpartition("\n## ")[0], runbook.render_pdf()
+    return runbook.render_markdown(), runbook.render_pdf()
 
 
 def read_pages(pdf: bytes) -> list[str]:
