@@ -1,4 +1,4 @@
-"""Defects that show only if a crash meets commits. docs/measurements.md says how often each was caught."""
+"""Defects that show only if a crash meets commits."""
 
 from __future__ import annotations
 
