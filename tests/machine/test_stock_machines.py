@@ -79,10 +79,10 @@ def test_a_minimal_debian_from_a_registry_becomes_a_server(client, monkeypatch) 
 
 
 def test_the_doctor_names_the_one_ability_that_is_missing(client, monkeypatch) -> None:
-    lab = make_settings("abilities")
-    assert list(host_probe.find_machine_problems(client, lab.settings, print)) == []
+    settings = make_settings("abilities")
+    assert list(host_probe.find_machine_problems(client, settings, print)) == []
     monkeypatch.setitem(containers.MOUNTING, "device_cgroup_rules", [])
-    (problem,) = host_probe.find_machine_problems(client, lab.settings, print)
+    (problem,) = host_probe.find_machine_problems(client, settings, print)
     assert "loop device" in problem.what
     assert not client.networks.list(filters={"label": "lab.name=abilities"})
 
