@@ -53,7 +53,8 @@ for name in {SCRIPTS}; do cp /bin/true $name; done
 for name in nginx his nightly-copy; do
   printf '[Service]\\nExecStart=/bin/true\\n' >/lib/systemd/system/$name.service
 done
-echo Job successfully completed | tee /backup/his.dmp /backup/his.log /backup/desktop/a.data /var/log/nightly-copy.log
+printf '\\3\\3TEXPORT:V11.02.00\\n' >/backup/his.dmp
+echo Job successfully completed | tee /backup/his.log /backup/desktop/a.data /var/log/nightly-copy.log
 fallocate -l 4M /u01/oradata/users01.dbf
 {CERTIFY} 365
 """

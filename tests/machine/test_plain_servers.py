@@ -100,9 +100,18 @@ def test_all_is_ready_and_asking_changes_nothing(hospital: Hospital) -> None:
     assert status == 0
     assert "the database is on: ora" in output
     assert re.findall(r"(\S+) +ready ", output) == ["3.1.2-appservers", "3.2.1-emergency-server", "3.3.1-desktop"]
-    # The pair's procedures need a database, which these servers do not have. Nothing else may be missing.
+    # The pair's procedures need a database, which these servers do not have. No file's rows can be seen.
     unchecked = re.findall(r"^not checked: .*?: (.*)", output, re.MULTILINE)
-    assert unchecked == ["not described: database", "no rehearsal to compare with"]
+    content = "the content of {}; only an import shows that its rows are there: /backup/{}"
+    assert unchecked == [
+        "not described: database",
+        "the usage of tablespaces, the recovery area, ASM disk groups, the process limit: "
+        "there was no logon to the database",
+        "no rehearsal to compare with",
+        content.format("the backup", "his.dmp"),
+        content.format("the price list", "desktop/a.data"),
+        content.format("the nightly copy", "his.dmp"),
+    ]
     assert "warning" not in output
     assert Bmc.methods == ["GET"] * 8  # one for each server
 
