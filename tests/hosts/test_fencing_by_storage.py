@@ -51,6 +51,8 @@ def test_a_node_that_is_fenced_alive_restarts_its_cluster_and_rejoins(lab: SiteR
         wait_until(lambda: not lab.exec(pair.passive, restarted, check=False).status, 60, "Pacemaker to restart")
         both = "Online: [ dbserver-a dbserver-b ]"
         wait_until(lambda: both in lab.exec(pair.active, ["crm_mon", "-1"]).stdout, 90, "the node to rejoin")
+        votes = ["corosync-quorumtool", "-s"]
+        wait_until(lambda: lab.exec(pair.active, votes).stdout.count("A,V,") == 2, 60, "the quorum device's vote")
         assert lab.find_active_node() == pair.active
         assert can_appserver_commit_transaction(lab.topology, "appserver-1")
     finally:

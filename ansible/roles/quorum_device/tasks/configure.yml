@@ -34,6 +34,30 @@
   when: quorum_device_part == 'node'
   notify: Restart the quorum device
 
+- name: Create the directory of the unit's overrides
+  ansible.builtin.file:
+    path: "/etc/systemd/system/{{ __quorum_device_end.unit }}.d"
+    state: directory
+    owner: root
+    group: root
+    mode: "0755"
+  when: quorum_device_part == 'node'
+
+# While Corosync stops, the service fails five times in a second. systemd would then refuse to start it with Corosync.
+- name: Keep restarting the service
+  ansible.builtin.copy:
+    content: |
+      [Unit]
+      StartLimitIntervalSec=0
+
+      [Service]
+      RestartSec=1
+    dest: "/etc/systemd/system/{{ __quorum_device_end.unit }}.d/restart.conf"
+    owner: root
+    group: root
+    mode: "0644"
+  when: quorum_device_part == 'node'
+
 - name: Enable the service
   ansible.builtin.systemd_service:
     name: "{{ __quorum_device_end.unit }}"
