@@ -19,6 +19,7 @@ LOST_COMMITS = "lost-commits"
 BURSTS = "commit_bursts"  # in final.json
 SCHEMA_WITH_BURSTS = 7  # run.json's `schema` since which a run has them
 MAX_BURST_S = 3.0
+NO_ROOM = ("ORA-00257", "ORA-01114", "ORA-01653", "ORA-30036")  # in the archive area, a file, the table, the undo
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -70,7 +71,7 @@ def check_lost_commits(run_data: RunData) -> Finding:
 
     Only a failover to the other site may lose rows: the last ones before it, within the limit `rpo_s`.
     Rows from before a restore are not checked. The result is "unknown" if the database was committing and
-    the session was not, or if the rows could not be read.
+    the session was not, or if the rows could not be read. A fault on a disk that the run had filled is not checked.
     """
     bursts = [CommitBurst.from_json(row) for row in run_data.final_rows(BURSTS)]
     restored = max((entry.time for entry in run_data.timeline_entries(Kind.RESTORE)), default=0.0)
@@ -86,7 +87,8 @@ def check_lost_commits(run_data: RunData) -> Finding:
         return finding
     for burst in bursts:
         details = (burst.error,) if burst.error else ()
-        if not burst.has_met_fault and _was_database_committing(run_data, burst):
+        is_explained = burst.has_met_fault or _was_disk_filled(run_data, burst)
+        if not is_explained and _was_database_committing(run_data, burst):
             summary = _("the database was committing, but no checked commit met {}").format(burst.fault)
             return Finding(LOST_COMMITS, Outcome.UNKNOWN, summary, details=details)
         if burst.missing is None:
@@ -102,6 +104,8 @@ def _describe_gaps(run_data: RunData, bursts: Sequence[CommitBurst]) -> Iterator
     for burst in bursts:
         if burst.has_ended_early:
             yield _("{} lasted longer than the checked commits").format(burst.fault)
+        if _was_disk_filled(run_data, burst):
+            yield _("the database had no room for the checked commits at {}").format(burst.fault)
         if 0 in (burst.missing or ()) and has_locustfile_without_keys(run_data):
             yield _("the loss began before the first checked commit, so its length is not known")
 
@@ -144,11 +148,22 @@ def _is_allowed_tail(run_data: RunData, bursts: Sequence[CommitBurst], since: fl
     return max(lost) - min(lost) <= run_data.limits.rpo_s
 
 
+def _was_disturbed_before(run_data: RunData, burst: CommitBurst) -> bool:
+    disturbances = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE, Kind.STEP)
+    return any(entry.time <= burst.began for entry in disturbances)
+
+
+def _was_disk_filled(run_data: RunData, burst: CommitBurst) -> bool:
+    """Tell whether an earlier disturbance left no room for the burst's rows.
+
+    Clients may be served all the same: queries need no room, and some of their tables still have a little.
+    """
+    return not burst.has_met_fault and burst.error.startswith(NO_ROOM) and _was_disturbed_before(run_data, burst)
+
+
 def _was_database_committing(run_data: RunData, burst: CommitBurst) -> bool:
     """Tell whether nothing had disturbed the database yet, or its clients were served just before."""
-    if all(
-        entry.time > burst.began for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE, Kind.STEP)
-    ):
+    if not _was_disturbed_before(run_data, burst):
         return True
     faults = [entry.end for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS) if entry.time < burst.began]
     until = min(burst.fault_began, burst.failed_at or burst.fault_began)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from typing import Any
 
 import pytest
 
@@ -53,6 +54,24 @@ def with_bursts(run: RunData, *bursts: CommitBurst) -> RunData:
     ],
 )
 def test_a_failover_within_the_pair(bursts: list[CommitBurst], expected: Outcome) -> None:
+    assert check_lost_commits(with_bursts(sound_run(), *bursts)).verdict is expected
+
+
+NO_ROOM: dict[str, Any] = {"acknowledged": [], "error": "ORA-01653: unable to extend table in tablespace USERS"}
+NO_SESSION: dict[str, Any] = {"acknowledged": [], "error": "ORA-00018: maximum number of sessions exceeded"}
+
+
+@pytest.mark.parametrize(
+    ("bursts", "expected"),
+    [
+        pytest.param([burst_at(), burst_at(BACK_AT + 3, **NO_ROOM)], Outcome.NOT_CHECKED, id="filled by the run"),
+        pytest.param([burst_at(**NO_ROOM)], Outcome.UNKNOWN, id="full from the start"),
+        pytest.param([burst_at(), burst_at(BACK_AT + 3, **NO_SESSION)], Outcome.UNKNOWN, id="another error"),
+        pytest.param([burst_at(missing=[9]), burst_at(BACK_AT + 3, **NO_ROOM)], Outcome.FAIL, id="a loss before"),
+        pytest.param([burst_at(), burst_at(BACK_AT + 3, error=NO_ROOM["error"])], Outcome.PASS, id="full afterwards"),
+    ],
+)
+def test_a_full_disk_that_still_serves_clients(bursts: list[CommitBurst], expected: Outcome) -> None:
     assert check_lost_commits(with_bursts(sound_run(), *bursts)).verdict is expected
 
 
