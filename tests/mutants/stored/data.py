@@ -390,5 +390,5 @@ def yesterdays_dump(run: RunData) -> RunData:
 @mutant("lost-commits")
 def last_commit_lost(run: RunData) -> RunData:
     """The last commit that was acknowledged before the crash is not in the database."""
-    burst = last(run.final_rows(BURSTS))
+    burst = last(burst for burst in run.final_rows(BURSTS) if burst["acknowledged"])
     return changed_row(run, BURSTS, burst, missing=[len(burst["acknowledged"]) - 1])
