@@ -19,7 +19,8 @@ LOST_COMMITS = "lost-commits"
 BURSTS = "commit_bursts"  # in final.json
 SCHEMA_WITH_BURSTS = 7  # run.json's `schema` since which a run has them
 MAX_BURST_S = 3.0
-NO_ROOM = ("ORA-00257", "ORA-01114", "ORA-01653", "ORA-30036")  # in the archive area, a file, the table, the undo
+STORAGE_FULL = "storage-full"  # the fault that fills the database's disk
+NO_ROOM = ("ORA-00257", "ORA-01653", "ORA-30036")  # in the archive area, the table, the undo
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -148,22 +149,22 @@ def _is_allowed_tail(run_data: RunData, bursts: Sequence[CommitBurst], since: fl
     return max(lost) - min(lost) <= run_data.limits.rpo_s
 
 
-def _was_disturbed_before(run_data: RunData, burst: CommitBurst) -> bool:
-    disturbances = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE, Kind.STEP)
-    return any(entry.time <= burst.began for entry in disturbances)
-
-
 def _was_disk_filled(run_data: RunData, burst: CommitBurst) -> bool:
-    """Tell whether an earlier disturbance left no room for the burst's rows.
+    """Tell whether the fault STORAGE_FULL, not healed yet, left no room for the burst's rows.
 
     Clients may be served all the same: queries need no room, and some of their tables still have a little.
     """
-    return not burst.has_met_fault and burst.error.startswith(NO_ROOM) and _was_disturbed_before(run_data, burst)
+    entries = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE, Kind.HEAL)
+    earlier = [entry for entry in entries if entry.name == STORAGE_FULL and entry.time <= burst.began]
+    is_filled = bool(earlier) and earlier[-1].kind != Kind.HEAL
+    return is_filled and not burst.has_met_fault and burst.error.startswith(NO_ROOM)
 
 
 def _was_database_committing(run_data: RunData, burst: CommitBurst) -> bool:
     """Tell whether nothing had disturbed the database yet, or its clients were served just before."""
-    if not _was_disturbed_before(run_data, burst):
+    if all(
+        entry.time > burst.began for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE, Kind.STEP)
+    ):
         return True
     faults = [entry.end for entry in run_data.timeline_entries(Kind.FAULT, Kind.LOSS) if entry.time < burst.began]
     until = min(burst.fault_began, burst.failed_at or burst.fault_began)

@@ -65,14 +65,23 @@ NO_SESSION: dict[str, Any] = {"acknowledged": [], "error": "ORA-00018: maximum n
     ("bursts", "expected"),
     [
         pytest.param([burst_at(), burst_at(BACK_AT + 3, **NO_ROOM)], Outcome.NOT_CHECKED, id="filled by the run"),
-        pytest.param([burst_at(**NO_ROOM)], Outcome.UNKNOWN, id="full from the start"),
+        pytest.param([burst_at(**NO_ROOM)], Outcome.UNKNOWN, id="full before the run filled it"),
+        pytest.param([burst_at(), burst_at(BACK_AT + 6, **NO_ROOM)], Outcome.UNKNOWN, id="full after the heal"),
         pytest.param([burst_at(), burst_at(BACK_AT + 3, **NO_SESSION)], Outcome.UNKNOWN, id="another error"),
         pytest.param([burst_at(missing=[9]), burst_at(BACK_AT + 3, **NO_ROOM)], Outcome.FAIL, id="a loss before"),
         pytest.param([burst_at(), burst_at(BACK_AT + 3, error=NO_ROOM["error"])], Outcome.PASS, id="full afterwards"),
     ],
 )
 def test_a_full_disk_that_still_serves_clients(bursts: list[CommitBurst], expected: Outcome) -> None:
-    assert check_lost_commits(with_bursts(sound_run(), *bursts)).verdict is expected
+    run = with_bursts(sound_run(), *bursts)
+    filled = replace(run.faults[0], name="storage-full", kind="change", time=BACK_AT + 1, until=BACK_AT + 1)
+    healed = replace(make_entry(BACK_AT + 4, "heal"), name="storage-full")
+    assert check_lost_commits(replace(run, timeline=(*run.timeline, filled, healed))).verdict is expected
+
+
+def test_a_disk_that_is_full_after_another_fault_is_no_excuse() -> None:
+    run = with_bursts(sound_run(), burst_at(), burst_at(BACK_AT + 3, **NO_ROOM))
+    assert check_lost_commits(run).verdict is Outcome.UNKNOWN
 
 
 def test_a_loss_is_in_the_verdicts_figure_and_summary() -> None:
