@@ -38,6 +38,7 @@ def chosen(folder: Path, monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> Pat
     """Select the site through LAB_SITE, before any lab exists."""
     monkeypatch.setenv("LAB_SITE", str(folder))
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
+    monkeypatch.delenv("LAB_NAME", raising=False)  # it would win over the site's name
     return folder
 
 
