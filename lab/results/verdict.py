@@ -16,14 +16,23 @@ SCHEMA = 1
 class Outcome(StrEnum):
     """The result of a check: "pass", "fail", "unknown" or "not checked".
 
-    "Unknown" means that there was not enough data to decide. "Not checked" means that no limit was set
-    or there was nothing to compare. It does not fail the run, and it is no evidence that the plan works.
+    "Unknown" means that there was not enough data to decide. "Not checked" does not fail the run, and is no
+    evidence that the plan works; `Unchecked` says why.
     """
 
     PASS = "pass"
     FAIL = "fail"
     UNKNOWN = "unknown"
     NOT_CHECKED = "not checked"
+
+
+class Unchecked(StrEnum):
+    """Why a checker did not compare. COULD_NOT makes its result "unknown"; with the others it is "not checked"."""
+
+    DOES_NOT_APPLY = "does not apply"
+    BEYOND_THE_LAB = "beyond the lab"
+    COULD_NOT = "could not be checked"
+    ACCEPTED = "accepted"  # could not be checked, and site.yml names the checker in `accept_unchecked`
 
 
 EXIT_STATUS = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}  # a command's exit status
@@ -59,6 +68,8 @@ class Finding:
         figures: The measured numbers. Their names include the unit, as in `outage_s`.
         details: Further lines of text, such as one line for each problem.
         misses: If the check failed only for missed times or missing answers, their periods. They are not stored.
+        unchecked: Why the checker did not compare, or compared only a part. Release 2.5 and earlier stored none.
+        remark: A line for below the table. It is stored among the verdict's `caveats`.
     """
 
     checker: str
@@ -67,6 +78,8 @@ class Finding:
     figures: Mapping[str, Any] = field(default_factory=dict)
     details: tuple[str, ...] = ()
     misses: tuple[Miss, ...] = field(default=(), compare=False)
+    unchecked: Unchecked | None = None
+    remark: str = field(default="", compare=False)
 
     @property
     def prevents_pass(self) -> bool:
@@ -124,7 +137,7 @@ class Verdict:
         """
         values = asdict(self)
         for finding in values["findings"]:
-            del finding["misses"]
+            del finding["misses"], finding["remark"]
         return {"schema": SCHEMA, **values, "zh": translations(values)}
 
     def finding_of_checker(self, checker: str) -> Finding | None:
@@ -137,9 +150,12 @@ def verdict_from_dict(values: Mapping[str, Any]) -> Verdict:
     fields = restored(
         {name: value for name, value in values.items() if name not in ("schema", "zh")}, values.get("zh", {})
     )
-    findings = tuple(
-        Finding(**{**item, "verdict": Outcome(item["verdict"]), "details": tuple(item["details"])})
-        for item in fields.pop("findings")
-    )
+    findings = tuple(map(_finding_from_dict, fields.pop("findings")))
     fields |= {name: tuple(fields.get(name, ())) for name in ("caveats", "diagnosis")}
     return Verdict(**{**fields, "verdict": Outcome(fields["verdict"]), "findings": findings})
+
+
+def _finding_from_dict(values: Mapping[str, Any]) -> Finding:
+    unchecked = Unchecked(values["unchecked"]) if values.get("unchecked") else None
+    typed = {"verdict": Outcome(values["verdict"]), "details": tuple(values["details"]), "unchecked": unchecked}
+    return Finding(**{**values, **typed})
