@@ -18,6 +18,8 @@ def ensure_user(connection: Connection, source: str, target: str, dictionary: di
     if create_user(connection, target, secrets.token_hex(16)) and source == target:
         grants = [item["row"] for item in dictionary.get("sysauth$", [])]
         held = [grant["privilege"] for grant in grants if grant["grantee"] == source]
+        if "quota$" not in dictionary:  # the dump is of a stand-in without quotas, where every user could store rows
+            held.append("UNLIMITED TABLESPACE")
         connection.execute("DELETE FROM sys.sysauth$ WHERE grantee = %s AND privilege <> ALL(%s)", (target, held))
         for item in dictionary.get("user$", []):
             if item["row"]["name"] == source:

@@ -5,6 +5,8 @@
 block*    number of the table (4 bytes), length (4), CRC-32 of the payload (4), payload
 manifest  JSON
 end       offset of the manifest (8), its length (8), its SHA-256 (32), "STANDIN-DUMP-END\\n"
+
+Versions 1 and 2 are read too. They differ only in the manifest's checksum of a table: see `_read_table`.
 """
 
 from __future__ import annotations
@@ -26,12 +28,14 @@ from standin.datapump.cipher import ALGORITHMS, SALT, Cipher
 from standin.datapump.messages import JobFailed
 from standin.datapump.workers import run_workers
 
-MAGIC, ENCRYPTED, END = b"STANDIN-DUMP-3\n", b"STANDIN-DUMP-3E\n", b"STANDIN-DUMP-END\n"
+VERSION = 3
+MAGIC, ENCRYPTED, END = b"STANDIN-DUMP-%d\n" % VERSION, b"STANDIN-DUMP-%dE\n" % VERSION, b"STANDIN-DUMP-END\n"
 HEAD, TAIL = struct.Struct(">III"), struct.Struct(">QQ32s")
 NAME = 8  # bytes of the cipher's name
 _LARGEST_BLOCK = 64 << 20  # much more than Writer puts into one
 _SYNC_BYTES = 16 << 20  # gigabytes in one flush would hold up the commits on the same disk for seconds
-_OTHER_VERSION = re.compile(rb"STANDIN-DUMP-(?!3E?\n)\d+E?\n")
+_FIRST_LINE = re.compile(rb"STANDIN-DUMP-(?P<version>\d+)(?P<encrypted>E?)\n")
+_BLAKE2B_DIGITS = 32  # of a table's checksum in version 2
 
 
 @dataclass
@@ -157,16 +161,18 @@ class DumpReader:
 
     def _read_head(self, password: str) -> Cipher | None:
         head = self._file.read(len(ENCRYPTED) + NAME + SALT)
-        self._begin = len(MAGIC)
-        if head.startswith(MAGIC):
-            return None
-        if _OTHER_VERSION.match(head):
+        line = _FIRST_LINE.match(head)
+        if not line:
+            raise self._foreign()
+        self.version = int(line["version"])
+        if not 1 <= self.version <= VERSION:
             raise _refused("ORA-39142", f'incompatible version number in dump file "{self._path}"')
-        name = head[len(ENCRYPTED) : -SALT].decode(errors="replace").strip()
-        if not head.startswith(ENCRYPTED) or name not in ALGORITHMS:
-            raise _refused(
-                "ORA-39143", f'dump file "{self._path}" may be an original export dump file or a foreign file'
-            )
+        self._begin = line.end()
+        if not line["encrypted"]:
+            return None
+        name = head[line.end() : -SALT].decode(errors="replace").strip()
+        if name not in ALGORITHMS:
+            raise self._foreign()
         if not password:
             raise JobFailed("ORA-39002: invalid operation", "ORA-39174: Encryption password must be supplied.")
         self._begin = len(head)
@@ -188,7 +194,8 @@ class DumpReader:
         self._end = offset
         try:
             values = json.loads(plain)
-            manifest = Manifest(**{**values, "tables": [TableData(**item) for item in values["tables"]]})
+            tables = [_read_table(item, self.version) for item in values["tables"]]
+            manifest = Manifest(**{**values, "tables": tables})
             _check_shape(manifest)
         except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
             raise self._damaged("its manifest is none of this version") from None
@@ -214,6 +221,22 @@ class DumpReader:
 
     def _damaged(self, why: str) -> JobFailed:
         return _refused("ORA-31619", f'invalid dump file "{self._path}": {why}')
+
+    def _foreign(self) -> JobFailed:
+        return _refused("ORA-39143", f'dump file "{self._path}" may be an original export dump file or a foreign file')
+
+
+def _read_table(values: dict[str, Any], version: int) -> TableData:
+    """Return a table of the manifest. Raises KeyError, TypeError or ValueError if it is not of this version.
+
+    Version 1 calls the checksum `sha256` or `rowset`, and that of version 2 is a BLAKE2b. Where it is no SHA-256,
+    dumpcheck compares the table with the dump row by row.
+    """
+    if version == 1:
+        values["digest"] = values.pop("rowset" if "rowset" in values else "sha256")
+    elif (version == 2) != (len(values["digest"]) == _BLAKE2B_DIGITS):
+        raise ValueError
+    return TableData(**values)
 
 
 def _check_shape(manifest: Manifest) -> None:

@@ -25,6 +25,14 @@ _BEFORE_ROWS = frozenset({"sysauth$", "quota$"})
 # The server compiles again what has the schema's name inside its translation: packages, and users of temporary tables.
 _OUTDATE = """UPDATE sys.source$ s SET stale = true WHERE owner = %s
 AND (type LIKE 'PACKAGE%%' OR names && ARRAY(SELECT name FROM sys.temporary$ WHERE owner = s.owner))"""
+_EMPTY_PACKAGE: dict[str, Any] = {
+    "types": {},
+    "variables": {},
+    "cursors": {},
+    "routines": {},
+    "exceptions": {},
+    "initial": [],
+}
 
 
 class Import:
@@ -54,6 +62,7 @@ class Import:
             for schema in schemas:
                 ensure_user(connection, unfold(schema), unfold(self._target(schema)), manifest.dictionary)
             rows = dictionary_chosen(self._parameters, manifest.dictionary, [*pre, *post])
+            _clear_old_package_descriptions(rows)
             before = {name: items for name, items in rows.items() if name in _BEFORE_ROWS}
             if self._parameters.content != "data_only":
                 self._dictionary(connection, before, schemas)
@@ -195,6 +204,16 @@ class Import:
             "SELECT setval(to_regclass(name), last, true) FROM unnest(%s::text[], %s::bigint[]) t (name, last)",
             (names, [one["last"] for one in drawn]),
         )
+
+
+def _clear_old_package_descriptions(dictionary: dict[str, list[dict[str, Any]]]) -> None:
+    """Empty the packages' descriptions in a dump whose source texts have no column `stale`.
+
+    The server could not read its catalog with them. It compiles such texts again, and that describes the packages.
+    """
+    if any("stale" not in item["row"] for item in dictionary.get("source$", [])):
+        for item in dictionary.get("package$", []):
+            item["row"]["description"] = _EMPTY_PACKAGE
 
 
 def _drop_table(connection: Connection, place: sql.Identifier) -> None:

@@ -141,14 +141,15 @@ def test_to_check_a_dump_of_gigabytes_takes_little_memory(tmp_path: Path) -> Non
 @pytest.mark.parametrize(
     ("head", "error"),
     [
-        (b"STANDIN-DUMP-2\n", "ORA-39142"),
+        (b"STANDIN-DUMP-0\n", "ORA-39142"),
+        (b"STANDIN-DUMP-2\n", "ORA-31619"),
         (b"STANDIN-DUMP-17E\n", "ORA-39142"),
         (b"\x00\x03\x00EXPORT:V21.00.00", "ORA-39143"),
         (b"PGDMP", "ORA-39143"),
         (b"", "ORA-39143"),
     ],
 )
-def test_an_older_newer_or_foreign_file_is_refused_by_name(tmp_path: Path, head: bytes, error: str) -> None:
+def test_a_damaged_newer_or_foreign_file_is_refused_by_name(tmp_path: Path, head: bytes, error: str) -> None:
     (tmp_path / "a.dmp").write_bytes(head + os.urandom(5000) if head else b"")
     with pytest.raises(JobFailed, match=error):
         DumpReader(tmp_path / "a.dmp")
