@@ -231,15 +231,9 @@ def export_pc_transactions(data: Path, user: str, out: Path) -> None:
     You must stop the cashier's program before you run this command. While the program is running, you
     can download the same file from its web page instead.
     """
-    from lab.sample.cashier.collection import export_transaction_file as collected
     from lab.sample.cashier.desk import CashierApplication
-    from lab.sample.cashier.users import require_role
 
-    desk = CashierApplication(data)
-    require_role(desk.log_on(user, _read_password()), "centre")
-    parts = desk.get_services_or_raise_if_locked()
-    out.write_bytes(collected(parts.store, parts.identity, parts.audit, user))
-    desk.close()
+    out.write_bytes(CashierApplication(data).collect(user, _read_password()))
     click.echo(f"wrote {out}")
 
 
@@ -263,13 +257,19 @@ def verify_and_print_transactions(file: Path, keys: Path) -> None:
     """Verify the signature of a PC's transaction file, and print its contents as JSON lines.
 
     The output has the file's header, then the transactions, then the audit trail.
+    Exit status 1: the file has the first format, which no import checks, and its PC has found tampering.
     """
-    from lab.sample.cashier.collection import verify_and_parse_transaction_file
+    from lab.sample.cashier.collection import FIRST_KIND, verify_and_parse_transaction_file
     from lab.sample.cashier.keys import read_key_text
 
-    collected = verify_and_parse_transaction_file(file.read_bytes(), read_key_text(keys), str(file))
+    collected = verify_and_parse_transaction_file(
+        file.read_bytes(), read_key_text(keys), str(file), accept_first_format=True
+    )
     for row in ({**collected.head, "digest": collected.digest}, *collected.records, *map(asdict, collected.trail)):
         click.echo(json.dumps(row, ensure_ascii=False))
+    if collected.head["kind"] == FIRST_KIND and (problems := collected.head["audit_problems"]):
+        click.echo(f"cashier: {'; '.join(problems)}", err=True)
+        sys.exit(1)
 
 
 @contextmanager

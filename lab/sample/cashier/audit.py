@@ -62,8 +62,12 @@ class AuditTrail:
         seq, previous = self.last_number_and_hash()
         text = json.dumps(detail, ensure_ascii=False, sort_keys=True, default=str)
         entry = AuditTrailEntry(seq + 1, self._clock().isoformat(), user_name, action, text)
-        values = (*astuple(entry)[:-1], entry.compute_hash(previous))
+        values = (*astuple(entry)[:-1], self.compute_hash(entry, previous))
         self._store.execute("INSERT INTO audit VALUES (?, ?, ?, ?, ?, ?)", *values)
+
+    def compute_hash(self, entry: AuditTrailEntry, previous_hash: str) -> str:
+        """Compute an entry's hash, as this store's format has it."""
+        return entry.compute_hash(previous_hash)
 
     def entries(self) -> list[AuditTrailEntry]:
         """Return all audit entries, oldest first."""
@@ -89,7 +93,7 @@ class AuditTrail:
     def find_tampering(self) -> list[str]:
         """List the signs of tampering in the audit trail."""
         entries = self.entries()
-        problems = find_hash_chain_problems(entries)
+        problems = find_hash_chain_problems(entries, self.compute_hash)
         if self._head_file.exists():
             seq, head = _read_saved_last_hash(self._head_file)
             if seq and (seq > len(entries) or entries[seq - 1].hash != head):
@@ -97,13 +101,16 @@ class AuditTrail:
         return problems
 
 
-def find_hash_chain_problems(entries: Sequence[AuditTrailEntry]) -> list[str]:
+def find_hash_chain_problems(
+    entries: Sequence[AuditTrailEntry],
+    compute_hash: Callable[[AuditTrailEntry, str], str] = AuditTrailEntry.compute_hash,
+) -> list[str]:
     """Report the first missing or changed entry of the hash chain, if any."""
     previous = ""
     for number, entry in enumerate(entries, 1):
         if entry.seq != number:
             return [f"entry {number} is missing"]
-        if entry.hash != entry.compute_hash(previous):
+        if entry.hash != compute_hash(entry, previous):
             return [f"entry {number} was changed"]
         previous = entry.hash
     return []

@@ -11,15 +11,17 @@ from dataclasses import asdict, dataclass
 from decimal import Decimal
 from typing import Any
 
+from lab.core.text import _
 from lab.sample.cashier.audit import AuditTrail, AuditTrailEntry, utc_now
 from lab.sample.cashier.identity import PcIdentity
-from lab.sample.cashier.keys import find_pc_public_key, parse_private_key
+from lab.sample.cashier.keys import find_pc_public_key, parse_private_key, parse_public_key
 from lab.sample.cashier.localstore import EncryptedSqliteStore
-from lab.sample.cashier.records import validate_and_split_file_rows
+from lab.sample.cashier.records import require_trail_names_records, validate_and_split_file_rows
 from lab.sample.cashier.shiftreport import shift_report
 from lab.sample.cashier.signed import BadSignature, compress_and_sign, verify_and_parse
 
-KIND = "desktop-transactions-2"  # the first had no audit trail
+KIND = "desktop-transactions-2"
+FIRST_KIND = "desktop-transactions"  # no trail proves its records, so it is read, but never imported
 
 
 @dataclass(frozen=True)
@@ -48,32 +50,46 @@ def export_transaction_file(
 ) -> bytes:
     """Return the signed file with everything that this PC charged. Raises BadInput if the PC has no key."""
     problems = audit.find_tampering()
-    with store.transaction():
-        audit.write(user_name, "collect", problems=problems)
-        rows = [*_read_transaction_records(store), *({"record": "audit", **asdict(entry)} for entry in audit.entries())]
+    if store.is_first_format:
+        kind, rows = FIRST_KIND, _read_rows(store, audit)
+    else:
+        with store.transaction():
+            audit.write(user_name, "collect", problems=problems)
+            kind, rows = KIND, _read_rows(store, audit)
+        audit.save_last_hash()
     entries, last = audit.last_number_and_hash()
-    audit.save_last_hash()
     head = {
         "pc": identity.name, "pc_no": identity.pc_no, "source": identity.source_column_value,
         "made_at": utc_now().isoformat(),
         "batches": [row[0] for row in store.rows("SELECT id FROM batch ORDER BY opened_at")],
         "audit_entries": entries, "audit_head": last, "audit_problems": problems,
     }  # fmt: skip
-    return compress_and_sign(KIND, head, rows, parse_private_key(store.read_secret("pc_key")))
+    return compress_and_sign(kind, head, rows, parse_private_key(store.read_secret("pc_key")))
 
 
-def verify_and_parse_transaction_file(content: bytes, public_keys_text: str, source_name: str = "") -> TransactionFile:
+def verify_and_parse_transaction_file(
+    content: bytes, public_keys_text: str, source_name: str = "", *, accept_first_format: bool = False
+) -> TransactionFile:
     """Verify and parse the transaction file of a cashier PC.
 
     `public_keys_text` has one line per PC, with the name and the public key of that PC.
 
     Raises:
         BadInput: The PC is not in `public_keys_text`.
-        BadSignature: The file was changed, was signed by another PC, or is inconsistent.
+        BadSignature: The file was changed, was signed by another PC, or is inconsistent. Or its format is not accepted.
     """
-    signed = verify_and_parse(
-        content, KIND, find_pc_public_key(public_keys_text, _read_unverified_pc_name(content, source_name)), source_name
-    )
+    kind, pc = _read_unverified_kind_and_pc(content, source_name)
+    if kind == FIRST_KIND and not accept_first_format:
+        raise BadSignature(
+            _("A file of the first format is not imported: no report can prove that its sales are complete"),
+            where=source_name,
+            todo=_("Print it with `read`, compare it with the invoices' copies, and enter the sales by hand"),
+        )
+    if kind == FIRST_KIND and len(public_keys_text.split()) == 1:  # such a PC's pc.pub has the key without a name
+        key = parse_public_key(public_keys_text, pc)
+    else:
+        key = find_pc_public_key(public_keys_text, pc)
+    signed = verify_and_parse(content, kind, key, source_name)
     try:
         identity = PcIdentity(signed.head["pc_no"], "")
         if (identity.name, identity.source_column_value) != (signed.head["pc"], signed.head["source"]):
@@ -81,23 +97,29 @@ def verify_and_parse_transaction_file(content: bytes, public_keys_text: str, sou
         if not all(isinstance(problem, str) for problem in signed.head["audit_problems"]):
             raise ValueError("its own problems cannot be read")
         records, trail = validate_and_split_file_rows(signed.rows)
+        if kind == KIND:
+            require_trail_names_records(trail)
         _require_cash_matches_shift_reports(records)
     except (KeyError, TypeError, ValueError, ArithmeticError) as error:
         raise BadSignature(f"A PC's file is invalid: {error}", where=source_name, todo="Collect it again") from None
     return TransactionFile(signed.head, records, trail, signed.digest)
 
 
-def _read_unverified_pc_name(content: bytes, source_name: str) -> str:
-    """Return the PC name in a file's header, before the signature is verified."""
+def _read_unverified_kind_and_pc(content: bytes, source_name: str) -> tuple[str, str]:
+    """Return the kind and the PC's name in a file's header, before the signature is verified."""
     try:
         head = json.loads(content.split(b"\n", 1)[0])
         kind, pc = head["kind"], str(head["pc"])
     except (ValueError, KeyError, TypeError):
         kind, pc = "", ""
-    if kind != KIND:
-        todo = "Import a file of an earlier version with that version"
+    if kind not in (KIND, FIRST_KIND):
+        todo = "Use the file that `collect` wrote. If a newer version wrote it, update the program"
         raise BadSignature("This is not a transaction file of this version", where=source_name, todo=todo)
-    return pc
+    return kind, pc
+
+
+def _read_rows(store: EncryptedSqliteStore, audit: AuditTrail) -> list[dict[str, Any]]:
+    return [*_read_transaction_records(store), *({"record": "audit", **asdict(entry)} for entry in audit.entries())]
 
 
 def _read_transaction_records(store: EncryptedSqliteStore) -> Iterator[dict[str, Any]]:

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Any
 
 from lab.core.text import _
 from lab.sample.cashier.approval import EmergencyChargingApprovalService
 from lab.sample.cashier.audit import AuditTrail, Clock, utc_now
+from lab.sample.cashier.collection import export_transaction_file
 from lab.sample.cashier.download import fetch_reference_data, read_reference_data_version
+from lab.sample.cashier.first_format import FirstFormatTrail
 from lab.sample.cashier.identity import PcIdentity, read_pc_settings
 from lab.sample.cashier.keyring import PerUserDatabaseKeyFile
 from lab.sample.cashier.localstore import EncryptedSqliteStore
@@ -120,11 +124,25 @@ class CashierApplication:
 
     def find_audit_tampering(self, name: str, password: str) -> list[str]:
         """List the signs of tampering in the audit trail, without adding a logon entry."""
-        store = EncryptedSqliteStore(self.directory / "store.db", self.keyring.decrypt_database_key(name, password))
-        try:
-            return AuditTrail(store, self._clock).find_tampering()
-        finally:
-            store.close()
+        with self._open_store_of_any_format(name, password) as (_store, audit):
+            return audit.find_tampering()
+
+    def collect(self, name: str, password: str) -> bytes:
+        """Return the signed file with this PC's transactions. The user must have the role `centre`."""
+        with self._open_store_of_any_format(name, password) as (store, audit):
+            if store.is_first_format:  # a logon would write to it
+                require_role(find_user(store, name), "centre")
+                return export_transaction_file(store, self.identity, audit, name)
+        with closing(self):
+            require_role(self.log_on(name, password), "centre")
+            parts = self.get_services_or_raise_if_locked()
+            return export_transaction_file(parts.store, self.identity, parts.audit, name)
+
+    @contextmanager
+    def _open_store_of_any_format(self, name: str, password: str) -> Iterator[tuple[EncryptedSqliteStore, AuditTrail]]:
+        key = self.keyring.decrypt_database_key(name, password)
+        with closing(EncryptedSqliteStore(self.directory / "store.db", key, accept_first_format=True)) as store:
+            yield store, (FirstFormatTrail if store.is_first_format else AuditTrail)(store, self._clock)
 
     def preload_pdf_library(self) -> None:
         """Preload the PDF library and font, so that the first invoice prints quickly."""

@@ -14,13 +14,19 @@ from lab.sample.cashier.refusal import BusinessRuleError
 
 SCHEMA = Path(__file__).with_name("schema.sql")
 VERSION = 2  # of the schema
+FIRST_VERSION = 0  # the first format had no number
 
 
 class EncryptedSqliteStore:
     """The encrypted SQLite database of a cashier PC. Threads take turns to use its one connection."""
 
-    def __init__(self, path: Path, key: bytes) -> None:
-        """Open the store. Raises BadInput for a wrong key or damaged file, LabBusy if another process has it open."""
+    def __init__(self, path: Path, key: bytes, *, accept_first_format: bool = False) -> None:
+        """Open the store. One of the first format is only read (see `first_format`).
+
+        Raises:
+            BadInput: The key is wrong, the file is damaged, or its format is not accepted.
+            LabBusy: Another process has it open.
+        """
         from sqlcipher3 import dbapi2 as sqlcipher  # an extra, and the lab imports this module without a cashier PC
 
         self.path = path
@@ -35,10 +41,22 @@ class EncryptedSqliteStore:
         except sqlcipher.DatabaseError as error:
             self._connection.close()
             raise BadInput(f"The store cannot be opened: {error}", where=str(path), todo="Restore its copy") from None
-        if self.rows("PRAGMA user_version") != [(VERSION,)]:
+        (version,) = self.rows("PRAGMA user_version")[0]
+        self.is_first_format: bool = version == FIRST_VERSION
+        if self.is_first_format and accept_first_format:
+            self.execute("PRAGMA query_only = ON")
+        elif version != VERSION:
             self._connection.close()
-            todo = "Collect and import its charges with that version, then set it up again in a new directory"
-            raise BadInput("This PC was set up by an earlier version", where=str(path), todo=todo)
+            raise self._make_format_error()
+
+    def _make_format_error(self) -> BadInput:
+        if not self.is_first_format:
+            return BadInput(_("A newer version set this PC up"), where=str(self.path), todo=_("Update the program"))
+        return BadInput(
+            _("This PC must not charge: its store has the first format, which holds the hospital's secret for step A"),
+            where=str(self.path),
+            todo=_("Get its charges out with `collect` and `read`, replace that secret, and set up a new directory"),
+        )
 
     def _unlock_and_configure(self, key: bytes) -> None:
         self._connection.execute(f"PRAGMA key = \"x'{key.hex()}'\"")

@@ -99,7 +99,11 @@ def validate_and_split_file_rows(rows: Iterable[dict[str, Any]]) -> tuple[list[d
     except ValidationError as error:
         first = error.errors()[0]
         raise ValueError(f"record {'.'.join(map(str, first['loc']))}: {first['msg']}") from None
+    return parts[False], trail
+
+
+def require_trail_names_records(trail: Iterable[AuditTrailEntry]) -> None:
+    """Raise ValueError if the audit entry of a transaction lacks its invoice or its record's digest."""
     for entry in trail:
         if entry.action in TRANSACTION_KINDS and not entry.details.keys() >= {"record", "invoice_no"}:
             raise ValueError(f"entry {entry.seq} of the audit trail names no invoice")
-    return parts[False], trail

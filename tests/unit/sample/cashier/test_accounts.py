@@ -35,9 +35,9 @@ def test_only_the_centre_removes_accounts_and_never_its_own_or_an_active_one(wor
     assert desk.keyring.users() == ["centre", "li"]
 
 
-def test_a_pc_of_an_earlier_version_says_what_to_do(world: World) -> None:
+def test_a_pc_of_a_newer_version_says_what_to_do(world: World) -> None:
     desk = world.ready()
-    desk.get_services_or_raise_if_locked().store.execute("PRAGMA user_version = 0")
+    desk.get_services_or_raise_if_locked().store.execute("PRAGMA user_version = 3")
     desk.close()
-    with pytest.raises(BadInput, match=r"earlier version .* Collect and import its charges with that version, then"):
+    with pytest.raises(BadInput, match=r"newer version .* Update the program"):
         world.desk().log_on("li", PASSWORD)
