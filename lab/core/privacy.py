@@ -1,8 +1,12 @@
-"""Masking of personal data and passwords for terminals, reports and JUnit files."""
+"""Masking of personal data and passwords for terminals, stored runs, reports and logs."""
 
 from __future__ import annotations
 
 import base64
+import builtins
+import errno
+import keyword
+import os
 import re
 from collections.abc import Collection, Mapping
 from functools import partial
@@ -20,14 +24,30 @@ PERSONAL_COLUMN = re.compile(
 SERIAL = re.compile(r"[A-Z]{0,4}-?\d{1,14}")
 OPERATION_KEY = re.compile(r"[0-9a-f]{8}-[a-z0-9-]+-\d+-[a-z0-9_-]+")
 # A resident's identity number (GB 11643), a mobile or landline number, a social security number, an e-mail address.
-PERSONAL_NUMBERS = r"\d{17}[\dXx]|\d{15}|(?:86)?1[3-9]\d{9}|0\d{2,3}-\d{7,8}|\d{3}-\d{2,3}-\d{4}"
-IDENTIFIER = re.compile(rf"(?<![\w.])(?:{PERSONAL_NUMBERS}|[\w.+]+@[a-z][\w-]*\.[a-z.]{{2,}})(?!\w)", re.ASCII)
-DATABASE_ERROR = re.compile(r"\b(?:ORA|DPY)-\d+")
+PERSONAL_NUMBERS = (
+    r"\d{17}[\dXx]|\d{15}|\d{6}[ -]\d{8}[ -]\d{3}[\dXx]|(?:(?:00)?86)?1[3-9]\d(?:\d{8}|[ -]\d{4}[ -]\d{4})"
+    r"|0\d{2,3}-\d{7,8}|\(0\d{2,3}\) ?\d{7,8}|\d{3}-\d{2,3}-\d{4}"
+)
+# Not within a hash or a fraction, but after an escape of JSON or of a URL.
+NUMBER_START = r"(?:(?<![A-Za-z\d])(?<!\d\.)|(?<=\\[nrt])|(?<=\\u[\da-fA-F]{4})|(?<=%[\dA-F]{2}))"
+IDENTIFIER = re.compile(
+    rf"{NUMBER_START}(?:{PERSONAL_NUMBERS})(?![A-Za-z\d])|(?<![\w.+])[\w.+]+@[a-z][\w-]*\.[a-z.]{{2,}}(?!\w)", re.ASCII
+)
+DATABASE_ERROR = re.compile(r"\b(?:ORA|DPY)-\d+", re.ASCII)
 # The whole message of stored code, or the details of an error; a row's values; a text; a quoted word that is no name.
 QUOTED_DATA = re.compile(
-    r"(?:(?<=ORA-20\d{3}: )|(?<=ORA-0330[12]: )|(?<=row contains )|(?<=\)=)).*?(?=\s?[(（]\S+\.(?:sql|ya?ml)\b|$)"
-    r"""|'[^']*'|(?<![\w$#])"(?![A-Z][A-Z0-9_$#]*")[^"]*\""""
+    r"(?:(?<=ORA-20\d{3}: )|(?<=ORA-0330[12]: )|(?<=row contains )|(?<=\)=))"
+    r"(?s:.*?)(?=\s?[(（]\S+\.(?:sql|ya?ml)\b|\sORA-06512|\Z)"
+    r"""|'(?:[^']|''|'(?=[A-Za-z]))*'|(?<![\w$#])"(?![A-Z][A-Z0-9_$#]*")[^"]*\""""
 )
+LOG_ENTRY = re.compile(r".+(?:\n[ \t].*)*")  # a line, with the indented lines that continue it
+# The fields of a stored run that hold messages, and no keys that a checker compares.
+FREE_TEXT = {"said", "evidence", "reasons", "problem", "assertion", "crash", "conflicts", "noted", "harm", "zh"}
+LETTERS = r"[^\W\d_]+"
+LONG_NUMBER = r"(?<!\d)(?<!\d\.)\d(?:[-/, ]{0,2}\d){6,}"  # more digits than a count has, also as a date or in groups
+SHORTENED = r"(?<!\w)\w*\.\.\.\w*"  # by pytest, which leaves both ends of a long value
+WORD_OR_NUMBER = re.compile(rf"({DATABASE_ERROR.pattern})|{SHORTENED}|({LETTERS})|{LONG_NUMBER}")
+COMMON_WORDS = " ".join([*keyword.kwlist, *dir(builtins), "where", *map(os.strerror, errno.errorcode)])
 # One word of a shell or of SQL, with its quoted parts.
 WORD = r"""(?!\*\*\*)(?:''\w[^'\n]*''|\\"[^"\n]*"|"(?:\\.|[^"\\\n])*"|'[^'\n]*'|[^\s;])+"""
 GAP = r"(?:\s|\\n|/\*.*?\*/|--.*\n)*"
@@ -83,21 +103,58 @@ def mask_id_numbers_phones_emails(text: str) -> str:
     return IDENTIFIER.sub(HIDDEN, text)
 
 
-def mask_data_in_error(text: str) -> str:
-    """Replace the secrets in a message, and the data values after a database error's code, with `***`.
+def mask_patient_data(text: str) -> str:
+    """Mask the identifiers in a message, and the data values after a database error's code.
 
-    The error code and the names of database objects stay visible.
+    The error code and the names of database objects stay visible. A `Text` keeps both languages.
     """
+    if isinstance(text, Text):
+        return Text(mask_patient_data(text.en), mask_patient_data(text.zh))
+    return mask_id_numbers_phones_emails(_mask_quoted_data(text))
 
-    def mask(message: str) -> str:
-        start = DATABASE_ERROR.search(message)
-        return (
-            message[: start.start()] + mask_id_numbers_phones_emails(QUOTED_DATA.sub(HIDDEN, message[start.start() :]))
-            if start
-            else message
-        )
 
-    return Text(*(mask(mask_secrets(local(text, language))) for language in Language))
+def mask_data_in_error(text: str) -> str:
+    """Mask the secrets and the patients' data in a message."""
+    return Text(*(mask_patient_data(mask_secrets(local(text, language))) for language in Language))
+
+
+def mask_log(text: str, secrets: Collection[str] = ()) -> str:
+    """Mask the secrets in a log, and the patients' data in each of its entries."""
+    return LOG_ENTRY.sub(lambda entry: mask_patient_data(entry[0]), mask_secrets(text, secrets))
+
+
+def mask_stored_values(value: Any, *, is_free_text: bool = False) -> Any:
+    """Return a copy of JSON data without the values that database errors quote, or identifiers in free text."""
+    if isinstance(value, str):
+        return mask_patient_data(value) if is_free_text else _mask_quoted_data(value)
+    if isinstance(value, list | tuple):
+        return [mask_stored_values(part, is_free_text=is_free_text) for part in value]
+    if not isinstance(value, Mapping):
+        return value
+    masked = {}
+    for name, part in value.items():
+        masked_name = mask_stored_values(name, is_free_text=is_free_text)  # `zh` has the messages as its names
+        masked[masked_name] = mask_stored_values(part, is_free_text=is_free_text or name in FREE_TEXT)
+    return masked
+
+
+def mask_unknown_words(text: str, source: str) -> str:
+    """Mask each word of a program's message that is not in its `source`, and each long number.
+
+    No pattern recognises a name. But a name that a program has read from the database is not in its source.
+    """
+    known = set(re.findall(LETTERS, f"{source} {COMMON_WORDS}"))
+
+    def mask(match: re.Match[str]) -> str:
+        code, word = match.groups("")
+        return match[0] if code or word in known else HIDDEN
+
+    return WORD_OR_NUMBER.sub(mask, mask_patient_data(text))
+
+
+def _mask_quoted_data(text: str) -> str:
+    start = DATABASE_ERROR.search(text)
+    return text[: start.start()] + QUOTED_DATA.sub(HIDDEN, text[start.start() :]) if start else text
 
 
 def mask_secrets(text: str, known: Collection[str] = ()) -> str:
@@ -140,7 +197,7 @@ def extract_error_codes(error: str) -> str:
 
     The rest of the message is dropped, because it may contain patient data.
     """
-    return " ".join(dict.fromkeys([*error.split()[:2], *re.findall(r"\b(?:ORA|DPY)-\d+", error)]))
+    return " ".join(dict.fromkeys([*error.split()[:2], *DATABASE_ERROR.findall(error)]))
 
 
 def _is_non_personal_key(column: str, value: str, key_columns: Collection[str]) -> bool:

@@ -74,6 +74,11 @@ class LabSettings:
         return state_root_folder() / self.name
 
     @property
+    def private_logs(self) -> Path:
+        """The folder for texts that may name patients, with a folder for each run. The lab passes none of it on."""
+        return self.state / "private"
+
+    @property
     def inventory(self) -> Path:
         """The generated inventory directory that Ansible and testinfra read."""
         return self.state / "inventory"

@@ -20,6 +20,7 @@ from lab.rehearsal.observers import Span, observe
 from lab.rehearsal.readings.cluster import store_cluster_state
 from lab.rehearsal.readings.snapshots import get_snapshots
 from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.masking import describe_error
 from lab.rehearsal.systems.application_recovery import get_recovery
 from lab.rehearsal.systems.emergency.server import get_emergency_server
 from lab.rehearsal.systems.standby.readings import get_new_primary
@@ -88,7 +89,7 @@ def _run_test_body(context: RunContext, test_body: Callable[[], object], errors:
                     context.faults.heal(power_on=True)
                 context.clients.wait_for_service(settle_in_background=True)
     except (LabError, AssertionError, pytest.fail.Exception) as error:
-        context.record.say(str(error).partition("\n")[0])
+        context.record.say(describe_error(context.replica, error).partition("\n")[0])
         reason = store_cluster_state(context.replica, context.record.folder.log_folder, "before-repair")
         if reason and isinstance(error, TimedOut):
             error.where = SEMICOLON.join(filter(None, (reason, error.where)))

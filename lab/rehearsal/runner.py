@@ -12,6 +12,7 @@ import pytest
 
 from lab.core.errors import LabError
 from lab.core.ownership import replace_file, without_links
+from lab.core.settings import make_state_folder
 from lab.core.text import Say, _
 from lab.core.topology import Topology
 from lab.plan.areas import HospitalArea
@@ -26,6 +27,7 @@ from lab.rehearsal.readings.departures import add_plan_record, find_unproved_cla
 from lab.rehearsal.readings.environment import describe_machine, package_versions, read_git_state
 from lab.rehearsal.run.clients import Session
 from lab.rehearsal.run.context import RunContext
+from lab.rehearsal.run.masking import describe_error
 from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario, fit_load_to_machine
 from lab.replica import provision
@@ -61,7 +63,7 @@ def rehearse(
     """Run a test body on the hospital's running replica, judge the run, and store it with its report.
 
     Runs with the same `session` share their clients. A failed assertion gives `fail`; a crash gives `unknown`,
-    with a traceback in the run's logs. Raises LabBusy while another rehearsal runs.
+    with a traceback in the run's logs, or for a site in its private folder. Raises LabBusy while another one runs.
     """
     __tracebackhide__ = True
     replica, problem = hospital.replica, None
@@ -74,8 +76,7 @@ def rehearse(
         try:
             lifecycle.run(hospital.context, partial(test_body, hospital))
         except (Exception, pytest.fail.Exception) as error:
-            problem = error
-            _store_error(folder, error, say)
+            problem = _store_error(hospital.context, error)
     _store_comparison_with_plan(replica, scenario, folder)
     open(folder.ledger_path, "ab", opener=without_links).close()
     verdict = compute_run_verdict(load_run_data(folder.path))
@@ -192,21 +193,31 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
     return create_run_folder(run, scenario.runs)
 
 
-def _store_error(folder: RunFolderWriter, error: BaseException, say: Say) -> None:
-    """Store the error that aborted the test body in run.json."""
+def _store_error(context: RunContext, error: BaseException) -> BaseException:
+    """Store the error that aborted the test body in run.json. Return the error that pytest may print."""
+    folder, say = context.record.folder, context.record.say
+    message = describe_error(context.replica, error)
     if isinstance(error, LabError):
-        folder.update_run_json(lambda run: replace(run, problem=error.format_one_line()))
-        say(error.format_one_line())
-        return
-    replace_file(folder.log_folder / "traceback.txt", traceback.format_exc().encode())
+        problem = message if folder.run.site else error.format_one_line()
+        folder.update_run_json(lambda run: replace(run, problem=problem))
+        say(problem)
+        return error
+    log = (context.private_folder if folder.run.site else folder.log_folder) / "traceback.txt"
+    make_state_folder(log.parent)
+    replace_file(log, traceback.format_exc().encode(), 0o600)
+    masked: Exception
     if isinstance(error, AssertionError | pytest.fail.Exception):
         frames = traceback.extract_tb(error.__traceback__)
         location = next(
             (frame for frame in reversed(frames) if Path(frame.filename).name.startswith("test_")), frames[-1]
         )
-        explanation = re.sub(r"\s*\n[ +]*", "; ", str(error))  # pytest's explanation, in one line
+        explanation = re.sub(r"\s*\n[ +]*", "; ", message)  # pytest's explanation, in one line
         assertion = f"{Path(location.filename).name}:{location.lineno}: {location.line}\n{explanation}"
         folder.update_run_json(lambda run: replace(run, assertion=assertion))
+        masked = AssertionError(message)
     else:
-        folder.update_run_json(lambda run: replace(run, crash=f"{type(error).__name__}: {error}"))
-        say(_("the rehearsal crashed: {}; see {}").format(type(error).__name__, folder.log_folder / "traceback.txt"))
+        crash = f"{type(error).__name__}: {message}"
+        folder.update_run_json(lambda run: replace(run, crash=crash))
+        say(_("the rehearsal crashed: {}; see {}").format(type(error).__name__, log))
+        masked = RuntimeError(crash)
+    return masked.with_traceback(error.__traceback__) if folder.run.site else error

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import linecache
 import logging
 import os
 import shlex
@@ -16,7 +17,7 @@ from typing import Any
 
 from lab.core.errors import StepFailed
 from lab.core.interruption import defer_keyboard_interrupt, env_entry_marking_lab_processes, kill_processes_with_env
-from lab.core.privacy import mask_secrets
+from lab.core.privacy import mask_data_in_error, mask_secrets, mask_unknown_words
 from lab.core.settings import ANSIBLE, PROJECT, RESOURCES, LabSettings
 from lab.core.text import _
 
@@ -25,6 +26,7 @@ Event = dict[str, Any]
 OnEvent = Callable[[Event], None]
 LONGEST_TMPDIR = 70  # bytes; Mitogen has a socket there, and hangs if its path has more than 107
 GUARDED = ("-P", "-m", "lab.replica.guard")  # Python's arguments for ansible-playbook
+FREE_TEXT_MODULES = ("command", "shell", "script", "raw", "expect", "fail", "assert", "debug")
 LAST_LINES = 15  # of a log, shown with a failure
 
 
@@ -95,7 +97,7 @@ def run_playbook(
     log = settings.state / "logs" / f"{name}.log"
     log.parent.mkdir(parents=True, exist_ok=True)
     logger.info("running %s; its output goes to %s", path, log)
-    collector = _TaskEventCollector(on_event)
+    collector = _TaskEventCollector(on_event, has_site=bool(settings.site))
     with (
         defer_keyboard_interrupt() as stop,
         tempfile.TemporaryDirectory(prefix="lab-ansible-", ignore_cleanup_errors=True) as private,
@@ -175,7 +177,8 @@ def _read_playbook_in_subprocess(
 class _TaskEventCollector:
     """An ansible-runner event handler that collects the results of a playbook's tasks."""
 
-    def __init__(self, on_event: OnEvent | None) -> None:
+    def __init__(self, on_event: OnEvent | None, *, has_site: bool) -> None:
+        self._has_site = has_site
         self._on_event, self._tasks = on_event, list[AnsibleTaskResult]()
 
     def __call__(self, event: Event) -> bool:
@@ -184,7 +187,7 @@ class _TaskEventCollector:
         if kind.startswith("runner_on_"):
             logger.debug("%s: %s: %s", data.get("host"), kind.removeprefix("runner_on_"), data.get("task"))
         if kind.startswith("runner_on_") and kind not in ("runner_on_start",):
-            self._tasks.append(_parse_task_result(kind, data))
+            self._tasks.append(_parse_task_result(kind, data, has_site=self._has_site))
         if self._on_event is not None:
             self._on_event(event)
         return False
@@ -194,7 +197,7 @@ class _TaskEventCollector:
         return PlaybookResult(status, tuple(self._tasks), failed, log)
 
 
-def _parse_task_result(kind: str, data: dict[str, Any]) -> AnsibleTaskResult:
+def _parse_task_result(kind: str, data: dict[str, Any], *, has_site: bool) -> AnsibleTaskResult:
     answer = data.get("res") or {}
     status = {"runner_on_failed": "failed", "runner_on_unreachable": "unreachable", "runner_on_skipped": "skipped"}.get(
         kind, "changed" if answer.get("changed") else "ok"
@@ -202,10 +205,20 @@ def _parse_task_result(kind: str, data: dict[str, Any]) -> AnsibleTaskResult:
     if status == "failed" and data.get("ignore_errors"):
         status = "ok"
     message = _describe_failure(answer) if status in ("failed", "unreachable") else ""
+    if message and has_site:
+        message = _mask_output_of_own_task(message, data)
     start, end = _iso_to_unix_seconds(data.get("start")), _iso_to_unix_seconds(data.get("end"))
     return AnsibleTaskResult(
         str(data.get("play", "")), str(data.get("task", "")), str(data.get("host", "")), status, start, end, message
     )
+
+
+def _mask_output_of_own_task(message: str, data: dict[str, Any]) -> str:
+    """Mask what a site's own task may have read from its database. The modules' own messages stay."""
+    file = str(data.get("task_path", "")).rpartition(":")[0]
+    if Path(file).is_relative_to(ANSIBLE) or str(data.get("task_action")).rpartition(".")[2] not in FREE_TEXT_MODULES:
+        return message
+    return mask_unknown_words(message, " ".join([str(data.get("host")), *linecache.getlines(file)]))
 
 
 def _describe_failure(answer: dict[str, Any]) -> str:
@@ -293,7 +306,7 @@ def _make_playbook_error(path: Path, result: PlaybookResult) -> StepFailed:
     first = next(causes, result.failed[0])
     return StepFailed(
         _("{}: task {!r} failed on {}").format(path.name, first.name, first.host),
-        where=mask_secrets(first.message)[:300],
+        where=mask_data_in_error(first.message)[:300],
         todo=_("See {}").format(result.log),
         log=last,
     )

@@ -25,6 +25,7 @@ from lab.core.ownership import (
     resolve_folder,
     without_links,
 )
+from lab.core.privacy import mask_stored_values
 from lab.core.settings import runs_root_folder
 from lab.core.text import _, translations
 from lab.results.metadata import RunMetadata, parse_metadata, parse_valid_metadata
@@ -34,8 +35,10 @@ from lab.results.seal.signature import fingerprint, signing_key
 from lab.results.timeline import TimelineEntry
 from lab.results.verdict import Verdict, verdict_from_dict
 
-# 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies; 5: new primaries; 6: used_by
-SCHEMA = 7
+# 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies; 5: new primaries; 6: used_by;
+# 7: commit_bursts; 8: a site's binds are aliases, and its messages are masked
+SCHEMA = 8
+SCHEMA_WITH_MASKS = 8
 LATEST = "latest"  # a link to the newest run; an upload or a copy may have made it a folder
 FINISHED = "finished"
 RUNNING = "running"
@@ -71,14 +74,14 @@ class RunFolderWriter:
             self._add_chinese_translations()
             if self.run.state == FINISHED:
                 self._add_digests()
-            self.write_json("run.json", self.run.to_json())
+            self.write_json("run.json", self._mask(self.run.to_json()))
 
     def add_to_timeline(self, *entries: TimelineEntry) -> None:
         """Add entries to the timeline, replacing any with the same kind, name, clause and time."""
         identities = {(m.kind, m.name, m.clause, m.time) for m in entries}
         self.timeline = [*(m for m in self.timeline if (m.kind, m.name, m.clause, m.time) not in identities), *entries]
         self.timeline.sort(key=lambda entry: entry.time)
-        self.write_json("timeline.json", [entry.to_json() for entry in self.timeline])
+        self.write_json("timeline.json", self._mask([entry.to_json() for entry in self.timeline]))
 
     def append_node_sample(self, sample: NodeStateSample) -> None:
         """Append to samples.jsonl one observation of which nodes have the database open."""
@@ -87,9 +90,8 @@ class RunFolderWriter:
 
     def write_final_rows(self, tables: Mapping[str, Sequence[Mapping[str, Any]]]) -> None:
         """Write the table rows that were read at the end of the run to final.json."""
-        self.write_json(
-            "final.json", {table: [dict(row) for row in rows] for table, rows in tables.items()}, indent=None
-        )
+        values = {table: [dict(row) for row in rows] for table, rows in tables.items()}
+        self.write_json("final.json", self._mask(values), indent=None)
 
     def save_verdict_and_sign(self, verdict: Verdict) -> None:
         """Save the verdict, sign the run's files, mark the run as finished, and update the `latest` symlinks.
@@ -108,12 +110,16 @@ class RunFolderWriter:
             with contextlib.suppress(OSError):  # on Windows, only administrators may make links
                 _replace_symlink(link, self.path)
 
+    def _mask(self, values: Any) -> Any:
+        """Mask the messages of a site's run. The sample's patients are invented."""
+        return mask_stored_values(values) if self.run.site else values
+
     def _add_chinese_translations(self) -> None:
         if chinese := translations([self.run.to_json(), *(entry.to_json() for entry in self.timeline)]):
             self.run = replace(self.run, zh=chinese)
 
     def _add_digests(self) -> None:
-        self.run = replace(self.run, digests=hash_run_data(self.path, self.run.to_json()))
+        self.run = replace(self.run, digests=hash_run_data(self.path, self._mask(self.run.to_json())))
 
     def _sign_and_write_run_json(self) -> None:
         """Sign the run's files, and then write run.json.
@@ -124,7 +130,7 @@ class RunFolderWriter:
         self._add_chinese_translations()
         self.run = replace(self.run, signer=fingerprint(key.public_key()))
         self._add_digests()
-        text = json.dumps(self.run.to_json(), ensure_ascii=False, indent=1, default=str) + "\n"
+        text = json.dumps(self._mask(self.run.to_json()), ensure_ascii=False, indent=1, default=str) + "\n"
         with open_kept_folder(self.path) as folder:
             sign_run_files(folder, key, text)
         write_atomically(self.path / "run.json", text)
@@ -170,7 +176,7 @@ def create_run_folder(run: RunMetadata, runs_folder: Path | None = None) -> RunF
 def ensure_private_runs_folder() -> Path:
     """Create the folder for stored runs if needed, restrict it to the user who runs the lab, and return its path.
 
-    Access is restricted because request logs contain the data that clients entered. If $LAB_RUNS names a
+    Access is restricted because the runs describe the hospital's systems. If $LAB_RUNS names a
     shared folder such as /tmp, the permissions of that folder are not changed.
     """
     root = runs_root_folder()

@@ -16,6 +16,8 @@ from lab.replica import provision
 from lab.replica.site.hospital import SiteReplica
 from tests.conftest import say
 
+collect_ignore = ["marked_site"]  # a site's own tests
+
 
 def perform(
     lab: SiteReplica, *names: str, adjust: Callable[[Rehearsal], Rehearsal] = Rehearsal.without_time_limits

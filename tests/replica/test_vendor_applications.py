@@ -13,7 +13,7 @@ import yaml
 
 from lab.cli import main
 from lab.core.errors import TimedOut
-from lab.core.settings import PROJECT, make_settings
+from lab.core.settings import PROJECT, load_lab_settings, make_settings
 from lab.rehearsal.runner import RunResult
 from lab.replica import provision
 from lab.replica.docker.engine import connect
@@ -114,7 +114,8 @@ def assert_measured_and_logged(run: RunResult, logged_at_start: str) -> None:
     assert run.verdict.figures["outage_s"] > 0
     assert (lost := run.verdict.finding_of_checker("lost-operations"))
     assert lost.verdict is Outcome.PASS
-    assert logged_at_start in (run.path / "application" / f"{SERVER}.log").read_text()
+    logs = load_lab_settings(run.run.lab).private_logs / run.path.parent.name / run.path.name
+    assert logged_at_start in (logs / f"{SERVER}.log").read_text()
 
 
 def test_keycloak_loses_nothing_in_a_failover(tmp_path: Path) -> None:

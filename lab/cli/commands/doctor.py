@@ -55,7 +55,7 @@ GROUPS = ("dbservers", "emergency")  # whose servers have a database
     epilog="Example: lab doctor --engine oracle-xe",
 )
 @option("--quick", is_flag=True, help=_("Check this machine only."))
-@option("--bug-report", is_flag=True, help=_("Check nothing; pack the lab's logs, without secrets."))
+@option("--bug-report", is_flag=True, help=_("Check nothing; pack the lab's logs, without secrets or patients' data."))
 @add_common_options("new", "json")
 def command(options: Options, quick: bool, bug_report: bool) -> int:
     """Check this machine and the database engine, or write a bug report."""
@@ -64,7 +64,7 @@ def command(options: Options, quick: bool, bug_report: bool) -> int:
     if bug_report:
         path = ensure_private_runs_folder() / f"bug-report-{datetime.now():%Y%m%d-%H%M%S}.zip"
         write_bug_report(path, replica.topology, wanted.command_by_database_action["log"])
-        line = _("The logs are in {}. Read them before you send them")
+        line = _("The logs are in {}")
         options.print_json_or_text({"path": str(path)}, line.format(path))
         return 0
     if wanted.references and not options.json:

@@ -11,7 +11,7 @@ from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from lab.core.errors import LabError
 from lab.core.ownership import replace_file
-from lab.core.privacy import list_secret_values, mask_secrets
+from lab.core.privacy import list_secret_values, mask_log
 from lab.core.text import SEMICOLON, _
 from lab.rehearsal.run.record import RunRecord
 from lab.replica.faults.processes import is_running
@@ -38,7 +38,7 @@ STARTED = re.compile(r"Result of start operation for (?P<resource>storage|databa
 
 
 def store_cluster_state(replica: Replica, folder: Path, moment: str) -> str:
-    """Store the state and the log of each running node as `cluster-NODE-MOMENT.log`, without secrets.
+    """Store the state and the log of each running node as `cluster-NODE-MOMENT.log`, masked.
 
     Returns:
         What keeps the cluster from running the database, such as a failed action; "" if no node names anything.
@@ -63,7 +63,7 @@ def _ask_node(replica: Replica, node: str) -> dict[str, str]:
     answers = {}
     for command in (STATUS, CONSTRAINTS, SCORES, WHY, JOURNAL):
         result = replica.exec(node, command.split(), timeout=TIMEOUT_S, check=False)
-        answers[command] = mask_secrets(result.stdout or result.stderr, secrets)
+        answers[command] = mask_log(result.stdout or result.stderr, secrets)
     return answers
 
 

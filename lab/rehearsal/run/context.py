@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import ExitStack
 from functools import cached_property, wraps
+from pathlib import Path
 from typing import Any, TypeVar, cast
 
 from lab.rehearsal.run.burst import BurstRecorder
@@ -51,6 +52,12 @@ class RunContext:
         self.runbook = Runbook(replica, record, self.clients, self.faults)
         self.health = Health(replica, scenario, record)
         self._parts: dict[object, Any] = {}
+
+    @property
+    def private_folder(self) -> Path:
+        """The folder for this run's texts that may name patients. It is outside runs/, which pipelines upload."""
+        run = self.record.folder.path
+        return self.replica.settings.private_logs / run.parent.name / run.name
 
     @cached_property
     def staff_ledger(self) -> StaffLedger:

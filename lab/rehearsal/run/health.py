@@ -18,11 +18,11 @@ from xml.etree import ElementTree
 import oracledb
 
 from lab.core.errors import BadInput, LabError, StepFailed
-from lab.core.privacy import mask_id_numbers_phones_emails
 from lab.core.problems import Code, Problem, Severity, format_problem_lines
 from lab.core.terms import translate_status_word
 from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.core.wait import wait_until
+from lab.rehearsal.run.masking import mask_test_message
 from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.cluster_timing import restore_default_timing
@@ -198,12 +198,12 @@ def run_testinfra_checks(replica: SiteReplica, files: Path) -> list[str]:
                 where=labelled(files, reason),
                 todo=_("Try them with pytest (docs/how-to/rehearse.md)"),
             )
-        return [
-            f"{case.get('name')}: "
-            f"{mask_id_numbers_phones_emails(' '.join((problem.get('message') or '').split()))[:200]}"
-            for case in ElementTree.parse(result).iter("testcase")
-            for problem in (*case.iter("failure"), *case.iter("error"))
-        ]
+        sources, failures = [files, *files.rglob("*.py")], []
+        for case in ElementTree.parse(result).iter("testcase"):
+            for problem in (*case.iter("failure"), *case.iter("error")):
+                message = mask_test_message(replica, " ".join((problem.get("message") or "").split()), sources)
+                failures.append(f"{case.get('name')}: {message[:200]}")
+        return failures
 
 
 def _run_quick_health_checks(replica: SiteReplica) -> list[Problem]:

@@ -51,11 +51,13 @@ class ManualStepResponder:
     """A thread that simulates the person who performs the manual steps of a playbook.
 
     The playbook writes a request file `<clause>.ask.json` into the folder `desk`. The thread passes the
-    request to the function `work`, and writes that function's reply to `<clause>.done.json`.
+    request to the function `work`, and writes that function's reply to `<clause>.done.json`. If that function
+    raises an error, `describe_error` makes the reply.
     """
 
     desk: Path
     work: StepHandler
+    describe_error: Callable[[Exception], str] = str
     answers: dict[str, dict[str, Any]] = field(default_factory=dict)
     _asserted: AssertionError | None = None
     _stop: threading.Event = field(default_factory=threading.Event)
@@ -93,7 +95,7 @@ class ManualStepResponder:
             reply: dict[str, Any] = {"status": "ok", "said": self.work(request)}
         except Exception as error:
             self._asserted = error if isinstance(error, AssertionError) else self._asserted
-            reply = {"status": "failed", "said": str(error)}
+            reply = {"status": "failed", "said": self.describe_error(error)}
         reply["answered_by"] = _("simulated {}").format(request.get("who", "person"))
         self.answers[str(request.get("clause", request_file.name))] = reply
         write_atomically(reply_file, json.dumps(reply, ensure_ascii=False) + "\n")

@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +19,7 @@ from lab.plan.commands import playbook_tags_of_non_excluded_steps
 from lab.plan.procedure import Procedure
 from lab.rehearsal.run.clients import Clients
 from lab.rehearsal.run.faults import Faults
+from lab.rehearsal.run.masking import describe_error
 from lab.rehearsal.run.people import CodedReply, ManualStepResponder
 from lab.rehearsal.run.record import RunRecord
 from lab.replica.handle import Replica
@@ -100,7 +102,7 @@ class Runbook:
         extra = {"failed_server": self.faults.find_failed_server(), **places, **self.variables, **(variables or {})}
         with (
             requests,
-            ManualStepResponder(Path(requests.name), work) as people,
+            ManualStepResponder(Path(requests.name), work, partial(describe_error, self.replica)) as people,
             closing(PlaybookStepRecorder(self.record, definition, people, on_backup, repetition)) as watch,
         ):
             play_tags, name = tags or playbook_tags_of_non_excluded_steps(definition), f"{folder.name}-{definition.id}"

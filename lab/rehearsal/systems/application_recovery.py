@@ -128,10 +128,7 @@ class ApplicationRecovery:
         with suppress(Exception):  # a vendor's archive may be encrypted or damaged, which must not end the run
             release = Path(application["release"])
             texts |= read_text_of_files_and_archives({release.name: release}, SEARCHED_SUFFIXES)
-        logs = {
-            log.name: read_file(log).decode(errors="replace")
-            for log in self._record.folder.path.glob("application/*.log")
-        }
+        logs = {log.name: read_file(log).decode(errors="replace") for log in self._context.private_folder.glob("*.log")}
         names, settings = find_pool_names(logs) or find_pool_names(texts), dict.fromkeys(find_pool_settings(texts))
         pool = ConnectionPools(names=names, settings=list(settings))
         self._record.folder.update_run_json(lambda run: replace(run, pool=pool))

@@ -14,6 +14,7 @@ from lab.plan.paper.forms import generate_form_serial_numbers
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import STEADY_SECONDS, wait_for_steady_state
 from lab.rehearsal.run.runbook import Steps
+from lab.replica.site.binds import make_alias
 from lab.replica.site.database import SiteDatabase
 from lab.replica.workload.outcome import RequestOutcome
 from lab.results.checkers.procedure import OFFLINE_DECISION
@@ -113,7 +114,8 @@ class PaperFormsSimulation(OfflineWorkSimulation):
             values = {name: random.choice(choices) for name, choices in self.values[operation].items()}
             key = f"{run}-{number}-{operation}"
             written = partial(RequestOutcome, ClientRequestState.OK, should_retry=False, response={})
-            self.context.staff_ledger.retry_until_outcome_known(PAPER, operation, key, PAPER, values, written)
+            aliases = {name: make_alias(value) for name, value in values.items()}
+            self.context.staff_ledger.retry_until_outcome_known(PAPER, operation, key, PAPER, aliases, written)
             self.written.append((operation, key, values))
         return _("{} forms filled in").format(len(self.written))
 

@@ -1,10 +1,11 @@
-"""An archive of a lab's logs for a bug report, without the lab's secrets."""
+"""An archive of a lab's logs for a bug report, without the lab's secrets and without patients' data."""
 
 from __future__ import annotations
 
 import io
 import json
 import platform
+import re
 import zipfile
 from collections.abc import Iterator
 from contextlib import suppress
@@ -13,21 +14,31 @@ from pathlib import Path
 
 from lab.core.errors import LabError
 from lab.core.ownership import make_folder, read_file, replace_file
-from lab.core.privacy import list_secret_values, mask_secrets
+from lab.core.privacy import DATABASE_ERROR, LOG_ENTRY, list_secret_values, mask_log, mask_secrets, mask_stored_values
 from lab.core.settings import runs_root_folder
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.secrets import read_secrets
+from lab.results.store import SCHEMA_WITH_MASKS
 
 # Files are chosen by name: the secrets, ledgers and table contents in the same folders stay out.
 STATE_FILES = ("doctor.json", "control.json", "logs/*.log")
 SUITE_FILES = ("summary.txt", "pytest.log", "junit.xml")
-RUN_FILES = ("*/2*/run.json", "*/2*/verdict.json", "*/2*/timeline.json", "*/2*/logs/*")
-SERVER_LOGS = "journalctl --no-pager --lines=2000; tail -n 2000 /var/log/pacemaker/pacemaker.log; {}"
+RUN_FILES = ("run.json", "verdict.json", "timeline.json", "logs/*")
+SERVER_LOGS = "journalctl --no-pager --output=with-unit --lines=2000; tail -n 2000 /var/log/pacemaker/pacemaker.log; {}"
+# A journal's entry from the application, by its unit or, in the short format, its name; a request in HAProxy's log.
+APPLICATION_ENTRY = re.compile(r"(?:\S+ ){4,5}(?:ce@\S+|ce0\d(?:\[\d+\])?:|haproxy\S* .* \"[A-Z]+ )")
+# What Ansible says about a task, before the task's own output.
+ANSIBLE_LINE = re.compile(
+    r"(?:PLAY|TASK|RUNNING HANDLER) .*|\S+ +: ok=\d.*|(?:ok|changed|skipping|failed|fatal): \[.*?\](?:: [A-Z]+!)?"
+)
 
 
 def write_bug_report(path: Path, topology: Topology, db_log_command: str) -> None:
-    """Write the lab's logs to a zip file for a bug report, with passwords and keys masked.
+    """Write the lab's logs to a zip file for a bug report, with passwords, keys and patients' data masked.
+
+    Names cannot be masked. So for a site, its application's log and the output of Ansible's tasks are left out,
+    and so are its runs from before the lab masked them.
 
     Args:
         path: The zip file to create. Only its owner may read it.
@@ -37,7 +48,7 @@ def write_bug_report(path: Path, topology: Topology, db_log_command: str) -> Non
     Raises:
         BadInput: The lab's secrets cannot be read, so they could not be masked.
     """
-    logs = _without_secrets(topology, _collect_logs(topology, db_log_command))
+    logs = _mask_logs(topology, _collect_logs(topology, db_log_command))
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, text in logs.items():
@@ -48,32 +59,66 @@ def write_bug_report(path: Path, topology: Topology, db_log_command: str) -> Non
 
 def keep_server_logs(topology: Topology, db_log_command: str) -> None:
     """Copy all servers' logs, with the alert logs, to one file among the lab's logs. A reset would delete them."""
-    logs = _without_secrets(topology, _read_server_logs(topology, db_log_command))
+    logs = _mask_logs(topology, _read_server_logs(topology, db_log_command))
     path = topology.settings.state / "logs" / f"before-reset-{datetime.now():%Y%m%d-%H%M%S}.log"
     path.parent.mkdir(exist_ok=True)
     path.touch(mode=0o600)
     path.write_text("".join(f"===== {name}\n{text}\n" for name, text in logs.items()), encoding="utf-8")
 
 
-def _without_secrets(topology: Topology, logs: Iterator[tuple[str, str]]) -> dict[str, str]:
+def _mask_logs(topology: Topology, logs: Iterator[tuple[str, str]]) -> dict[str, str]:
     secrets = read_secrets(topology.settings.secrets) if topology.settings.secrets.exists() else {}
     known = list_secret_values(secrets)
-    return {name: mask_secrets(text, known) for name, text in logs}
+    return {name: _mask_file(name, text, known) for name, text in logs}
+
+
+def _mask_file(name: str, text: str, secrets: list[str]) -> str:
+    if name.endswith(".json"):
+        with suppress(ValueError, RecursionError):  # a damaged file is masked like a log
+            values = mask_stored_values(json.loads(text), is_free_text=True)
+            return mask_secrets(json.dumps(values, ensure_ascii=False, indent=1), secrets)
+    return mask_log(text, secrets)
+
+
+def _without_output_of_site(log: str) -> str:
+    """Remove the output of the tasks from Ansible's log, except error codes, or the application's from a journal."""
+    if not re.search(r"^PLAY \[", log, re.MULTILINE):
+        return "\n".join(entry for entry in LOG_ENTRY.findall(log) if not APPLICATION_ENTRY.match(entry))
+    lines = []
+    for line in re.sub(r"\x1b\[[\d;]*m", "", log).splitlines():
+        start = ANSIBLE_LINE.match(line)
+        lines.append(" ".join([start[0] if start else "", *dict.fromkeys(DATABASE_ERROR.findall(line))]))
+    return "\n".join(filter(None, lines))
 
 
 def _collect_logs(topology: Topology, db_log_command: str) -> Iterator[tuple[str, str]]:
     yield "machine.txt", f"{platform.platform()}\nPython {platform.python_version()}\n{topology.settings.engine}\n"
-    for folder, root, patterns in (
-        ("lab", topology.settings.state, STATE_FILES),
-        ("runs", runs_root_folder(), SUITE_FILES + RUN_FILES),
-    ):
-        for path in (path for pattern in patterns for path in root.glob(pattern) if path.is_file()):
-            yield f"{folder}/{path.relative_to(root)}", _read_log(path)
-    for path in runs_root_folder().glob("*/2*/state.json"):
-        with suppress(OSError, ValueError, LookupError, TypeError):  # a damaged run
-            servers = json.loads(_read_log(path))["servers"]  # the rest has the tables' rows
-            yield f"runs/{path.relative_to(runs_root_folder())}", json.dumps({"servers": servers}, indent=1)
+    has_site, state, root = bool(topology.settings.site), topology.settings.state, runs_root_folder()
+    for name, text in _read_files(state, STATE_FILES):
+        yield f"lab/{name}", _without_output_of_site(text) if has_site and name.endswith(".log") else text
+    runs = sorted(filter(Path.is_dir, root.glob("*/2*")), key=lambda run: run.name)
+    if not (runs and _is_unmasked_run_of_site(runs[-1])):  # these files are about the newest runs
+        yield from ((f"runs/{name}", text) for name, text in _read_files(root, SUITE_FILES))
+    for run in (run for run in runs if not _is_unmasked_run_of_site(run)):
+        folder = f"runs/{run.relative_to(root)}"
+        yield from ((f"{folder}/{name}", text) for name, text in _read_files(run, RUN_FILES))
+        with suppress(ValueError, LookupError, TypeError):  # a damaged or unfinished run
+            servers = json.loads(_read_log(run / "state.json"))["servers"]  # the rest has the tables' rows
+            yield f"{folder}/state.json", json.dumps({"servers": servers})
     yield from _read_server_logs(topology, db_log_command)
+
+
+def _is_unmasked_run_of_site(run: Path) -> bool:
+    with suppress(ValueError, LookupError, TypeError):
+        values = json.loads(_read_log(run / "run.json"))
+        return bool(values["site"] and values["schema"] < SCHEMA_WITH_MASKS)
+    return False
+
+
+def _read_files(folder: Path, patterns: tuple[str, ...]) -> Iterator[tuple[str, str]]:
+    for pattern in patterns:
+        for path in filter(Path.is_file, folder.glob(pattern)):
+            yield str(path.relative_to(folder)), _read_log(path)
 
 
 def _read_log(path: Path) -> str:
@@ -87,6 +132,7 @@ def _read_server_logs(topology: Topology, db_log_command: str) -> Iterator[tuple
     for host in topology.hosts_without_cold_spares:
         try:
             result = run_in_container(host.container, ["sh", "-c", SERVER_LOGS.format(db_log_command)], check=False)
-            yield f"servers/{host.name}.log", result.stdout or result.stderr
+            log = result.stdout or result.stderr
+            yield f"servers/{host.name}.log", _without_output_of_site(log) if topology.settings.site else log
         except (LabError, OSError) as error:
             yield f"servers/{host.name}.log", f"not read: {error}"

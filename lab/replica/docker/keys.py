@@ -48,10 +48,10 @@ class CertificateAuthority:
         return self._sign_certificate(self._name, self._key, *extensions)
 
     def issue_certificate(self, name: str, address: str = "") -> tuple[str, str]:
-        """Issue (private key, certificate) as PEM for a server name and an optional IPv4 address."""
+        """Issue (private key, certificate) as PEM for a server name and an optional address or second name."""
         key = ec.generate_private_key(ec.SECP256R1())
-        ip_names = [x509.IPAddress(ipaddress.IPv4Address(address))] if address else []
-        alt_names = x509.SubjectAlternativeName([x509.DNSName(name), *ip_names])
+        others = [_build_alternative_name(address)] if address else []
+        alt_names = x509.SubjectAlternativeName([x509.DNSName(name), *others])
         issuer_id = x509.AuthorityKeyIdentifier.from_issuer_public_key(self._key.public_key())
         private = key.private_bytes(
             serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
@@ -77,6 +77,13 @@ class CertificateAuthority:
         for extension, critical in extensions:
             builder = builder.add_extension(extension, critical)
         return builder.sign(self._key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM).decode()
+
+
+def _build_alternative_name(address: str) -> x509.GeneralName:
+    try:
+        return x509.IPAddress(ipaddress.ip_address(address))
+    except ValueError:
+        return x509.DNSName(address.encode("idna").decode())
 
 
 def _build_x509_common_name(name: str) -> x509.Name:

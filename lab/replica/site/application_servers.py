@@ -12,8 +12,9 @@ from pathlib import Path
 from docker.errors import DockerException
 
 from lab.core.errors import LabError, ServiceFailedPermanently, TimedOut
-from lab.core.ownership import make_folder, replace_file
+from lab.core.ownership import replace_file
 from lab.core.privacy import mask_id_numbers_phones_emails, mask_secrets
+from lab.core.settings import make_state_folder
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.secrets import read_secrets
@@ -96,17 +97,20 @@ def select_last_lines(log: str) -> str:
 
 @contextmanager
 def keep_application_logs(replica: Replica, folder: Path) -> Iterator[None]:
-    """Write what the application logs during the `with` block into `folder`, as HOST.log for each server."""
+    """Write what the application logs during the `with` block into `folder`, as HOST.log for each server.
+
+    Names in it cannot be masked, so the folder must be a private one.
+    """
     servers = [host.name for host in replica.topology.hosts.values() if host.server_class in SERVER_CLASSES]
     earlier = {server: _read_log(replica, server) for server in servers}
     try:
         yield
     finally:
-        make_folder(folder)
+        make_state_folder(folder)
         for server in servers:
             if log := _read_log(replica, server):
                 text = _decode_and_mask(replica, log.removeprefix(earlier[server]))
-                replace_file(folder / f"{server}.log", text.encode())
+                replace_file(folder / f"{server}.log", text.encode(), 0o600)
 
 
 def _read_log(replica: Replica, server: str) -> bytes:

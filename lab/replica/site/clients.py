@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+import logging
 from collections.abc import Mapping
 from contextlib import AsyncExitStack
 from dataclasses import dataclass, field, replace
@@ -17,7 +18,7 @@ from typing import Any
 import httpx
 import oracledb
 
-from lab.core.privacy import mask_id_numbers_phones_emails
+from lab.core.privacy import mask_patient_data
 from lab.replica.site.logon import SiteConnectionFactory, resolve_only_replica_names
 from lab.replica.site.operation import DML, KEY, LEDGER
 from lab.replica.workload.__main__ import main
@@ -65,12 +66,11 @@ class HttpToSqlTransport(httpx.AsyncBaseTransport):
     """An httpx transport that runs SQL in the database instead of sending a request to a web server.
 
     It lets the simulated clients use the same code for SQL transactions and HTTP requests.
+    The clients write requests and answers to the ledger, so they send aliases and never see a bind's value.
     """
 
-    def __init__(
-        self, operations: IdempotentOperationRunner, statements: Mapping[str, Any], probed_key: str = ""
-    ) -> None:
-        self._operations, self._statements, self._probed_key = operations, statements, probed_key
+    def __init__(self, operations: IdempotentOperationRunner, specs: Mapping[str, Any], probed_key: str = "") -> None:
+        self._operations, self._specs, self._probed_key = operations, specs, probed_key
 
     async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
         """Run the SQL transaction named in the request's path, and return the outcome as an HTTP response.
@@ -99,14 +99,17 @@ class HttpToSqlTransport(httpx.AsyncBaseTransport):
 
     async def _execute_operation(self, request: Request) -> Answer:
         async def work(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-            values = {**request.body, KEY: request.key}
+            spec = self._specs[request.kind]
+            values = {name: spec["values"][alias] for name, alias in request.body.items()} | {KEY: request.key}
             rows = 0
-            for statement, binds in self._statements[request.kind]:
+            for statement, binds in spec["statements"]:
                 await cursor.execute(statement, {name: values[name] for name in binds})
                 rows += cursor.rowcount if DML.match(statement) else 0
             return {"values": values, "rows": rows}  # stored with the key, for the merge and for effects.py
 
-        return await self._operations.run(request, work)
+        answer = await self._operations.run(request, work)
+        del answer["values"]
+        return answer
 
 
 class RedirectableSqlTransport(httpx.AsyncBaseTransport):
@@ -133,7 +136,7 @@ class RedirectableSqlTransport(httpx.AsyncBaseTransport):
 
 
 def _error_response(status: int, code: str, message: str) -> httpx.Response:
-    return httpx.Response(status, json={"error": {"code": code, "message": mask_id_numbers_phones_emails(message)}})
+    return httpx.Response(status, json={"error": {"code": code, "message": mask_patient_data(message)}})
 
 
 @dataclass
@@ -170,7 +173,7 @@ async def create_simulated_client_pools(
             SingleOperationClientPool(
                 name,
                 config.run,
-                PatientArrivalGenerator(spec["values"], Random(f"{config.seed} {name} {kind}")),
+                PatientArrivalGenerator(spec["aliases"], Random(f"{config.seed} {name} {kind}")),
                 replace(pace, visits_per_second=1 / spec["every"]),
                 [RequestExecutor(name, client, ledger, pace, paths={kind: kind}) for _ in range(pace.windows)],
                 operation=kind,
@@ -197,11 +200,19 @@ async def _open_sql_transport(
     connections = ConnectionPool(account, SiteConnectionFactory(account, logon["timeout_s"]) if logon else None)
     await connections.start()
     stack.push_async_callback(connections.stop)
-    statements = {kind: spec["statements"] for kind, spec in specs.items()}
-    return HttpToSqlTransport(
-        IdempotentOperationRunner(connections, account, LEDGER), statements, site_config["probed_key"]
-    )
+    return HttpToSqlTransport(IdempotentOperationRunner(connections, account, LEDGER), specs, site_config["probed_key"])
+
+
+class MaskingFormatter(logging.Formatter):
+    """The format of the clients' log, which is stored with the run."""
+
+    def format(self, record: logging.LogRecord) -> str:
+        """Return the record without the values that a database error quotes."""
+        return mask_patient_data(super().format(record))
 
 
 if __name__ == "__main__":
+    handler = logging.StreamHandler()
+    handler.setFormatter(MaskingFormatter())
+    logging.getLogger().addHandler(handler)
     asyncio.run(main(create_simulated_client_pools))

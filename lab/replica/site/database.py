@@ -17,12 +17,13 @@ import httpx
 import oracledb
 
 from lab.core.errors import BadInput, StepFailed
-from lab.core.privacy import format_masked_row
+from lab.core.privacy import format_masked_row, mask_patient_data
 from lab.core.text import NEWLINE, SEMICOLON, Say, _
 from lab.core.wait import wait_until
 from lab.replica.comparison import Contents, PossibleRowChanges
 from lab.replica.images.content import hash_values
 from lab.replica.large_tables import choose_summed_tables
+from lab.replica.site.binds import MAX_ROWS, convert_database_errors, list_bind_values, make_alias, resolve_aliases
 from lab.replica.site.dump import is_data_pump_file_name
 from lab.replica.site.effects import PROGRESS, OperationEffects
 from lab.replica.site.left_out import SchemaLoad, list_accepting_names, list_mentioned
@@ -68,7 +69,6 @@ WRITE = f"INSERT INTO {LEDGER} (op_key, kind) VALUES (:1, :2)"
 KEY_COLUMNS = """SELECT LOWER(column_name) FROM user_cons_columns
   WHERE constraint_name IN (SELECT constraint_name FROM user_constraints WHERE constraint_type IN ('P', 'R'))"""
 NO_SUCH_TABLE = 942
-MAX_ROWS = 1000  # rows fetched from any of the site's queries
 
 
 @dataclass(frozen=True)
@@ -108,7 +108,7 @@ class SiteDatabase:
                 yield connection
         except oracledb.Error as error:
             raise StepFailed(
-                _("{} cannot work in the replica's database").format(name.upper()), where=str(error)
+                _("{} cannot work in the replica's database").format(name.upper()), where=mask_patient_data(str(error))
             ) from None
 
     @property
@@ -276,9 +276,7 @@ class SiteDatabase:
         """
         with self.connect() as connection:
             return {
-                operation.name: {
-                    name: _list_values_for_bind_variable(connection, operation, name) for name in operation.binds
-                }
+                operation.name: {name: list_bind_values(connection, operation, name) for name in operation.binds}
                 for operation in self.site.operations
             }
 
@@ -286,12 +284,14 @@ class SiteDatabase:
         """Return the database account and the operations for the simulated clients.
 
         In each operation's entry, the key `at` lists the servers to which the operation is sent.
+        `aliases` has the choices for each bind, and `values` the value of each alias.
         """
         values = self.read_possible_bind_variable_values()
         operations = {
             operation.name: {
                 "every": operation.every,
-                "values": values[operation.name],
+                "aliases": {name: [*map(make_alias, choices)] for name, choices in values[operation.name].items()},
+                "values": {make_alias(value): value for value in chain(*values[operation.name].values())},
                 "at": [DATABASE],
                 "statements": operation.statements,
             }
@@ -362,8 +362,8 @@ class SiteDatabase:
         return request
 
     def send_operation(self, client: httpx.Client, name: str, key: str, body: dict[str, Any]) -> RequestOutcome:
-        """Perform an operation in the same way as one from a paper form. Raises LabError if that fails."""
-        self.enter_paper_form(name, key, body)
+        """Perform an operation in the same way as one from a paper form. `body` has aliases. Raises LabError."""
+        self.enter_paper_form(name, key, resolve_aliases(body))
         return RequestOutcome(ClientRequestState.OK, should_retry=False, response={"op_key": key})
 
     def snapshot(self, connection: oracledb.Connection) -> Snapshot:
@@ -414,7 +414,7 @@ class SiteDatabase:
         with self.connect() as connection:
             for path in self.site.questions:
                 for statement in read_sql_statements(path):
-                    with _convert_database_errors(f"checks/{path.name}"), connection.cursor() as cursor:
+                    with convert_database_errors(f"checks/{path.name}"), connection.cursor() as cursor:
                         cursor.execute(statement)
                         rows = cursor.fetchmany(MAX_ROWS)
                         names = [column.name.lower() for column in cursor.description or ()]
@@ -434,36 +434,10 @@ def read_keys_of_stored_requests(connection: oracledb.Connection, site: Site) ->
     """Run the SELECT `kept` of site.yml, if any, in the session's schema. Return its first column. Raises BadInput."""
     if not (site.workload and site.workload.kept):
         return []
-    with connection.cursor() as cursor, _convert_database_errors("site.yml: workload.kept"):
+    with connection.cursor() as cursor, convert_database_errors("site.yml: workload.kept"):
         cursor.arraysize = cursor.prefetchrows = 2_000
         cursor.execute(re.sub(rf'(?i)(\b(?:FROM|JOIN)\s+)"?{re.escape(site.owner)}"?\.', r"\1", site.workload.kept))
         return [str(row[0]).rstrip() for row in cursor if row[0] is not None]
-
-
-def _list_values_for_bind_variable(connection: oracledb.Connection, operation: ClientOperation, name: str) -> list[Any]:
-    """Return the values from which simulated clients choose for the SQL bind variable `name`.
-
-    The operation's file gives either a list of values or a SELECT that returns them.
-
-    Raises:
-        BadInput: The SELECT fails, there are no values, or a value is not a number, string or NULL.
-    """
-    source, where = operation.binds[name], f"operations/{operation.name}.sql: {name}"
-    values = list(source)
-    if isinstance(source, str):
-        with _convert_database_errors(where), connection.cursor() as cursor:
-            cursor.execute(source)
-            values = [row[0] for row in cursor.fetchmany(MAX_ROWS)]
-    if not values:
-        todo = _("Where your schema comes without its data, write `rows: 200` into site.yml")
-        raise BadInput(_("{}: its SELECT returns no row").format(where), todo=todo)
-    for value in values:
-        if not isinstance(value, int | float | str | None):
-            raise BadInput(
-                _("{}: it is a {}").format(where, type(value).__name__),
-                todo=_("Use texts, and e.g. TO_DATE in the operation"),
-            )
-    return values
 
 
 def _execute_operation(
@@ -479,7 +453,7 @@ def _execute_and_roll_back(
 ) -> None:
     where, key = f"operations/{operation.name}.sql", f"try-{operation.name}"
     with connection.cursor() as cursor:
-        with _convert_database_errors(where):
+        with convert_database_errors(where):
             _execute_operation(cursor, operation, key, values)
         connection.rollback()
         cursor.execute(f"DELETE FROM {LEDGER} WHERE op_key = :1", [key])
@@ -493,12 +467,3 @@ def _execute_and_roll_back(
                 "committed now"
             ),
         )
-
-
-@contextmanager
-def _convert_database_errors(where: str) -> Iterator[None]:
-    """Convert database errors in the block to BadInput that names the file `where`."""
-    try:
-        yield
-    except oracledb.DatabaseError as error:
-        raise BadInput(_("{}: the database refuses it").format(where), where=str(error).splitlines()[0]) from None

@@ -12,7 +12,7 @@ from itertools import pairwise
 from pathlib import Path
 
 from lab.core.errors import BadInput
-from lab.core.privacy import mask_secrets
+from lab.core.privacy import mask_data_in_error
 from lab.core.text import COMMA, _
 from lab.replica.site.operation import read_text_file
 from lab.services.dbclient.script import (
@@ -149,8 +149,9 @@ class ExportedStatement:
 
     @property
     def place_and_start(self) -> str:
-        """The place and the first words, without passwords, for an error message."""
-        return f"{self.place}: {' '.join(mask_secrets(self.sql).split())[:60]}"
+        """The place and the first words, without passwords or texts, for an error message."""
+        masked = re.sub(r"'(?:[^']|'')*'", "'***'", mask_data_in_error(self.sql))
+        return f"{self.place}: {' '.join(masked.split())[:60]}"
 
     @cached_property
     def code(self) -> str:

@@ -20,6 +20,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from lab.core.privacy import mask_id_numbers_phones_emails
 from lab.core.settings import PROJECT
 from lab.core.temporary import temporary_locked_folder
 from lab.replica.workload.config import RedirectClientsMessage, UseProgramMessage
@@ -208,7 +209,8 @@ class LocustUsers:
             key = f"{self.run}-{len(self._attempts)}{UNKEYED}"
         self._attempts[key] += 1
         now, client = self.ledger.elapsed_seconds, f"{home}{LOCUST_USER}{user + 1}"
-        record = LedgerRecord(now(), ClientRequestState.INVOKE, client, name[:100], key, self._attempts[key], server)
+        name = mask_id_numbers_phones_emails(name)[:100]
+        record = LedgerRecord(now(), ClientRequestState.INVOKE, client, name, key, self._attempts[key], server)
         self.ledger.append(record)
         self.pending_requests += 1
         try:

@@ -141,7 +141,7 @@ def _diagnose_pool(
             timeouts = [timeout for timeout in timeouts if timeout.purpose != "connect"]
         evidence += [(timeout.purpose, equal.format(timeout.seconds, timeout.text)) for timeout in timeouts]
         if not evidence:
-            yield _("the lab saw no cause for this; read the logs in the run's folder application/")
+            yield _("the lab saw no cause for this; read the application's logs in .lab/NAME/private/")
     else:  # users are served, but each call that still hangs keeps a thread and a connection
         late = [entry for entry in counts[-1:] if entry.time > database.end + LARGE_DELAY_S]
         evidence = [item for item in _find_connection_evidence(late, database.end) if item[0] == "read"]

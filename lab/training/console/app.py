@@ -132,7 +132,8 @@ def get_system_status_page(request: Request, console: ConsoleDependency, token: 
         answer = RedirectResponse(f"/{'desk' if role == 'instructor' else ''}?lang={_choose_language(request)}", 303)
         # never downgrade
         if console.tokens.role_for_token(request.cookies.get(console.tokens.cookie_name, "")) != "instructor":
-            answer.set_cookie(console.tokens.cookie_name, token, httponly=True, samesite="strict")
+            has_tls = request.url.scheme == "https"
+            answer.set_cookie(console.tokens.cookie_name, token, httponly=True, samesite="strict", secure=has_tls)
         return answer
     _authenticate_and_get_role(request, console)
     return _render_page(request, "screen.html.j2", screen=console.classroom.get_trainee_lab(lab).view.look(), lab=lab)

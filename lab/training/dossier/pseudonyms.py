@@ -15,7 +15,7 @@ from typing import Any
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.ownership import read_file
-from lab.core.privacy import extract_error_codes, mask_id_numbers_phones_emails, mask_secrets
+from lab.core.privacy import FREE_TEXT, extract_error_codes, mask_id_numbers_phones_emails, mask_secrets
 from lab.core.text import SEMICOLON, _
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import READ, LedgerFileWriter, read_declared_record_count, read_ledger
@@ -41,7 +41,6 @@ PERSONAL_FIELDS = {
     "request_hash",
 }
 LOOKUP_ALIASES = ("patient", "item", "department", "age")  # a lookup's names for values from `name` and `born_on`
-FREE_TEXT = {"said", "evidence", "reasons", "problem", "assertion", "crash", "conflicts", "noted", "harm", "zh"}
 DATE_LENGTH = len("1958-04-16")
 
 
@@ -154,6 +153,8 @@ def _copy_request_log_pseudonymised(
     for record in read_ledger(source):
         pseudonyms = in_lookups if record.operation == READ else pseudonymiser
         request, response = pseudonyms.pseudonymise_fields([record.request, record.response], everything=own_site)
+        if response and "op_key" in response:  # the lab's own key, which a checker compares with the record's
+            response["op_key"] = (record.response or {})["op_key"]
         writer.append(
             replace(
                 record, request=request, response=response, error=record.error and extract_error_codes(record.error)

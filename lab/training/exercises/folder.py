@@ -6,23 +6,20 @@ import base64
 import hmac
 import os
 import secrets
-import ssl
 from dataclasses import dataclass
 from pathlib import Path
 
 import yaml
-from cryptography import x509
-from cryptography.hazmat.primitives import hashes
 
 from lab.core.errors import BadInput
-from lab.core.ownership import keep_until_handed_over, open_folder, replace_file
+from lab.core.ownership import keep_until_handed_over, replace_file
 from lab.core.settings import RESOURCES
 from lab.core.text import _, local
 from lab.core.yamlfile import read_and_validate_yaml
-from lab.replica.docker.keys import CertificateAuthority
 from lab.replica.site.site import Site
 from lab.training.exercises.programme import ExerciseConfig, ParticipantPosition
 from lab.training.exercises.words import format_message
+from lab.training.tls import ensure_certificate, ensure_secret_file, read_fingerprint
 
 FILE = "exercise.yml"
 CODE_LENGTH = 12  # 60 bits, and short enough to type at a PC without a camera
@@ -68,7 +65,7 @@ class ExerciseFolder:
 
     def participant_sign_in_code(self, participant: ParticipantPosition) -> str:
         """Return a participant's sign-in code. The code never changes, so printed role cards stay valid."""
-        key = self._ensure_secret_file("cards", secrets.token_hex(32)).read_bytes()
+        key = ensure_secret_file(self.path, "cards", secrets.token_hex(32)).read_bytes()
         return base64.b32encode(hmac.digest(key, participant.name.encode(), "sha256")).decode().lower()[:CODE_LENGTH]
 
     def sign_in_url(self, participant: ParticipantPosition) -> str:
@@ -80,27 +77,8 @@ class ExerciseFolder:
 
         Create the file if it does not exist. Raise BadInput if an existing file is invalid.
         """
-        address = self.programme.address
-        path = self._ensure_secret_file(
-            f"{address}.pem", "".join(CertificateAuthority().issue_certificate("lab-exercise", address))
-        )
-        try:
-            ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(path, password="")
-        except ssl.SSLError:
-            what = _("The file is not a key with its certificate")
-            todo = _("Put both into it as PEM, or delete it")
-            raise BadInput(what, where=str(path), todo=todo) from None
-        return path
+        return ensure_certificate(self.path, "lab-exercise", self.programme.address)
 
     def certificate_fingerprint(self) -> str:
         """Return the certificate's SHA-256 fingerprint, as a browser shows it."""
-        certificate = x509.load_pem_x509_certificates(self.certificate().read_bytes())[0]
-        return certificate.fingerprint(hashes.SHA256()).hex(" ", 4)
-
-    def _ensure_secret_file(self, name: str, initial_content: str) -> Path:
-        path = self.path / "secrets" / name
-        if not path.exists():
-            with open_folder(self.path) as folder:
-                (folder / "secrets").mkdir(exist_ok=True, mode=0o700)
-            replace_file(path, initial_content.encode(), 0o600)
-        return path
+        return read_fingerprint(self.certificate())

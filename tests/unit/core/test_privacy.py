@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.core.privacy import mask_secrets
+from lab.core.privacy import mask_log, mask_patient_data, mask_secrets, mask_unknown_words
 from lab.core.text import Text
 from lab.replica.site.export_reader import ExportedStatement
 
@@ -112,3 +112,34 @@ def test_a_known_secret_is_masked_anywhere_in_both_languages() -> None:
 @pytest.mark.parametrize("padding", range(25, 45, 4))
 def test_a_statement_is_masked_before_it_is_shortened(padding: int) -> None:
     assert "zz" not in ExportedStatement(Path("a.sql"), f"CALL {'p' * padding}('his/{'z' * 30}@HIS')").place_and_start
+
+
+@pytest.mark.parametrize(
+    ("text", "masked"),
+    [
+        ("tel.13900001234 id_110101190001011239", "tel.*** id_***"),
+        ("+86 139 0000 1234, 139-0000-1234, (021)12345678", "+86 ***, ***, ***"),
+        (r'"\u540d13900001234\n13900001234" /?tel%3D13900001234', r'"\u540d***\n***" /?tel%3D***'),
+        ("ORA-20001: no bed for\n王芳\nORA-06512: at line 3", "ORA-20001: ***\nORA-06512: at line 3"),
+        ("ORA-01722: invalid number 'O''Brien', 'O'Brien' here", "ORA-01722: invalid number ***, *** here"),
+        ("失败ORA-20001: 王芳", "失败ORA-20001: ***"),
+    ],
+)
+def test_patients_data_are_masked_in_every_spelling(text: str, masked: str) -> None:
+    assert mask_patient_data(text) == mask_patient_data(masked) == masked
+
+
+def test_times_hashes_and_keys_are_no_identifiers() -> None:
+    text = "0.13900001234 s at 1799211478.123456, a13900001234f, 477255aa-database-7-hire, 2027-01-06 04:58:26"
+    assert mask_patient_data(text) == text
+
+
+def test_an_error_in_a_log_ends_with_its_entry() -> None:
+    assert mask_log("a: ORA-20001: no bed\n   王芳\nb: 'next'\n") == "a: ORA-20001: ***\nb: 'next'\n"
+
+
+def test_only_the_words_of_the_source_stay_in_a_programs_message() -> None:
+    message = "assert [('王芳', 'Chen Min', 12, date(1958, 4, 16))] == 'active'; Permission denied ORA-00942"
+    assert mask_unknown_words("'1101011...001234'", "") == "'***'"
+    masked = mask_unknown_words(message, "assert state == 'active'")
+    assert masked == "assert [('***', '*** ***', 12, ***(***))] == 'active'; Permission denied ORA-00942"

@@ -31,6 +31,7 @@ from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, NOT_MERGED, list_rows_created_on_main_system
 from lab.results.checkers.procedure import EMERGENCY_DECISION
 from lab.results.details import DecisionDetail
+from lab.results.history import read_ledger
 from lab.results.timeline import Kind
 
 PROCEDURE = "3.2.1-emergency-server"
@@ -216,7 +217,10 @@ class EmergencyServerPeriod:
             result["not_compared"] = self._list_uncompared_operations()
         elif replica.settings.site:
             with connect_to_emergency_schema(replica, opening["schema"]) as copy:
-                self.rows.append({"record": NOT_MERGED, "keys": read_keys_of_stored_requests(copy, replica.site)})
+                kept = read_keys_of_stored_requests(copy, replica.site)
+            sent = {record.key for record in read_ledger(self.context.record.folder.ledger_path)}
+            # The column's other values may be real data.
+            self.rows.append({"record": NOT_MERGED, "keys": [key for key in kept if key in sent]})
         self.rows += [{"record": "opening", **opening}, {"record": "merged again", **result}]
 
     def _list_uncompared_operations(self) -> list[str]:

@@ -8,12 +8,14 @@ from functools import partial
 import httpx
 
 from lab.core.errors import BadInput, LabError, StepFailed, TimedOut
+from lab.core.privacy import OPERATION_KEY
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.rehearsal.run.clients import app_server_url
 from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.people import RETRY_TIMEOUT_S
 from lab.replica.database import find_dsn_of_site
+from lab.replica.site.binds import make_alias
 from lab.replica.site.hospital import HospitalDatabase, make_hospital_database
 from lab.replica.workload.outcome import RepeatedOperation
 from lab.results.checkers.checker import WITH_PEOPLE
@@ -105,9 +107,16 @@ class FailoverLosses:
         Record the differences, and return a message. The old primary must be open read-only. Raises TimedOut.
         """
         keys, record = self._read_idempotency_keys(self._get_sites()[0]), self.context.record
-        extra, missing = sorted(keys - self._kept_keys), sorted(self._kept_keys - keys)
+        extra, missing = self._list_keys(keys - self._kept_keys), self._list_keys(self._kept_keys - keys)
         record.add_timeline_entry(Kind.OLD_PRIMARY, record.now(), OldPrimaryDetail(extra=extra, missing=missing))
         return _("the old primary has {} operations that the standby lacked").format(len(extra))
+
+    def _list_keys(self, keys: set[str]) -> list[str]:
+        """Sort keys for the timeline. A value of a site's SELECT `kept` that no client has sent may be real data."""
+        if not self.context.record.folder.run.locustfile:
+            return sorted(keys)
+        sent = {record.key for record in load_write_request_records(self.context.record.folder.ledger_path)}
+        return sorted(key if key in sent or OPERATION_KEY.fullmatch(key) else make_alias(key) for key in keys)
 
     def _get_sites(self) -> tuple[str, str]:
         """Return the old and the new primary site. Raises BadInput if no failover was recorded."""

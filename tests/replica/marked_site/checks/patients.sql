@@ -1,0 +1,1 @@
+SELECT * FROM patients WHERE debt < 0 ORDER BY id;
