@@ -95,7 +95,7 @@ def _store_comparison_with_plan(replica: SiteReplica, scenario: Scenario, folder
         performed = [step.clause for step in steps if step.detail.status != "skipped"]
         folder.update_run_json(lambda run: replace(run, owed=required_runbook_steps(scenario, *performed)))
     run_data = RunData(folder.run, limits_from_dict(folder.run.limits or {}), timeline=tuple(folder.timeline))
-    compared = add_plan_record(read_emergency_plan(), run_data, scenario, replica.site.limits)
+    compared = add_plan_record(read_emergency_plan(), run_data, scenario, replica.site)
     unproved = _explain_unproved_clauses(replica, run_data)
     folder.update_run_json(lambda _run: replace(compared, unproved=unproved))  # also adds the timeline's Chinese
 
@@ -189,7 +189,8 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
         if site.workload:
             run = replace(run, locustfile=Locustfile(users=site.workload.users, has_keys=bool(site.workload.kept)))
         if scenario.plan_limits:
-            run = replace(run, site_limits=site.limits_with_site_overrides(scenario.plan_limits).as_dict())
+            own = site.limits_with_site_overrides(scenario.plan_limits, scenario.procedure, scenario.clauses)
+            run = replace(run, site_limits=own.as_dict())
     return create_run_folder(run, scenario.runs)
 
 

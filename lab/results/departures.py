@@ -12,6 +12,7 @@ from lab.core.text import COMMA, Text, _, labelled
 from lab.plan.catalogue import read_base_plan
 from lab.plan.departures import DepartureKind
 from lab.plan.findings import PlanFinding, read_plan_findings
+from lab.plan.limits import limits_from_dict
 from lab.results.checkers.availability import (
     AvailabilityState,
     TimeInterval,
@@ -203,14 +204,26 @@ def _describe_limits(run_data: RunData, verdict: Verdict) -> list[str]:
         applied.add("wait_s")
     if run_data.timeline_entries(Kind.PLANNED_STOP):
         applied.update(("planned_stop_s", "undisturbed_s"))
+    if run_data.limits.rpo_s and not run_data.timeline_entries(Kind.SITE_FAILOVER):
+        applied.discard("rpo_s")  # nothing else may lose work
     sources = run_data.run.limit_sources
     by_source = defaultdict[Text, list[Text]](list)
     for name in filter(applied.__contains__, LIMIT_NAMES):
         source = _("Limits whose source was not recorded")
         if sources is not None:
             source = SOURCE_NAMES[sources.get(name, LimitSource.LAB)]
-        by_source[source].append(LIMIT_NAMES[name] + " " + _("{} s").format(f"{getattr(run_data.limits, name):g}"))
+        by_source[source].append(LIMIT_NAMES[name] + " " + _describe_seconds(run_data, name))
     return [_("{}.").format(labelled(source, COMMA.join(limits))) for source, limits in by_source.items()]
+
+
+def _describe_seconds(run_data: RunData, name: str) -> Text:
+    """Return a limit's value. If it is the site's, say what the engine's allowance has added to it."""
+    run, seconds = run_data.run, getattr(run_data.limits, name)
+    if run.site_limits and (run.limit_sources or {}).get(name) == LimitSource.SITE:
+        own_s = getattr(limits_from_dict(run.site_limits).for_timing(run.timing_profile), name)
+        if own_s < seconds:
+            return _("{:g} s ({:g} s, plus {:g} s for the engine)").format(seconds, own_s, seconds - own_s)
+    return _("{} s").format(f"{seconds:g}")
 
 
 def _select_findings(run_data: RunData) -> Iterator[PlanFinding]:

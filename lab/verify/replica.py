@@ -30,6 +30,7 @@ from lab.replica import provision
 from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.pressure import read_cpu_seconds_of_containers
 from lab.replica.faults.catalogue import load_fault_definitions
+from lab.replica.health.check import ONE_NODE
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.site import Site
@@ -193,9 +194,9 @@ def reduce_load(scenario: S, seed: int) -> S:
 
 def make_scenario_without_fault(site: Site, name: str, seed: int = 0, rate: float = LOAD) -> Scenario:
     """Return the settings of a run in which the site's clients work, at `rate` visits a second, without a fault."""
-    limits = replace(site.limits_with_site_overrides(Limits()), min_operations=1)
+    limits = replace(site.limits_with_site_overrides(Limits(), ONE_NODE), min_operations=1)
     pace = RateAndTimeouts(visits_per_second=rate)
-    return Scenario("3.1-one-node", name, limits=limits, purpose=CHANGE, seed=seed, pace=pace, served=1)
+    return Scenario(ONE_NODE, name, limits=limits, purpose=CHANGE, seed=seed, pace=pace, served=1)
 
 
 def wait_for_enough_answers(hospital: Hospital) -> None:

@@ -153,6 +153,8 @@ def format_type(schema: Schema) -> str:
     """Describe the values that a JSON schema allows."""
     if "enum" in schema:
         return " or ".join(f"`{value}`" for value in schema["enum"])
+    if "$ref" in schema:  # only the limits are the values of a mapping
+        return "[limits](#limits)"
     if "items" in schema:
         return f"list of {format_type(schema['items'])}"
     if schema.get("additionalProperties"):

@@ -133,7 +133,7 @@ def print_or_write_runbook(
         catalogue,
         procedure,
         fault_titles=chinese_fault_titles_by_name(),
-        failover_limits=site.limits_with_site_overrides(catalogue.limits(ONE_NODE, ())),
+        failover_limits=site.limits_with_site_overrides(catalogue.limits(ONE_NODE, ()), ONE_NODE),
         schema=site.owner,
     )
     if not write or procedure.own:  # the project's own pages are for the example's servers

@@ -9,6 +9,7 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.cli.site_check import find_plan_drill_and_form_errors
+from lab.cli.site_limits import describe_limits, warn_of_unused_limits
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
 from lab.core.text import COMMA, NEWLINE, _, escaped, local
@@ -18,6 +19,7 @@ from lab.plan.production import list_notes_on_inventory
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.dump import is_data_pump_file_name
 from lab.replica.site.export_reader import PASSED_OVER, PRIVATE_VALUES, find_owner_in_code, format_notes
+from lab.replica.site.job_script import warn_of_outdated_job_script
 from lab.replica.site.left_out import format_warnings
 from lab.replica.site.loader import check_site
 from lab.replica.site.scaffold import (
@@ -115,6 +117,7 @@ def validate_site_folder(folder: Path | None) -> int:
     site, left_out, problems = check_site(place)
     problems += find_plan_drill_and_form_errors(place.resolve())
     warnings = [*format_warnings(left_out), *_warn_of_private_values(site), *_warn_of_owner_in_code(site)]
+    warnings += warn_of_outdated_job_script(place)
     for warning in warnings:
         echo(warning)
     if errors := dict.fromkeys([*problems, *find_private_files_open_to_git(place.resolve())]):
@@ -123,18 +126,22 @@ def validate_site_folder(folder: Path | None) -> int:
     site.validate_playbooks()
     has_gaps = _print_warnings_about_production(place.resolve())
     has_unused_files = _print_what_is_not_used(site)
+    rehearsals = collect_rehearsals(site.folder)
+    unused_limits = warn_of_unused_limits(site, rehearsals)
+    echo(NEWLINE.join([*describe_limits(site, rehearsals), *unused_limits]))
     counted = {
         _("scripts"): site.schema,
         _("operations", context="commands"): site.operations,
         _("checks"): site.questions,
         _("tests of servers"): site.tests,
-        _("rehearsals"): collect_rehearsals(site.folder),
+        _("rehearsals"): rehearsals,
     }
     summary = COMMA.join(_("{} {}").format(len(things), what) for what, things in counted.items())
     if site.connection:
         echo(NEWLINE.join(site.connection.describe()))
     if (
         warnings
+        or unused_limits
         or has_gaps
         or has_unused_files
         or (site.connection and (site.connection.list_weaknesses() or site.connection.malformed_entries))

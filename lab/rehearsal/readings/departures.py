@@ -6,7 +6,7 @@ All of it is sealed with the run, so a later change of the plan or of a playbook
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -38,19 +38,17 @@ LOOSER_LIMITS = _("the limits were looser than the plan's")
 NOT_TRIGGERED = _("no matching fault was injected")
 
 
-def add_plan_record(
-    plan: EmergencyPlan, run_data: RunData, scenario: Scenario, site_limits: Mapping[str, Any]
-) -> RunMetadata:
+def add_plan_record(plan: EmergencyPlan, run_data: RunData, scenario: Scenario, site: Site) -> RunMetadata:
     """Return the run's metadata with `departures`, `reworded`, `excluded` and `limit_sources`.
 
-    `run_data` needs only run.json and the timeline. `site_limits` are the limits in site.yml.
+    `run_data` needs only run.json and the timeline.
     """
     return replace(
         run_data.run,
         departures=list(dict.fromkeys(_find_departures(plan, run_data))),
         reworded=[name for name in plan.clauses if _is_reworded(plan, name)],
         excluded=[clause.id for clause in plan.clauses.values() if clause.struck],
-        limit_sources=_find_limit_sources(plan, scenario, run_data.limits, site_limits),
+        limit_sources=_find_limit_sources(plan, scenario, site),
     )
 
 
@@ -117,10 +115,11 @@ def _is_reworded(plan: EmergencyPlan, clause: str) -> bool:
     return not {text.en, text.zh} <= {original.text.en, original.text.zh}
 
 
-def _find_limit_sources(
-    plan: EmergencyPlan, scenario: Scenario, used: Limits, site_limits: Mapping[str, Any]
-) -> dict[str, str]:
-    """Return the source of each limit that is not the lab's choice, by the limit's name."""
+def _find_limit_sources(plan: EmergencyPlan, scenario: Scenario, site: Site) -> dict[str, str]:
+    """Return the source of each limit that is not the lab's choice, by its name. An allowance changes no source."""
+    used = scenario.limits.for_timing(scenario.timing)
+    chosen = site.choose_limits(scenario.plan_limits or Limits(), scenario.procedure, scenario.clauses)
+    site_limits = {name: limit.seconds for name, limit in chosen.items()}
     sources: dict[str, str] = {}
     for clause in plan.clauses.values():
         if clause.struck or _is_reworded(plan, clause.id):
@@ -160,11 +159,10 @@ def find_unproved_clauses(plan: EmergencyPlan, site: Site, run_data: RunData) ->
     engine, timing = CAPABILITIES[run_data.run.engine], run_data.run.timing_profile
     reasons, restart_s = {}, run_data.run.restart_allowance_s
     for clause in clauses:
-        limits = plan.limits(clause.procedure, [other.id for other in clauses])
+        limits = _get_procedure_limits(plan, site, clause.procedure, clauses).for_timing(timing)
         if clause.kind is ClauseKind.AUTOMATIC:  # it does not get the time that the plan allows for people's steps
-            clause_limits = plan.limits(clause.procedure, [clause.id])
+            clause_limits = _get_procedure_limits(plan, site, clause.procedure, [clause]).for_timing(timing)
             limits = replace(limits, rto_s=clause_limits.rto_s, failed_attempts=clause_limits.failed_attempts)
-        limits = site.limits_with_site_overrides(limits).for_timing(timing)
         allowed = limits.with_engine_allowance(engine, plan.traits(run_data.run.procedure), restart_s)
         if clause.kind is ClauseKind.AUTOMATIC:  # nor the time for another procedure's restarts
             own = limits.with_engine_allowance(engine, plan.traits(clause.procedure), restart_s)
@@ -174,6 +172,14 @@ def find_unproved_clauses(plan: EmergencyPlan, site: Site, run_data: RunData) ->
         elif not _was_required_fault_injected(plan, clause, injected):
             reasons[clause.id] = NOT_TRIGGERED
     return reasons
+
+
+def _get_procedure_limits(plan: EmergencyPlan, site: Site, procedure: str, clauses: Sequence[Clause]) -> Limits:
+    """Return the limits under which a run of these clauses proves `procedure`, whatever the site asks of others."""
+    ids = [clause.id for clause in clauses]
+    subjects = {procedure, *(clause.id for clause in clauses if clause.procedure == procedure)}
+    own = {subject: values for subject, values in site.procedure_limits.items() if subject in subjects}
+    return replace(site, procedure_limits=own).limits_with_site_overrides(plan.limits(procedure, ids), procedure, ids)
 
 
 def _was_required_fault_injected(

@@ -18,6 +18,7 @@ from lab.plan.catalogue import EmergencyPlan
 from lab.plan.clause import ClauseKind
 from lab.plan.limits import Limits
 from lab.plan.procedure import Procedure
+from lab.plan.site_limits import OUTAGE_LIMITS
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.site import FEATURES, Site
@@ -173,6 +174,11 @@ def build_rehearsal_from_test(item: pytest.Function, plan: EmergencyPlan, site: 
     if (fault := str(parameters.get("fault", ""))).endswith("-ce00") and not site.supports_fault("kill-ce01"):
         daily = daily and SUITES not in item.path.parents  # there is no second program that could go on serving
     clauses = tuple(clause.id for clause in plan.clauses.values() if clause in claimed and not clause.struck)
+    options.pop("operations", None)  # all of the site's must run
+    limits = plan.limits(name, clauses)
+    outages = [
+        limit.seconds for limit in site.choose_limits(limits, name, clauses).values() if limit.name in OUTAGE_LIMITS
+    ]
     return Rehearsal(
         name,
         trigger,
@@ -188,11 +194,11 @@ def build_rehearsal_from_test(item: pytest.Function, plan: EmergencyPlan, site: 
         purpose=options.pop("purpose", ""),
         why_not_offered=_explain_why_not_offered(site, plan.procedures.get(name), needs, fault),
         recovery_timeout_s=max(
-            Rehearsal.recovery_timeout_s, site.limits.get("rto_s", 0), site.limits.get("rac_rto_s", 0)
+            Rehearsal.recovery_timeout_s, site.limits.get("rto_s", 0), site.limits.get("rac_rto_s", 0), *outages
         ),
-        plan_limits=(limits := plan.limits(name, clauses)),
+        plan_limits=limits,
         timing=_resolve_timing_options(options, limits, site),
-        limits=site.limits_with_site_overrides(limits.with_overrides(options)),
+        limits=site.limits_with_site_overrides(limits, name, clauses).with_overrides(options),
     ).with_application_start_time(site.application.get("start_timeout_s", 0), plan.traits(name))
 
 

@@ -11,11 +11,12 @@ from typing import Any, NamedTuple
 
 from lab.core.capabilities import DEFAULT_CHARACTER_SET
 from lab.core.connect_review import DEFAULT_RTO_S
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, suggest_names
 from lab.core.plugins import load_plugin
 from lab.core.settings import LabSettings, load_lab_settings, select_site_from_stored_settings, selected_site_folder
 from lab.core.text import COLON, _
 from lab.core.yamlfile import load_yaml_unvalidated, validate_as_type, validation_errors
+from lab.plan.catalogue import read_emergency_plan
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.application import SiteApplicationSettings
@@ -138,10 +139,13 @@ class _SiteLoader:
             load_fault_definitions(self.folder)
         except BadInput as error:
             self.problems.append(error.format_one_line())
+        with self._record_errors_for_file(f"{SITE}: procedure_limits"):
+            self._require_known_ids(values.get("procedure_limits", {}))
         connection = None
         with self._record_errors_for_file(f"{SITE}: connect"):
             if section := values.pop("connect", None):
                 standby, rto_s = values.get("standby", False), values.get("limits", {}).get("rto_s", DEFAULT_RTO_S)
+                rto_s = values.get("procedure_limits", {}).get("3.1-one-node", {}).get("rto_s", rto_s)
                 connection = load_site_connection(self.folder, **section, has_standby=standby, rto_s=rto_s)
         workload = self._load_workload(values.pop("workload", None))
         self._refuse_ambiguous_sql_files(character_set)
@@ -196,6 +200,14 @@ class _SiteLoader:
             section.get("creates_schema")
         )
         return valid_values
+
+    def _require_known_ids(self, names: Iterable[str]) -> None:
+        """Raise BadInput for a name that is neither a procedure nor a clause of the site's plan."""
+        for name in names:
+            plan = read_emergency_plan(site_plan=self.folder / "plan")
+            if name not in (known := [*plan.procedures, *plan.clauses]):
+                what = _("{!r} is neither a clause nor a procedure").format(name)
+                raise BadInput(what, todo=suggest_names(name, known))
 
     def _list_required_files(self, folder: str, suffixes: Sequence[str], what_to_add: str) -> list[Path]:
         """List a folder's files with these suffixes; record a problem if there are none."""

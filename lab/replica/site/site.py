@@ -15,8 +15,10 @@ from lab.core.settings import LabSettings, merge_ansible_group_variables, valida
 from lab.core.text import Text, _
 from lab.core.timing import TimingProfile
 from lab.core.topology import read_topology
+from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import Limits
 from lab.plan.paper.forms import Forms, PaperForm
+from lab.plan.site_limits import SiteLimit, list_followed_procedures, select_general_limits, select_procedure_limits
 from lab.replica.faults.registry import get_fault_by_name
 from lab.replica.images.payload import write_sql_operations_json_file
 from lab.replica.playbook import find_playbook_problem
@@ -40,6 +42,7 @@ FEATURES = {
     "standby": _("`standby: true` in site.yml"),
 }
 FORMS_AN_HOUR = 20
+STARTS_APPLICATION = ("planned_stop_s", "opening_s")
 DATABASE = "database"  # the one server that your clients know: whichever has the service address
 
 
@@ -90,6 +93,7 @@ class Site:
         cluster: The cluster time-outs, with the names that the Ansible role db_cluster uses.
         timing: The timing profile of the rehearsals that name none.
         limits: The limits that a rehearsal must meet, such as the RTO. The keys are fields of `Limits`.
+        procedure_limits: The limits of single procedures and clauses, by their id.
         standby: Whether the second site, with the standby database, always runs.
         exported: The schema name inside the files of `schema`, if it differs from `owner`.
         accept_missing: The names of left-out triggers, constraints and programs that the workload may do without.
@@ -121,6 +125,7 @@ class Site:
     cluster: Mapping[str, int] = field(default_factory=dict)
     timing: TimingProfile = TimingProfile.DEFAULT
     limits: Mapping[str, float] = field(default_factory=dict)
+    procedure_limits: Mapping[str, Mapping[str, float]] = field(default_factory=dict)
     standby: bool = False
     exported: str = ""
     accept_missing: Sequence[str] = ()
@@ -248,24 +253,42 @@ class Site:
             return False
         return not get_fault_by_name(fault, self.folder).sample_only or self.package == DEFAULT_SITE
 
-    def limits_with_site_overrides(self, plan: Limits) -> Limits:
-        """Return the limits, such as the RTO, that a rehearsal must meet at this site.
+    def choose_limits(self, planned: Limits, procedure: str, clauses: Sequence[str] = ()) -> dict[str, SiteLimit]:
+        """Return the values of site.yml that replace the plan's limits `planned` in a rehearsal, by name.
 
-        A limit in `plan` is replaced with the site's value only if it still has its default value.
-        A planned stop and the emergency server's opening start the application. Unless the site has its own limits
-        for them, they grow by `start_timeout_s`.
+        A rehearsal that goes on with the steps of another procedure must meet that one's `procedure_limits` too.
         """
-        defaults, application = Limits(), self.application_settings
-        start_s = application.start_timeout_s if application else 0
-        limits = {name: getattr(defaults, name) + start_s for name in ("planned_stop_s", "opening_s")}
-        overrides = {
-            name: value
-            for name, value in {**limits, **self.limits}.items()
-            if getattr(plan, name) == getattr(defaults, name)
-        }
+        chosen = {limit.name: limit for limit in select_general_limits(self.limits, planned, procedure, clauses)}
+        if not self.procedure_limits:
+            return chosen
+        plan = read_emergency_plan(site_plan=self.folder / "plan")
+        chosen |= select_procedure_limits(self.procedure_limits, plan, procedure, clauses)
+        for other in list_followed_procedures(plan, clauses):
+            for name, limit in select_procedure_limits(self.procedure_limits, plan, other, clauses).items():
+                if limit.seconds <= (chosen[name].seconds if name in chosen else self._add_start_time(planned, name)):
+                    chosen[name] = limit
+        return chosen
+
+    def limits_with_site_overrides(self, plan: Limits, procedure: str = "", clauses: Sequence[str] = ()) -> Limits:
+        """Return the limits that a rehearsal of this procedure and these clauses must meet at this site.
+
+        `plan` has the plan's limits for them. See `choose_limits` for the values that replace them.
+        """
+        chosen = self.choose_limits(plan, procedure, clauses)
+        overrides = {name: self._add_start_time(plan, name) for name in STARTS_APPLICATION}
+        overrides |= {name: limit.seconds for name, limit in chosen.items()}
+        if "rto_s" in chosen and plan.rac_rto_s <= min(plan.rto_s, Limits.rto_s):  # no more time under `rac`
+            overrides.setdefault("rac_rto_s", min(plan.rac_rto_s, overrides["rto_s"]))
         servers = [DATABASE] if self.sql_operations else []
         servers += plan.servers if self.has_http_operations else ()
         return plan.with_overrides({**overrides, "operations": self.operation_names, "servers": servers})
+
+    def _add_start_time(self, plan: Limits, name: str) -> float:
+        """Return a limit of the plan. The default for a step that starts the application grows by `start_timeout_s`."""
+        seconds: float = getattr(plan, name)
+        if name in STARTS_APPLICATION and seconds == getattr(Limits, name) and self.application_settings:
+            return seconds + self.application_settings.start_timeout_s
+        return seconds
 
     def list_release_files(self, release: Path | None = None) -> dict[str, Path]:
         """List the files of an application release (default: the current one) by relative name."""

@@ -140,7 +140,12 @@ class SiteFile(StrictYamlModel):
     )
     limits: TimeLimits | None = Field(
         None,
-        description="Your plan's time limits. They replace the defaults, but not a procedure's or a test's own limits.",
+        description="Your plan's time limits, for all procedures. `rto_s` is the outage of an automatic failover.",
+    )
+    procedure_limits: dict[str, TimeLimits] = Field(
+        {},
+        description="The time limits of single procedures or clauses, by their id. They win over `limits`.",
+        examples=["procedure_limits: {dr-failover: {rto_s: 120}}"],
     )
     application: SiteApplicationSettings | None = Field(
         None, description="How to run your application. Write exactly one of `start`, `jar`, `war` and `image`."

@@ -197,7 +197,8 @@ def make_jinja_environment() -> Environment:
 def _build_headline_metrics(run_data: RunData, verdict: Verdict) -> list[HeadlineMetric]:
     figures, limits = verdict.figures, verdict.limits
     lost = figures.get("lost")
-    lost_limit = _("limit: the last {:g} s").format(limits["rpo_s"]) if limits.get("rpo_s") else _("limit 0")
+    may_lose = limits.get("rpo_s") and run_data.timeline_entries(Kind.SITE_FAILOVER)
+    lost_limit = _("limit: the last {:g} s").format(limits["rpo_s"]) if may_lose else _("limit 0")
     return [
         *_build_outage_metrics(run_data, verdict),
         HeadlineMetric("-" if lost is None else str(lost), _("acknowledged operations lost (RPO)"), lost_limit),

@@ -30,6 +30,7 @@ from lab.training.dossier.words import LINES, format_clause_id, format_message
 YEAR_DAYS = 365  # days
 REMINDER_LEAD = timedelta(days=30)
 PRODUCT = "-//hospital-lab//due//EN"
+VALID_ELSEWHERE = ("plan", "configuration", "engine", "key")
 
 
 @dataclass(frozen=True)
@@ -70,7 +71,7 @@ class ValidRunCriteria:
             if run.finished_or_unfinished == FINISHED and (
                 claimed := _clause_ids_run_should_test(run) & clauses.keys() - decided.keys()
             ):
-                why, name = self._reason_run_is_not_valid_evidence(run), f"{run.path.parent.name}/{run.path.name}"
+                why, name = self._reason_run_is_not_valid_evidence(run), _name_run(run)
                 until = None if why else start_time(run).date() + timedelta(self.days)
                 for clause_id in claimed if why else claimed & clause_ids_passed_in_run(run):
                     (decided if why in ("", "fail") else stale).setdefault(
@@ -78,6 +79,18 @@ class ValidRunCriteria:
                     )
         return [
             decided.get(name) or stale.get(name) or ClauseRehearsalStatus(clause) for name, clause in clauses.items()
+        ]
+
+    def select_runs_not_counted(self, runs: Sequence[StoredRun]) -> list[StoredRun]:
+        """Return those of `runs` on which no clause's status depends.
+
+        A recent run of another plan, configuration, engine or key is not among them: it counts where those apply.
+        """
+        counted = {status.run for status in self.overdue_status_per_clause() if status.why != "old"}
+        return [
+            run
+            for run in runs
+            if _name_run(run) not in counted and self._reason_run_is_not_valid_evidence(run) not in VALID_ELSEWHERE
         ]
 
     @cached_property
@@ -104,7 +117,7 @@ class ValidRunCriteria:
         """
         plan = (
             read_site(self.settings.site)
-            .limits_with_site_overrides(limits_from_dict(run.run.plan_limits or {}))
+            .limits_with_site_overrides(limits_from_dict(run.run.plan_limits or {}), run.run.procedure, run.run.clauses)
             .for_timing(run.run.timing_profile)
         )
         engine = get_engine(self.settings.engine).capabilities
@@ -191,6 +204,10 @@ def build_due_date_calendar(statuses: Sequence[ClauseRehearsalStatus], lab_name:
         alarm.add("trigger", -REMINDER_LEAD)
         document.add_component(event)
     return bytes(document.to_ical())
+
+
+def _name_run(run: StoredRun) -> str:
+    return f"{run.path.parent.name}/{run.path.name}"
 
 
 def _clause_ids_run_should_test(run: StoredRun) -> set[str]:

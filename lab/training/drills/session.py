@@ -61,7 +61,8 @@ def build_drill_scenario(drill: Drill, site: Site) -> Scenario:
     if not site_supports_drill(drill, site):
         what = _("That is practised with the sample's application only")
         raise BadInput(what, where=drill.id)
-    limits = site.limits_with_site_overrides(Limits(rpo_s=read_emergency_plan().limits(drill.procedure, ()).rpo_s))
+    planned = Limits(rpo_s=read_emergency_plan().limits(drill.procedure, ()).rpo_s)
+    limits = site.limits_with_site_overrides(planned, drill.procedure)
     relaxed = Scenario(
         drill.procedure,
         drill.id,

@@ -16,6 +16,7 @@ from lab.core.archives import read_text_of_files_and_archives
 from lab.core.text import _
 from lab.core.timing import TimingProfile
 from lab.plan.limits import Limits
+from lab.replica.health.check import ONE_NODE
 from lab.replica.site.site import Site
 from lab.results.diagnosis.settings import SEARCHED_SUFFIXES, PoolSetting, find_pool_settings
 from lab.verify.change.planned import PlannedProductionChange
@@ -26,7 +27,7 @@ HANGS_FOREVER = _("a request may hang without a limit ({}), the plan allows {:g}
 
 def describe_long_timeouts(change: PlannedProductionChange, site: Site) -> list[str]:
     """Return a message for each timeout that the change sets above the recovery time objective (RTO)."""
-    limit = site.limits_with_site_overrides(Limits()).rto_s
+    limit = site.limits_with_site_overrides(Limits(), ONE_NODE).rto_s
     messages: list[str] = [
         HANGS.format(value, name, limit)
         for values in change.variables.values()
@@ -42,8 +43,10 @@ def describe_long_timeouts(change: PlannedProductionChange, site: Site) -> list[
 
 def describe_site_timeouts(difference: PlannedProductionChange, old: Site, new: Site) -> list[str]:
     """Return a message for each timeout that the new version of a site raises above its own RTO."""
-    limits = new.limits_with_site_overrides(Limits())
-    messages = describe_long_timeouts(difference, replace(old, limits=new.limits))
+    limits = new.limits_with_site_overrides(Limits(), ONE_NODE)
+    messages = describe_long_timeouts(
+        difference, replace(old, limits=new.limits, procedure_limits=new.procedure_limits)
+    )
     old_text, new_text = ({"site.yml": json.dumps(dict(site.application), indent=1)} for site in (old, new))
     messages += describe_raised_timeouts(old_text, new_text, limits.rto_s)
     old_s, new_s = (site.cluster.get("token", 0) / 1000 for site in (old, new))

@@ -25,6 +25,7 @@ from lab.results.metadata import RunMetadata, parse_metadata
 from lab.results.report.page import write_report
 from lab.results.run_data import RunData
 from lab.results.timeline import TimelineEntry
+from lab.sample.site import SAMPLE
 from tests.stored_values import make_entry, with_metadata
 from tests.unit.results.checkers.stored_run import write
 from tests.unit.results.checkers.test_outage import OUT, WARDS, down, run
@@ -44,7 +45,7 @@ def make_run(*entries: TimelineEntry, plan: EmergencyPlan | None = None, **value
     """Return a run with an outage of 46 s from second 10, and a limit of 300 s."""
     run_data = run(down(OUT, 10, 56) + down(WARDS, 10, 55), *entries, rto_s=300)
     run_data = with_metadata(run_data, procedure=PROCEDURE, **values)
-    record = add_plan_record(plan or read_base_plan(), run_data, Scenario(PROCEDURE, "test"), {})
+    record = add_plan_record(plan or read_base_plan(), run_data, Scenario(PROCEDURE, "test"), SAMPLE)
     return replace(run_data, run=parse_metadata(json.loads(json.dumps(record.to_json()))))
 
 
@@ -138,7 +139,8 @@ def test_a_limit_is_the_plans_or_the_sites_only_if_their_value_applied(tmp_path:
     own = f"{{id: {PROCEDURE}, order: 2, title: {{en: Both}}, limits: {{wait_s: 50}}}}"
     plan = make_site_plan(tmp_path, {f"procedures/{PROCEDURE}.yml": own, "struck.yml": "3.2.1-C-time: Untimed."})
     run_data = RunData(RunMetadata(procedure=PROCEDURE), Limits(rto_s=300, copy_s=5, export_s=7, wait_s=50))
-    record = add_plan_record(plan, run_data, Scenario(PROCEDURE, "test"), {"rto_s": 10, "copy_s": 5})
+    scenario = Scenario(PROCEDURE, "test", limits=run_data.limits, plan_limits=plan.limits(PROCEDURE, ()))
+    record = add_plan_record(plan, run_data, scenario, replace(SAMPLE, limits={"rto_s": 20, "copy_s": 5}))
     assert record.limit_sources == {"night_s": "plan", "copy_s": "site", "wait_s": "site"}
     assert LIMITS_BY_CHECKER.keys() <= CHECKERS.keys()
 

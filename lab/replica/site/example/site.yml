@@ -24,10 +24,16 @@ addresses:
 cluster:
   token: 1000
 
-# What your plan allows, by the names in lab/plan/limits.py: how many seconds the service may be away after a fault.
+# What your plan allows, by the names in lab/plan/limits.py: how many seconds the service may be away in an automatic
+# failover, and how many seconds of work a failover to the standby may lose. `lab site check` shows each procedure's limits.
 limits:
   rto_s: 10
   # rac_rto_s: 40
+  # rpo_s: 60
+
+# The limits of one procedure or clause, such as the time for a recovery by people.
+# procedure_limits:
+#   3.1-both-nodes: {rto_s: 600}
 
 # If your pair is a RAC: in rehearsals, a silent server is given up after 30 seconds, and rac_rto_s is the limit.
 # timing: rac
