@@ -47,8 +47,7 @@ compare:
   variables:
     GIT_DEPTH: 0
   script:
-    - .ci/job verify --against "$CI_MERGE_REQUEST_DIFF_BASE_SHA" --undecided 3
-  allow_failure: {exit_codes: [3]} # CANNOT TELL is a warning
+    - .ci/job verify --against "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
   artifacts:
     when: always
     paths: [runs/verify]

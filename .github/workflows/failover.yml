@@ -114,8 +114,8 @@ jobs:
       - uses: actions/checkout@11d5960a326750d5838078e36cf38b85af677262 # v4.4.0
         with:
           fetch-depth: 0
-      - name: Is failover as good as before? # Without --undecided 3, CANNOT TELL fails the job.
-        run: .ci/job verify --against "origin/$GITHUB_BASE_REF" --undecided 3
+      - name: Is failover as good as before?
+        run: .ci/job verify --against "origin/$GITHUB_BASE_REF"
       - if: always()
         run: .ci/job clean
       - if: always()

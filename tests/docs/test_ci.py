@@ -213,17 +213,31 @@ def test_actionlint_passes() -> None:
 
 
 @pytest.mark.parametrize(
-    ("answer", "github", "status"), [(0, "", 0), (3, "", 3), (3, "true", 0), (1, "true", 1), (2, "true", 2)]
+    ("option", "answer", "github", "status"),
+    [
+        ("", 0, "", 0),
+        ("", 1, "true", 1),
+        ("", 2, "", 2),
+        ("", 2, "true", 2),
+        (" --undecided 3", 3, "", 3),
+        (" --undecided 3", 3, "true", 0),
+    ],
 )
-def test_a_job_verifies_the_pull_request_and_only_warns_of_undecided(tmp_path: Path, answer, github, status) -> None:
+def test_a_job_warns_of_undecided_only_when_asked(tmp_path: Path, option, answer, github, status) -> None:
     """With a `lab` that prints its site and its arguments."""
     script = f"""
     mkdir -p .ci .venv/bin; cp {PROJECT}/.ci/job .ci; echo environment: >Makefile
     echo 'shift; exec "$@"' >.venv/bin/sudo; echo 'echo $LAB_SITE $*; exit {answer}' >.venv/bin/lab
-    chmod +x .venv/bin/*; .ci/job changes main"""
+    chmod +x .venv/bin/*; .ci/job changes main{option}"""
     environment = {"PATH": f"{tmp_path}/.venv/bin:{os.environ['PATH']}", "GITHUB_ACTIONS": github}
     assert subprocess.run(["bash", "-ec", script], cwd=tmp_path, env=environment).returncode == status
-    assert f"{tmp_path} verify --changed-since main --undecided 3" in (tmp_path / "verdict.md").read_text()
+    assert f"{tmp_path} verify --changed-since main{option}\n" in (tmp_path / "verdict.md").read_text()
+
+
+def test_no_pipeline_turns_cannot_tell_into_a_warning() -> None:
+    names = (".github/workflows/failover.yml", ".gitlab-ci.yml")
+    for path in [PLACES[1] / "Jenkinsfile", *(place / name for place in PLACES for name in names)]:
+        assert not re.findall("--undecided|allow_failure|continue-on-error|returnStatus", path.read_text()), path
 
 
 def test_a_new_site_has_the_same_job_script_and_pins_this_version() -> None:

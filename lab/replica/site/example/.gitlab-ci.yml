@@ -56,7 +56,6 @@ compare:
     GIT_DEPTH: 0
   script:
     - .ci/job changes "$CI_MERGE_REQUEST_DIFF_BASE_SHA"
-  allow_failure: {exit_codes: [3]} # CANNOT TELL is a warning
   artifacts:
     when: always
     paths: [$UPLOAD_OF_COMPARISON]

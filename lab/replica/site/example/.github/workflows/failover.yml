@@ -19,6 +19,7 @@ permissions:
 
 env:
   LAB_BUNDLE: ${{ vars.LAB_BUNDLE }}
+  LAB_KEEP_DAYS: ${{ vars.LAB_KEEP_DAYS }}
   LAB_SITE: ${{ github.workspace }}
 
 jobs:
