@@ -15,6 +15,8 @@ from typing import Any
 import oracledb
 from oracledb import thin_impl  # type: ignore[attr-defined]
 
+from lab.services.dbclient.driver_guard import ClosingConnection, patch_driver_against_crash
+
 MIN_TCP_TIMEOUT_S = 0.2  # the kernel answers for a busy listener too
 TCP_TIMEOUT_FRACTION = 1 / 4
 LISTENER_REFUSAL_CODES = {"DPY-6000", "DPY-6001", "DPY-6003"}
@@ -28,9 +30,13 @@ class AddressSearch:
 
     Attributes:
         silent_addresses: The "host:port" addresses that did not answer in time. They are skipped.
+        protocol: The driver's object that has opened the last TCP connection.
     """
 
+    protocol: Any
+
     def __init__(self, timeout_per_address_s: float, silent_addresses: set[str], busy_timeout_s: float = 0) -> None:
+        patch_driver_against_crash()
         _patch_driver_tcp_connect()
         self.silent_addresses = set(silent_addresses)
         self._timeout_s = timeout_per_address_s
@@ -63,8 +69,10 @@ class AddressSearch:
         while True:
             try:
                 async with asyncio.timeout(self._timeout_s) as self._logon_timeout:
-                    connection: oracledb.AsyncConnection = await oracledb.connect_async(
-                        params=parameters, round_trip_callback=lambda _name: self._end_round_trip
+                    connection: ClosingConnection = await oracledb.connect_async(
+                        params=parameters,
+                        conn_class=ClosingConnection,
+                        round_trip_callback=lambda _name: self._end_round_trip,
                     )
             except TimeoutError:
                 if self._current_address in self.silent_addresses:
@@ -72,6 +80,7 @@ class AddressSearch:
                 self.silent_addresses.add(self._current_address)
             else:
                 connection.round_trip_callback = None
+                connection.wire = self.protocol.wire
                 return connection
 
     def _end_round_trip(self, error: BaseException | None) -> None:
@@ -102,6 +111,7 @@ def _patch_driver_tcp_connect() -> None:
     async def connect_tcp(self: Any, parameters: Any, description: Any, address: Any, host: str, port: int) -> Any:
         original = partial(thin_impl.BaseAsyncProtocol._connect_tcp, self, parameters, description, address, host, port)
         if search := _current_search.get(None):
+            search.protocol = self
             return await search.dial(f"{host}:{port}", original, description.tcp_connect_timeout)
         return await original()
 

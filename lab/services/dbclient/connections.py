@@ -234,7 +234,6 @@ class ConnectionPool:
         """Close a database connection, and ignore any error.
 
         The driver may wait for two call timeouts while it rolls back, so this method waits longer.
-        If the close were cancelled earlier, the database session would stay open and keep its locks.
         """
         with suppress(Exception):
             async with asyncio.timeout(2 * self._settings.call_timeout + CLOSE_TIMEOUT):

@@ -15,10 +15,28 @@ import asyncio
 from functools import cache
 from typing import Any
 
+import oracledb
 from oracledb import thin_impl  # type: ignore[attr-defined]
 
 SEND_METHODS = ("_process_message_helper", "_process_timeout_helper")
 CANCEL_TIMEOUT_S = 0.25  # for the server to confirm that a call is cancelled
+
+
+class ClosingConnection(oracledb.AsyncConnection):
+    """A connection whose `close` always closes its socket, `wire`.
+
+    The driver leaves the socket open if its rollback or logoff fails, as after a call that was cancelled while the
+    network was down. When the network is back, that session would keep its row locks until the program ends.
+    """
+
+    wire: asyncio.Transport
+
+    async def close(self) -> None:
+        """Roll back and log off if the server still answers, and close the socket in any case."""
+        try:
+            await super().close()
+        finally:
+            self.wire.abort()
 
 
 @cache

@@ -7,7 +7,6 @@ from decimal import Decimal
 import oracledb
 
 from lab.services.dbclient.addresses import AddressSearch
-from lab.services.dbclient.driver_guard import patch_driver_against_crash
 from lab.services.dbclient.loss import ConnectionLossScope, classify_connection_loss
 from lab.services.dbclient.settings import HisSettings
 
@@ -24,7 +23,6 @@ class ConnectionFactory:
     """A factory for database connections."""
 
     def __init__(self, settings: HisSettings) -> None:
-        patch_driver_against_crash()
         self._settings = settings
         self._silent_addresses: set[str] = set()
 

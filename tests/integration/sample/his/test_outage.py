@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import logging
 import multiprocessing
 import os
@@ -19,6 +20,7 @@ from starlette.testclient import TestClient
 
 from lab.core.wait import wait_until
 from lab.sample.his.app import make_app
+from lab.services.dbclient.connections import ConnectionPool
 from standin.tests.wire.valve import Valve
 
 from .hospital import Hospital, hospital_of_its_own
@@ -129,6 +131,29 @@ def test_a_stall_in_mid_transaction_leaves_no_lock_behind(
         valve.thaw()
     wait_until(lambda: not locked(hospital, schedule), LONG, "the locks to be gone")
     wait_until(lambda: register(program, hospital, 0) == 201, LONG, "a registration")
+
+
+def test_a_request_that_ends_while_its_call_is_being_broken_off_leaves_no_lock(
+    program: TestClient, valve: Valve, hospital: Hospital
+) -> None:
+    """The cable is cut in mid-transaction. The call times out, then the request, and then the cable is back."""
+    schedule = int(hospital.desks["schedules"][0]["id"])
+    assert register(program, hospital, 9) == 201  # which makes the row
+    pool = ConnectionPool(replace(hospital.settings, dsn=f"127.0.0.1:{valve.port}/XEPDB1", call_timeout=0.5))
+
+    async def give_up_a_transaction() -> None:
+        with pytest.raises(TimeoutError):
+            async with pool.acquire(asyncio.get_running_loop().time() + 10 * LONG) as connection:
+                await connection.execute("UPDATE queue_numbers SET issued = issued WHERE schedule_id = :1", [schedule])
+                assert locked(hospital, schedule)
+                valve.freeze()
+                async with asyncio.timeout(0.75):
+                    await connection.execute("SELECT 1 FROM dual")
+        valve.thaw()
+        await asyncio.to_thread(wait_until, lambda: not locked(hospital, schedule), LONG, "the lock to be gone")
+        await pool.stop()
+
+    asyncio.run(give_up_a_transaction())
 
 
 def locked(hospital: Hospital, schedule: int) -> bool:
