@@ -18,7 +18,7 @@ from xml.etree import ElementTree
 
 from lab.cli.progress import progress
 from lab.core.errors import LabError
-from lab.core.interruption import handle_sigterm_as_sigint
+from lab.core.interruption import handle_termination_as_ctrl_c
 from lab.core.privileges import require_privileges
 from lab.replica.docker.cleanup import list_running_labs
 from lab.replica.docker.engine import connect
@@ -163,7 +163,7 @@ def read_parts() -> list[Part]:
 
 
 if __name__ == "__main__":
-    handle_sigterm_as_sigint()
+    handle_termination_as_ctrl_c()
     try:
         sys.exit(run_parts(read_parts()))
     except KeyboardInterrupt:

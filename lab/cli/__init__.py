@@ -24,7 +24,7 @@ from lab.cli.bilingual import (
 )
 from lab.core.errors import LabError, wrap_unexpected_error
 from lab.core.installation import expand_resource_paths, is_unix, require_linux
-from lab.core.interruption import handle_sigterm_as_sigint
+from lab.core.interruption import discard_output, handle_termination_as_ctrl_c
 from lab.core.settings import DISTRIBUTION, IS_INSTALLED, PROJECT, RESOURCES
 from lab.core.text import _, local
 
@@ -145,7 +145,7 @@ def main(argv: list[str] | None = None) -> int | Any:
     0: success. 1: a failed rehearsal or an unhealthy host. 2: bad input, an error or no verdict. 130: interrupted.
     """
     if argv is None:
-        handle_sigterm_as_sigint()
+        handle_termination_as_ctrl_c()
         if isinstance(sys.stdout, io.TextIOWrapper):  # on Windows, a file or a pipe may not take Chinese text
             sys.stdout.reconfigure(errors="backslashreplace")
         gc.set_threshold(50_000)  # imports, ledgers and snapshots make many objects, and few of them are garbage
@@ -166,7 +166,7 @@ def _flush_or_discard_stdout_stderr() -> None:
         try:
             stream.flush()
         except OSError:
-            os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())
+            discard_output(stream)
 
 
 def _run_command_line(argv: list[str] | None) -> int:
@@ -182,11 +182,20 @@ def _run_command_line(argv: list[str] | None) -> int:
         echo(_("lab: interrupted"), err=True)
         return 130
     except click.ClickException as error:
+        _note_wrong_options(sys.argv[1:] if argv is None else argv, error)
         error.show()
         return 2
     except KeyboardInterrupt:
         echo(_("lab: interrupted"), err=True)
         return 130
+
+
+def _note_wrong_options(words: list[str], error: click.ClickException) -> None:
+    """Tell `lab rehearse` that it was refused, because a pipeline will read its files all the same."""
+    context = click.Context(cli, resilient_parsing=True, ignore_unknown_options=True, allow_interspersed_args=False)
+    arguments = cli.make_parser(context).parse_args(list(words))[1]
+    if arguments[:1] == ["rehearse"] and is_unix():
+        importlib.import_module(COMMANDS["rehearse"]).note_wrong_options(arguments[1:], error.format_message())
 
 
 def _translate(argv: list[str] | None, text: str) -> str:

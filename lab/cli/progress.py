@@ -12,6 +12,7 @@ from contextlib import contextmanager
 
 import click
 
+from lab.core.interruption import interrupt_when_output_is_gone
 from lab.core.text import Say, _, local
 
 logger = logging.getLogger(__name__)
@@ -35,8 +36,8 @@ def progress(activity: str = _("please wait"), *, quiet: bool = False) -> Iterat
     elif sys.stdout.isatty() and sys.stderr.isatty() and os.environ.get("TERM") not in ("dumb", "unknown"):
         display = _show_moving_line(activity)
     else:
-        display = _show_log_lines(activity, _make_plain_progress_printer())
-    with display as say:
+        display = _show_log_lines(activity)
+    with interrupt_when_output_is_gone(), display as say:
         yield say
 
 
@@ -65,8 +66,9 @@ def _show_moving_line(activity: str) -> Iterator[Say]:
 
 
 @contextmanager
-def _show_log_lines(activity: str, write: Say) -> Iterator[Say]:
-    """Write each new message. During a long wait, repeat the last one with its age."""
+def _show_log_lines(activity: str, log: Say | None = None) -> Iterator[Say]:
+    """Write each new message to `log` or standard error. During a long wait, repeat the last one with its age."""
+    write = log or _make_plain_progress_printer()
     since = time.monotonic()
     finished = threading.Event()
 

@@ -1,14 +1,17 @@
-"""Clean handling of Ctrl-C and SIGTERM in threads, libraries and child processes."""
+"""Clean handling of Ctrl-C, SIGTERM and a closed terminal in threads, libraries and child processes."""
 
 from __future__ import annotations
 
+import errno
 import os
 import signal
+import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, redirect_stderr, redirect_stdout, suppress
 from pathlib import Path
+from typing import Any, TextIO
 
 _cancelled = threading.Event()
 
@@ -57,14 +60,76 @@ def defer_keyboard_interrupt() -> Iterator[Callable[[], bool]]:
         raise KeyboardInterrupt
 
 
-def handle_sigterm_as_sigint() -> None:
-    """Handle SIGTERM like Ctrl-C, even if SIGINT is ignored (as in a background job). Call from the main thread."""
+def handle_termination_as_ctrl_c() -> None:
+    """Handle SIGTERM and SIGHUP like Ctrl-C, even if SIGINT is ignored (as in a background job).
 
-    def on_sigterm(*_: object) -> None:
+    Neither cuts short the clean-up after an earlier interruption: a closing terminal or a pipeline may send several.
+    Under `nohup`, SIGHUP stays ignored. Call from the main thread.
+    """
+
+    def interrupt(*_: object) -> None:
         handler = signal.getsignal(signal.SIGINT)
-        (handler if callable(handler) else signal.default_int_handler)(signal.SIGINT, None)
+        if not _is_interruption(sys.exception()):
+            (handler if callable(handler) else signal.default_int_handler)(signal.SIGINT, None)
 
-    signal.signal(signal.SIGTERM, on_sigterm)
+    def hang_up(*_: object) -> None:
+        signal.signal(signal.SIGHUP, signal.SIG_IGN)  # also for the programs that the clean-up starts
+        interrupt()
+
+    signal.signal(signal.SIGTERM, interrupt)
+    if hasattr(signal, "SIGHUP") and signal.getsignal(signal.SIGHUP) is not signal.SIG_IGN:
+        signal.signal(signal.SIGHUP, hang_up)
+
+
+def _is_interruption(error: BaseException | None) -> bool:
+    return error is not None and (isinstance(error, KeyboardInterrupt) or _is_interruption(error.__context__))
+
+
+@contextmanager
+def interrupt_when_output_is_gone() -> Iterator[None]:
+    """Treat a write to a closed terminal or pipe as SIGTERM, and discard that stream's further output.
+
+    An error from the write could come anywhere, also in the middle of healing a fault.
+    """
+    with redirect_stdout(_WatchedStream(sys.stdout)), redirect_stderr(_WatchedStream(sys.stderr)):
+        yield
+
+
+class _WatchedStream:
+    def __init__(self, stream: TextIO) -> None:
+        self._stream = stream
+        self._is_terminal = stream.isatty()
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self._stream, name)
+
+    def isatty(self) -> bool:
+        return self._is_terminal  # a closed one denies it, and the progress line would then never write again
+
+    def write(self, text: str) -> int:
+        with self._watching():
+            self._stream.write(text)
+        return len(text)
+
+    def flush(self) -> None:
+        with self._watching():
+            self._stream.flush()
+
+    @contextmanager
+    def _watching(self) -> Iterator[None]:
+        try:
+            yield
+        except OSError as error:
+            if error.errno not in (errno.EPIPE, errno.ECONNRESET, errno.EIO):
+                raise
+            discard_output(self._stream)
+            os.kill(os.getpid(), signal.SIGTERM)
+
+
+def discard_output(stream: TextIO) -> None:
+    """Send all that is written to a stream from now on, and what it has not yet flushed, to the null device."""
+    with open(os.devnull, "wb") as null:
+        os.dup2(null.fileno(), stream.fileno())
 
 
 def env_entry_marking_lab_processes(state_folder: Path) -> str:

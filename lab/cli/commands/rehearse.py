@@ -10,7 +10,6 @@ from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, nullcontext, suppress
 from dataclasses import replace
 from pathlib import Path
-from tempfile import TemporaryDirectory
 
 import click
 from click.core import ParameterSource
@@ -20,12 +19,14 @@ from lab.cli.commands.stop import SWITCHED_OFF
 from lab.cli.options import Options, add_common_options
 from lab.cli.output import wrap_prose
 from lab.cli.progress import progress
-from lab.core.errors import BadInput, suggest_names
-from lab.core.settings import IS_INSTALLED, selected_site_folder
+from lab.core.errors import BadInput, LabError, suggest_names
+from lab.core.interruption import interrupt_when_output_is_gone
+from lab.core.settings import IS_INSTALLED, select_site_from_stored_settings, selected_site_folder
 from lab.core.text import NEWLINE, SEMICOLON, Text, _, local
 from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.run.targets import Target
+from lab.rehearsal.suites.files import PYTEST_LOG, SuiteFiles
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.reporter import ResultTableReporter
 from lab.rehearsal.suites.session import run_pytest
@@ -37,7 +38,7 @@ from lab.replica.faults.catalogue import fault_title
 from lab.replica.handle import convert_docker_errors
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.workload.config import FULL_RATE, RateAndTimeouts
-from lab.results.store import ensure_private_runs_folder, write_suite_file
+from lab.results.store import write_suite_file
 from lab.results.verdict import EXIT_STATUS
 
 
@@ -127,8 +128,35 @@ def command(
 
     pytest_args = [f"--group={shard[0]}", f"--splits={shard[1]}", "--splitting-algorithm=least_duration"]
     pytest_args += ["-k", keywords or "", *["--lf"] * last_failed]
-    session = RehearsalSuitePlugin(SiteReplica(options.settings_for_new_lab()), choose=choose)
-    run_pytest(session, "--collect-only", *pytest_args)
+    files = SuiteFiles()
+    with nullcontext() if listing else files.recording():
+        session = RehearsalSuitePlugin(SiteReplica(options.settings_for_new_lab()), choose=choose)
+        run_pytest(session, "--collect-only", *pytest_args, plugins=[] if listing else [files])
+        _check_selection(session, procedures, trigger, listing)
+        if listing:
+            return _print_rehearsal_list(session.planned, options.json)
+        suite = RehearsalSuitePlugin(session.replica, choose=choose)
+        with interrupt_when_output_is_gone():
+            with _switch_off_afterwards(suite.replica, options) if switch_off else nullcontext():
+                status = _run_rehearsals(suite, files, pytest_args, options.json)
+            if suite.runs and not switch_off:
+                _print_how_to_switch_off(suite.replica, options)
+    return status
+
+
+def note_wrong_options(arguments: list[str], message: str) -> None:
+    """Replace the results of an earlier suite, although the command's arguments were refused with this message."""
+    given = command.make_context("rehearse", arguments, resilient_parsing=True, ignore_unknown_options=True).params
+    if not given["listing"]:
+        with suppress(LabError):  # the wrong option is the error to report
+            select_site_from_stored_settings(given["lab"])
+            SuiteFiles(cause=message).begin()
+
+
+def _check_selection(
+    session: RehearsalSuitePlugin, procedures: tuple[str, ...], trigger: str | None, listing: bool
+) -> None:
+    """Raise BadInput for an unknown procedure or trigger, or if no rehearsal is selected."""
     for name in sorted(set(procedures) - {rehearsal.procedure for rehearsal in session.rehearsals.values()}):
         read_emergency_plan().procedure(name)
     triggers = [rehearsal.trigger for rehearsal in session.rehearsals.values()]
@@ -137,19 +165,11 @@ def command(
         raise BadInput(_("No rehearsal has the trigger {!r}").format(trigger), todo=todo)
     if listing or not session.planned:
         offered = {case.procedure for case in session.rehearsals.values() if not case.why_not_offered}
-        _print_rehearsals_not_offered(filter(choose, session.rehearsals.values()), offered)
+        _print_rehearsals_not_offered(filter(session.choose, session.rehearsals.values()), offered)
     if not session.planned:
         raise BadInput(
             _("No rehearsal matches"), where=" ".join(procedures), todo=_("`lab rehearse --list --all` names them")
         )
-    if listing:
-        return _print_rehearsal_list(session.planned, options.json)
-    suite = RehearsalSuitePlugin(session.replica, choose=choose)
-    with _switch_off_afterwards(suite.replica, options) if switch_off else nullcontext():
-        status = _run_rehearsals(suite, pytest_args, options.json)
-    if suite.runs and not switch_off:
-        _print_how_to_switch_off(suite.replica, options)
-    return status
 
 
 def _print_how_to_switch_off(replica: SiteReplica, options: Options) -> None:
@@ -177,32 +197,27 @@ def _switch_off_afterwards(replica: SiteReplica, options: Options) -> Iterator[N
                 echo(options.add_options_to_command_hints(SWITCHED_OFF.format(name)), err=options.json)
 
 
-def _run_rehearsals(suite: RehearsalSuitePlugin, pytest_args: list[str], as_json: bool) -> int:
+def _run_rehearsals(suite: RehearsalSuitePlugin, files: SuiteFiles, pytest_args: list[str], as_json: bool) -> int:
     """Run the rehearsals of the suite `suite` with pytest, print each result, and return the exit status.
 
     A summary is printed at the end, even if the user interrupts the run.
     """
-    ensure_private_runs_folder()  # fail before the replica is built
-    with lab_lock(suite.replica.settings), TemporaryDirectory() as private_folder, ExitStack() as progress_line:
+    with lab_lock(suite.replica.settings), ExitStack() as progress_line:
         suite.say = progress_line.enter_context(progress(quiet=as_json))
         reporter = ResultTableReporter(suite, quiet=as_json)
-        junit = Path(private_folder, "junit.xml")
         try:
-            output = run_pytest(suite, *pytest_args, f"--junitxml={junit}", "--tb=short", plugins=[reporter])
-            write_suite_file("pytest.log", output)
+            output = run_pytest(suite, *pytest_args, "--tb=short", plugins=[reporter, files])
+            write_suite_file(PYTEST_LOG, output)
         finally:
             progress_line.close()  # on a terminal, the summary would continue that line
             if suite.runs or suite.failed_steps or not suite.error:
                 reporter.print_table_unless_shown()
-                summary = NEWLINE.join(reporter.summary(_format_repeat_command()))
-                echo(wrap_prose(summary), err=as_json)
+                files.summary = NEWLINE.join(reporter.summary(_format_repeat_command()))
+                echo(wrap_prose(files.summary), err=as_json)
                 with progress(_("writing the overview"), quiet=as_json):
                     overview = reporter.publish_overview()
                 echo(wrap_prose(overview), err=as_json)
-                with suppress(OSError):  # the overview's line has reported a folder that cannot be written
-                    write_suite_file("summary.txt", summary + "\n")
-            with suppress(OSError):  # the same, or pytest has ended before it wrote the file
-                write_suite_file(junit.name, junit.read_text(encoding="utf-8"))
+    files.errors = reporter.list_errors()
     if as_json:
         rows = [{"run": str(run.path), "report": str(run.report), **run.verdict.as_dict()} for run in reporter.results]
         echo(json.dumps(rows, ensure_ascii=False, indent=1, default=str))

@@ -44,12 +44,12 @@ class ResultTableReporter:
     @property
     def outcome(self) -> Outcome:
         """The suite's outcome; pass only if every planned rehearsal has passed, and all of it was checked."""
-        complete = len(self.results) == len(self._suite.planned) and not self._list_errors()
+        complete = len(self.results) == len(self._suite.planned) and not self.list_errors()
         return worst_outcome(
             [*(run.verdict.verdict for run in self.results), Outcome.PASS if complete else Outcome.UNKNOWN]
         )
 
-    def _list_errors(self) -> list[str]:
+    def list_errors(self) -> list[str]:
         """List what keeps the suite from passing, besides the verdicts."""
         queries = (text for result in self.results for text in list_failed_queries(result.run))
         steps = {STANDBY_REMOVE, *self._suite.not_tried.values()}
@@ -115,7 +115,7 @@ class ResultTableReporter:
             _(", {} not rehearsed").format(remaining) if (remaining := len(self._suite.planned) - len(results)) else ""
         )
         if self._has_table:  # a failed query stands among the causes
-            yield from list_table_footnotes([run.verdict for run in results], self._list_errors())
+            yield from list_table_footnotes([run.verdict for run in results], self.list_errors())
         yield from self._describe_causes()
         yield from self._errors
         yield _("{} of {} passed{}, in {:.0f} min {:.0f} s").format(
@@ -132,7 +132,7 @@ class ResultTableReporter:
         """Write `runs/index.html`, and return its warnings about the plan and its path, or why it was not written."""
         paths = {test: result.path for test, result in self._suite.runs.items()}
         rehearsals = [(case.name, paths.get(case.test)) for case in self._suite.planned]
-        errors = [*self._list_errors(), *([self._suite.error.format_one_line()] if self._suite.error else [])]
+        errors = [*self.list_errors(), *([self._suite.error.format_one_line()] if self._suite.error else [])]
         try:
             overview = write_overview(rehearsals, errors)
         except LabError as error:

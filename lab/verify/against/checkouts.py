@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import signal
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -59,6 +60,7 @@ class ComparedGitCheckout:
                 text=True,
                 cwd=self.folder,
                 env={**os.environ, **places, "LAB_SITE": self.site},
+                start_new_session=True,  # it is interrupted once, by `running_replica`, however the command is ended
             )
 
     @contextmanager
@@ -76,6 +78,10 @@ class ComparedGitCheckout:
             self.can_serve_without_fault = "without_fault" in reply
             self.can_limit_load = "load_share" in reply
             yield
+        except KeyboardInterrupt:
+            with suppress(ProcessLookupError):
+                os.killpg(self._process.pid, signal.SIGINT)
+            raise
         finally:
             self._remove_replica()
 

@@ -7,7 +7,7 @@ from threading import Thread
 
 import pytest
 
-from lab.core.interruption import cancel_other_threads, defer_keyboard_interrupt, handle_sigterm_as_sigint
+from lab.core.interruption import cancel_other_threads, defer_keyboard_interrupt, handle_termination_as_ctrl_c
 
 
 def test_ctrl_c_stops_processes_of_other_threads_and_is_reraised() -> None:
@@ -43,7 +43,7 @@ def test_termination_is_handled_like_ctrl_c(ctrl_c: signal.Handlers) -> None:
     before = {number: signal.getsignal(number) for number in (signal.SIGTERM, signal.SIGINT)}
     try:
         signal.signal(signal.SIGINT, ctrl_c)
-        handle_sigterm_as_sigint()
+        handle_termination_as_ctrl_c()
         with pytest.raises(KeyboardInterrupt):
             signal.raise_signal(signal.SIGTERM)
         with pytest.raises(KeyboardInterrupt), defer_keyboard_interrupt() as stop:
