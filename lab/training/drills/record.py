@@ -21,15 +21,17 @@ COLUMNS = {
     "department": (_("Department"), 25),
     "staff_number": (_("Staff no."), 19),
     "who": (_("Name"), 22),
-    "drill": (_("Drill", context="drills"), 38),
+    "drill": (_("Drill", context="drills"), 34),
     "clause": (_("Clause"), 30),
     "points": (_("Score"), 13),
-    "passed": (_("Result"), 20),
+    "passed": (_("Result"), 24),
     "hints": (_("Hints"), 13),
     "attempts": (_("Attempts"), 19),
     "instructor": (_("Instructor"), 21),
 }
 CAUSE_VIEWED_NOTE = _("* The instructor's view of the cause was opened during this attempt.")
+UNCONFIRMED = _("unconfirmed")
+UNCONFIRMED_NOTE = _("unconfirmed: no trusted seal confirms this result. It is from the unsigned file register.jsonl.")
 RULES = _(
     "Practised on a replica (database engine: {}). Each line is the best attempt. Half of the score is the patients' "
     "waiting and half the handling; {} of 100 pass, and any loss of data fails. "
@@ -43,7 +45,20 @@ def best_attempt_rows(drill_results: Sequence[Entry]) -> list[dict[str, str]]:
     """Return one table row for each person and drill, showing the attempt with the best score.
 
     A missing staff number or department is taken from another entry of the same person.
+    Unconfirmed results get rows of their own, after the others, so that they change no confirmed row.
     """
+    confirmed = [entry for entry in drill_results if not entry.get("unconfirmed")]
+    unconfirmed = [entry for entry in drill_results if entry.get("unconfirmed")]
+    return [*_list_best_attempts(confirmed), *_list_best_attempts(unconfirmed)]
+
+
+def list_notes(rows: Sequence[Mapping[str, str]]) -> list[str]:
+    """Return the notes that explain the marks in these rows of the table."""
+    notes = {"*": CAUSE_VIEWED_NOTE, UNCONFIRMED: UNCONFIRMED_NOTE}
+    return [note for mark, note in notes.items() if any(mark in row["passed"] for row in rows)]
+
+
+def _list_best_attempts(drill_results: Sequence[Entry]) -> list[dict[str, str]]:
     drills, attempts = {drill.id: drill for drill in read_drills()}, dict[tuple[str, ...], list[Entry]]()
     for entry in drill_results:
         first = next(
@@ -56,11 +71,12 @@ def best_attempt_rows(drill_results: Sequence[Entry]) -> list[dict[str, str]]:
 
 def _best_attempt_row(attempts: Sequence[Entry], drill: Drill | None) -> dict[str, str]:
     best = max(attempts, key=lambda entry: (entry["points"], entry["at"]))
+    result = VERDICTS[best["passed"]] + (" *" if best.get("looked") else "")
     return {name: str(best.get(name, "")) for name in COLUMNS} | {
         "date": f"{unix_time_to_server_datetime(best['at'], best['zone']):%Y-%m-%d}",
         "drill": COLON.join([read_emergency_plan().title(drill.procedure), drill.title]) if drill else best["drill"],
         "clause": _format_clause_numbers(drill) if drill else "",
-        "passed": VERDICTS[best["passed"]] + (" *" if best.get("looked") else ""),
+        "passed": COMMA.join([result, UNCONFIRMED]) if best.get("unconfirmed") else result,
         "attempts": str(len(attempts)),
     }
 
@@ -85,13 +101,14 @@ def render_training_record_pdf(drill_results: Sequence[Entry], hospital: str, la
     sheet, (heads, widths) = PdfBuilder(TITLE, language, wide=True), zip(*COLUMNS.values(), strict=True)
     sheet.add_paragraph(TITLE, size=18)
     sheet.add_paragraph(COLON.join([_("Hospital"), hospital or "_" * 40]), size=11)
-    lines = [[*row.values(), ""] for row in best_attempt_rows(drill_results)]
+    rows = best_attempt_rows(drill_results)
+    lines = [[*row.values(), ""] for row in rows]
     sheet.add_table([[*heads, _("Signature")], *lines], [*widths, 24], padding=6)
     sheet.add_paragraph(
         RULES.format(COMMA.join(sorted({entry.get("engine", "?") for entry in drill_results})), PASS_SCORE, MAX_STOP_S)
     )
     sheet.add_paragraph(NO_RAC)
-    if any(entry.get("looked") for entry in drill_results):
-        sheet.add_paragraph(CAUSE_VIEWED_NOTE)
+    for note in list_notes(rows):
+        sheet.add_paragraph(note)
     sheet.add_table([SIGNERS, [""] * len(SIGNERS)], padding=6, blank_height_mm=8)
     return sheet.render_pdf()

@@ -62,7 +62,7 @@ def change_faults_and_show_events(options: Options, add: tuple[str, str] | None,
 @add_common_options("lang", "json")
 def print_trainee_results_table(options: Options, who: str, out: Path | None, hospital: str, force: bool) -> None:
     """Print a table of the trainees' drill results, or write it to the PDF file `out`."""
-    entries = register.read_drill_results(who, warn=lambda text: echo(text, err=True))
+    entries = register.read_training_record(who, warn=lambda text: echo(text, err=True))
     if not entries and (who or out):
         todo = _("`lab drill register` lists all trainees")
         raise BadInput(_("No drill is on record"), where=who, todo=todo)
@@ -75,8 +75,7 @@ def print_trainee_results_table(options: Options, who: str, out: Path | None, ho
         console = wide_console()
         with console.capture() as captured:
             print_table(console, [head for head, _ in record.COLUMNS.values()], [list(row.values()) for row in rows])
-        output = captured.get().rstrip()
-        output += "\n" + record.CAUSE_VIEWED_NOTE if any("*" in row["passed"] for row in rows) else ""
+        output = words.LINES.join([captured.get().rstrip(), *record.list_notes(rows)])
     options.print_json_or_text({"record": rows}, output)
 
 

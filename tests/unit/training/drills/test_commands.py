@@ -230,10 +230,27 @@ def test_only_sealed_runs_are_in_the_record(typed: Typed) -> None:
     (edited / "drill.json").write_text((edited / "drill.json").read_text().replace('"b"', '"forger"'))
     (unsealed / "seal.json").unlink()
     (hidden / "drill.json").unlink()
-    (honest.parents[1] / "register.jsonl").write_text(json.dumps({"who": "forger", **marked(DRILLS[0])}))
     assert [entry["who"] for entry in register.read_drill_results()] == ["a"]
-    assert typed("drill register").count("left out") == 4
+    assert typed("drill register").count("left out") == 3
     assert not register.store_drill_result({"run": str(unsealed)})
+
+
+def test_a_line_of_the_old_register_is_marked_and_changes_no_confirmed_result(typed: Typed) -> None:
+    sealed = {"who": "li", **marked(DRILLS[0], "rescued")}
+    run = store_in_sealed_run(sealed)
+    better = {"who": "li", **marked(DRILLS[0]), "at": 99, "staff_number": "7", "unconfirmed": False}
+    damaged = [[], {"who": "li"}, *({**better, key: value} for key, value in (("at", 1e30), ("zone", "x"), ("zh", 1)))]
+    lines = [*map(json.dumps, [sealed, better, better, *damaged]), "", '{"who": "\xff']
+    (run.parents[1] / "register.jsonl").write_bytes("\n".join(lines).encode("latin-1"))
+    rows = record.best_attempt_rows(register.read_training_record("li", lambda _: None))
+    assert [(row["staff_number"], row["passed"], row["attempts"]) for row in rows] == [
+        ("", "not passed", "1"),
+        ("7", "passed, unconfirmed", "1"),
+    ]
+    assert typed("drill register").count("the line is damaged") == len(damaged) + 1
+    assert "未经确认" in typed("drill register --lang zh")
+    assert "没有演练记录" in typed("drill register --who wang --lang zh", 2)
+    assert not register.best_scores_of_passed_drills("li")
 
 
 @pytest.mark.parametrize(("pressure", "told"), [(0.9, ["opened", "idle", "busy"]), (0.1, ["opened", "idle"])])
