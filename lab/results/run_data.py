@@ -185,7 +185,7 @@ def load_run_data(directory: Path) -> RunData:
         raise RunDataIncomplete(_("Not a stored run"), where=str(directory), todo=_("Name a folder below runs/"))
     where = str(directory / "run.json")
     chinese = parse_valid_metadata(run_json).zh
-    values = restored(run_json, chinese)
+    values = _with_steps_apart_from_limits(restored(run_json, chinese))
     # A run is valid when it is signed. So an invalid value in a signed run counts as altered, and fails the run.
     run = parse_valid_metadata(values) if "signer" in run_json else parse_metadata(values, where)
     altered = {*_find_hash_mismatches(directory, run, run_json), *list_invalid_keys(run_json)}
@@ -217,6 +217,20 @@ def hash_run_data(directory: Path, run_json: Mapping[str, Any]) -> dict[str, str
     parts = {name: json.dumps(value, default=str).encode() for name, value in run_json.items() if name != "digests"}
     parts |= {name: read_file(directory / name) for name in FILES if (directory / name).exists()}
     return {name: hashlib.sha256(content).hexdigest()[:16] for name, content in parts.items()}
+
+
+def _with_steps_apart_from_limits(values: Mapping[str, Any]) -> Mapping[str, Any]:
+    """Move the required steps to `owed`. Schemas 1 and 2 kept them among the limits."""
+    if values.get("schema") not in range(1, SCHEMA_WITH_STATES):
+        return values
+    moved = dict(values)
+    for key in ("plan_limits", "limits"):
+        if isinstance(values.get(key), Mapping):
+            moved[key] = limits = dict(values[key])
+            steps = {name: limits.pop(name) for name in ("procedure", "inside", "backup") if name in limits}
+            if steps and key == "limits":
+                moved.setdefault("owed", steps)
+    return moved
 
 
 def _find_hash_mismatches(directory: Path, run: RunMetadata, run_json: Mapping[str, Any]) -> tuple[str, ...]:

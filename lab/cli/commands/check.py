@@ -5,25 +5,27 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Iterable
-from dataclasses import asdict
+from dataclasses import asdict, replace
+from pathlib import Path
 
 import click
 
 from lab.cli.bilingual import echo, option
-from lab.core.errors import LabError
+from lab.core.errors import RunDataIncomplete
 from lab.core.text import _, escaped, labelled
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.report.table import print_verdicts
 from lab.results.run_data import load_run_data
 from lab.results.seal.runs import SEAL_DISCLAIMER, verify_run_signature
-from lab.results.store import StoredRun, find_run, replace_verdict
-from lab.results.verdict import EXIT_STATUS, Outcome, worst_outcome
+from lab.results.store import StoredRun, find_run, read_verdict_ignoring_signature, replace_verdict
+from lab.results.verdict import EXIT_STATUS, Outcome, Verdict, worst_outcome
+from lab.results.verdict_change import find_verdict_change, make_unjudged_verdict
 
 HELP = _(
     "Check a stored run's seal and judge it again, without a replica.\n\n"
     "RUN is a folder, PROCEDURE/TIME, or a procedure, which means its newest run. Default: the newest run of all. The "
-    "new verdict is stored only if the run has no seal. Exit status: 0 passed, 1 failed or was changed, 2 could not be "
-    "judged or has no trusted seal."
+    "new verdict is stored only if the run has none. Exit status: 0 passed, 1 failed or was changed, 2 could not be "
+    "judged, is judged differently today, or has no trusted seal."
 )
 
 
@@ -55,21 +57,42 @@ def command(run: str | None, as_json: bool) -> int:
     """Check the seal (digital signature) of a stored run, and compute the run's verdict again."""
     path = find_run(run)
     seal = verify_run_signature(path)
+    is_changed = bool(seal.changes)
     try:
-        verdict = compute_run_verdict(load_run_data(path))
-    except LabError as error:
-        error.todo = seal.status_line() if seal.changes else error.todo
-        raise
-    if not seal.signer and not seal.changes:
-        replace_verdict(path, verdict)
-    verdict = seal.downgrade_if_untrusted(verdict)
+        run_data = load_run_data(path)
+        is_changed |= bool(run_data.altered)
+        today = compute_run_verdict(run_data)
+    except Exception as error:  # a changed run may hold anything, and must still be reported as changed
+        if not seal.changes:
+            raise
+        today = make_unjudged_verdict(path.parent.name, error)
+    stored = None if is_changed else _read_verdict_unless_damaged(path)
+    if not stored and not seal.signer and not is_changed:
+        replace_verdict(path, today)
+    change = stored and find_verdict_change(stored, today)
+    verdict = seal.downgrade_if_untrusted(today)
+    outcome = verdict.verdict
+    if change:  # a verdict that was edited and sealed again looks the same, so neither of the two decides alone
+        outcome = Outcome.FAIL if change.stored.verdict is today.verdict is Outcome.FAIL else Outcome.UNKNOWN
+        verdict = replace(verdict, verdict=worst_outcome([verdict.verdict, outcome]))
     if as_json:
-        echo(json.dumps({"run": str(path), **verdict.as_dict(), "seal": asdict(seal)}, ensure_ascii=False, indent=1))
+        answer = {"run": str(path), **verdict.as_dict(), "seal": asdict(seal)}
+        answer["judged_differently"] = change and change.as_dict()
+        echo(json.dumps(answer, ensure_ascii=False, indent=1))
     else:
         print_verdicts([verdict])
         if seal.is_trusted():
             echo(seal.status_line() + "\n" + SEAL_DISCLAIMER)
-    return EXIT_STATUS[verdict.verdict]
+        if change:
+            echo(change.describe(is_sealed=bool(seal.signer)))
+    return EXIT_STATUS[outcome]
+
+
+def _read_verdict_unless_damaged(path: Path) -> Verdict | None:
+    try:
+        return read_verdict_ignoring_signature(path)
+    except RunDataIncomplete:
+        return None
 
 
 def warn_about_untrusted_signatures(runs: Iterable[StoredRun]) -> Outcome:

@@ -16,13 +16,14 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import WORKING_FOLDER, override_settings, selected_site_folder
-from lab.core.text import _, escaped
+from lab.core.text import _, escaped, labelled
 from lab.results.measurement import is_measurement
 from lab.results.report.table import print_verdicts
 from lab.results.seal.runs import SEAL_DISCLAIMER
-from lab.results.seal.signature import local_signing_key_fingerprint
+from lab.results.verdict import EXIT_STATUS
 from lab.training.dossier import selection, writer
 from lab.training.dossier.due import ValidRunCriteria
+from lab.training.dossier.manifest import FIRST_RELEASE
 from lab.training.dossier.measurements import write_measurement_dossier
 from lab.training.dossier.verification import DossierVerificationResult, verify_signatures_and_verdicts
 from lab.training.dossier.words import LINES, format_message
@@ -112,9 +113,10 @@ def write_audit_evidence_folder(
     "verify",
     help=_(
         "Check the seals and judge the runs again, offline.\n\nFOLDER is a dossier. Exit "
-        "status: 0 intact, whatever the verdicts; 1 changed or not sealed; 2 bad input."
+        "status: 0 intact and of confirmed origin, whatever the verdicts; 1 changed or not sealed; 2 bad input, the "
+        "origin is not confirmed, or a run is judged differently today and no --digest was given."
     ),
-    epilog="Example: lab evidence verify dossier --fingerprint SHA256:…",
+    epilog="Example: lab evidence verify dossier --digest DIGEST",
 )
 @click.argument("folder", type=EXISTING_FOLDER)
 @option(
@@ -128,28 +130,21 @@ def write_audit_evidence_folder(
 def verify_evidence_signatures(folder: Path, witnessed: tuple[str, ...], as_json: bool) -> int:
     """Check that an evidence folder has not changed since it was digitally signed.
 
-    Return the exit status: 0 if the folder is intact, otherwise 1.
+    Return the exit status: 0 if the folder is verified, 1 if it was changed, and 2 if a forgery could look the same.
     """
     with convert_os_errors_to_bad_input():
         result = verify_signatures_and_verdicts(folder.absolute(), witnessed)
-    trusted = bool(witnessed) or result.signer == local_signing_key_fingerprint()
     if as_json:
-        answer = {"intact": not result.problems, "origin_confirmed": trusted and not result.problems, **vars(result)}
+        answer = {"intact": not result.problems, **vars(result)}
         answer["verdicts"] = [verdict.as_dict() for verdict in result.verdicts]
+        answer["judged_differently"] = {name: change.as_dict() for name, change in result.judged_differently.items()}
         echo(json.dumps(answer, ensure_ascii=False, indent=1, default=sorted))
     elif result.problems:
         echo(LINES.join([*result.problems, _("NOT VERIFIED: this is not what was sealed.")]))
     else:
         print_verdicts(result.verdicts)
-        echo(
-            LINES.join(
-                [
-                    *_format_drill_scores_and_signers(result),
-                    format_message("verify.ok" if trusted else "verify.compare"),
-                ]
-            )
-        )
-    return 1 if result.problems else 0
+        echo(LINES.join([*_format_drill_scores_and_signers(result), *_format_conclusion(result)]))
+    return EXIT_STATUS[result.outcome]
 
 
 @command.command(
@@ -195,8 +190,29 @@ def _format_drill_scores_and_signers(result: DossierVerificationResult) -> Itera
             format_message("outcome.pass" if drill["passed"] else "outcome.fail"),
         )
     yield _("key fingerprint: {}\ndigest of the records: {}").format(result.signer, result.digest)
+    for release, digest in result.earlier_digests.items():
+        yield _("digest on a sheet of release {}: {}").format(release, digest)
     yield from (
         _("runs were first sealed with another key: {}").format(key)
         for key in sorted(result.first_signers - {result.signer})
     )
     yield SEAL_DISCLAIMER
+
+
+def _format_conclusion(result: DossierVerificationResult) -> Iterator[str]:
+    for name, change in result.judged_differently.items():
+        yield labelled(escaped(name), change.describe(is_sealed=True))
+    if result.digest_confirmed and not result.origin_confirmed:
+        yield _(
+            "INTACT, but its ORIGIN IS NOT CONFIRMED: a digest of release {} does not cover the key. "
+            "Add --fingerprint from the same sheet."
+        ).format(FIRST_RELEASE)
+    elif not result.judged_differently:
+        yield format_message("verify.ok" if result.origin_confirmed else "verify.compare")
+    elif result.digest_confirmed:
+        yield _("VERIFIED: it has the digest of the signed sheet. Only today's checkers judge it differently.")
+    else:
+        yield _(
+            "INTACT, but NOT CONFIRMED: a verdict that was edited and sealed again would look the same. "
+            "Pass the digest of the hand-signed sign-in sheet with --digest."
+        )

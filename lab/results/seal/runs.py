@@ -14,7 +14,7 @@ from typing import Any
 from lab.core.errors import BadInput
 from lab.core.ownership import read_file
 from lab.core.text import SEMICOLON, Text, _, escaped
-from lab.results.history import find_hash_chain_break
+from lab.results.history import CHAIN, find_hash_chain_break
 from lab.results.seal.outline import describe_changes_since_signing, parse_json_object, summarise_run_files
 from lab.results.seal.signature import (
     Key,
@@ -27,6 +27,7 @@ from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
 SEAL, DRILL = "seal.json", "drill.json"
 ORIGINAL = "original-seal.json"  # in a pseudonymised copy: the seal that the run got when it ended
+SCHEMA_ALWAYS_SEALED = 4  # seals and the ledger's hash chain came while run.json's `schema` was 3
 # Not report.html, which is made from these, nor logs/, to which a suite's shared clients keep writing.
 SEALED_FILES = {
     "run.json": _("the run's description"),
@@ -177,8 +178,17 @@ def _compare_run_with_seal(path: Path, quick: bool) -> RunSignatureCheckResult:
         )
     if run.get("state") != "running" and (path / SEAL).exists():
         return RunSignatureCheckResult(changes=(_("the seal does not match its signature"),))
-    removed = [_("the seal was removed")] if "signer" in run else []
-    return RunSignatureCheckResult(changes=(*removed, *_find_ledger_hash_chain_problems(files)))
+    return RunSignatureCheckResult(changes=tuple(_find_changes_without_seal(run, files)))
+
+
+def _find_changes_without_seal(run: Mapping[str, Any], files: Mapping[str, bytes]) -> Iterator[Text]:
+    """Yield what shows that a run without a seal was changed. A run from before seals has nothing that could."""
+    is_early = run.get("schema") in range(1, SCHEMA_ALWAYS_SEALED)
+    may_lack_seal = is_early or run.get("state") != "finished" or run.get("unsealed")
+    if "signer" in run or not may_lack_seal:
+        yield _("the seal was removed")
+    if not is_early or "signer" in run or f',"{CHAIN}":'.encode() in files.get("history.jsonl", b""):
+        yield from _find_ledger_hash_chain_problems(files)
 
 
 def _find_file_changes_since_signing(path: Path, files: Mapping[str, bytes]) -> Iterator[Text]:

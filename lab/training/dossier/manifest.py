@@ -5,8 +5,9 @@ from __future__ import annotations
 import json
 import re
 import textwrap
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
+from typing import Any
 
 from cryptography.hazmat.primitives.hashes import SM3, Hash
 
@@ -18,6 +19,9 @@ from lab.results.seal.signature import Key, verified_signer_fingerprint, write_f
 
 MANIFEST = "manifest.json"
 RANDOM = re.compile(rb'~[0-9a-f]{9}|(?<=,"chain":")[0-9a-f:]+(?="}\n)')
+CPU_SAMPLES = "cpu.json"
+FIRST_RELEASE = "1.0"  # its digest covers the runs' first seals and the drills' scores, but not the key
+LAST_SCHEMA_OF_1_0, LAST_SCHEMA_OF_2_2 = 3, 6
 IGNORED_FILES = (".DS_Store", "Thumbs.db")  # what a file manager leaves in a folder that it has shown
 
 
@@ -52,8 +56,42 @@ def hash_run_records_and_signer(runs: Iterable[Path], key_fingerprint: str) -> s
     Random pseudonyms are ignored, so the same runs and key always give the same hash. Participants sign
     a paper that shows the hash. After that, even the key's owner cannot change the records unnoticed.
     """
-    parts = [[_hash_without_pseudonyms(run / name) for name in (*SEALED_FILES, ORIGINAL, DRILL)] for run in runs]
-    return "-".join(textwrap.wrap(sha256(json.dumps([key_fingerprint, parts]).encode())[:32], 4))
+    return _hash_records(runs, key_fingerprint, [*SEALED_FILES])
+
+
+def list_digests_of_earlier_releases(runs: Sequence[Path], key_fingerprint: str) -> dict[str, str]:
+    """Return the digests that earlier releases printed on the sign-in sheet, by release.
+
+    A release is left out if it cannot have written these runs.
+    """
+    if any((run / CPU_SAMPLES).exists() for run in runs):  # none of these digests would cover the file
+        return {}
+    schemas = [_read_json_object(run / "run.json").get("schema") for run in runs]
+    digests = {}
+    if all(schema in range(LAST_SCHEMA_OF_2_2 + 1) for schema in schemas):
+        names = [name for name in SEALED_FILES if name != CPU_SAMPLES]
+        digests["2.0-2.2"] = _hash_records(runs, key_fingerprint, names)
+    if all(schema in range(LAST_SCHEMA_OF_1_0 + 1) for schema in schemas):
+        digests[FIRST_RELEASE] = _format_digest("".join(sorted(map(_describe_first_seal_and_score, runs))))
+    return digests
+
+
+def _hash_records(runs: Iterable[Path], key_fingerprint: str, names: Sequence[str]) -> str:
+    parts = [[_hash_without_pseudonyms(run / name) for name in (*names, ORIGINAL, DRILL)] for run in runs]
+    return _format_digest(json.dumps([key_fingerprint, parts]))
+
+
+def _describe_first_seal_and_score(run: Path) -> str:
+    seals = [sha256(read_file(run / ORIGINAL))] if (run / ORIGINAL).is_file() else []
+    return json.dumps([seals, *map(_read_json_object(run / DRILL).get, ("who", "points", "passed"))])
+
+
+def _read_json_object(path: Path) -> dict[str, Any]:
+    return parse_json_object(read_file(path)) if path.is_file() else {}
+
+
+def _format_digest(text: str) -> str:
+    return "-".join(textwrap.wrap(sha256(text.encode())[:32], 4))
 
 
 def _hash_without_pseudonyms(path: Path) -> str:

@@ -10,19 +10,25 @@ from lab.core.errors import BadInput, LabError
 from lab.core.ownership import read_file
 from lab.core.text import COLON, _, escaped
 from lab.results.checkers.judge import compute_run_verdict
-from lab.results.metadata import GitState
 from lab.results.run_data import load_run_data
 from lab.results.seal.outline import describe_changes_since_signing, parse_json_object
 from lab.results.seal.runs import DRILL, ORIGINAL, summarise_run_folder, verify_run_signature
-from lab.results.seal.signature import verified_signer_fingerprint
+from lab.results.seal.signature import local_signing_key_fingerprint, verified_signer_fingerprint
 from lab.results.store import read_verdict_ignoring_signature
-from lab.results.verdict import Verdict
-from lab.training.dossier.manifest import MANIFEST, hash_run_records_and_signer, verify_folder_against_manifest
+from lab.results.verdict import Outcome, Verdict
+from lab.results.verdict_change import VerdictChange, find_verdict_change, make_unjudged_verdict
+from lab.training.dossier.manifest import (
+    FIRST_RELEASE,
+    MANIFEST,
+    hash_run_records_and_signer,
+    list_digests_of_earlier_releases,
+    verify_folder_against_manifest,
+)
 
+BAD_DATA = (LabError, ValueError, KeyError, TypeError, AttributeError)
 FINGERPRINT_MISMATCH = _(
     "{} is neither its key's fingerprint nor its records' digest: it was sealed again, or is another exercise's"
 )
-VERDICT_MISMATCH = _("judged again, it does not get its stored verdict (it was made by version {} of the lab)")
 
 
 @dataclass
@@ -32,6 +38,11 @@ class DossierVerificationResult:
     Attributes:
         signer: The fingerprint of the key that signed the dossier.
         digest: The hash of the run records in the dossier.
+        earlier_digests: The same hash as earlier releases printed it, by release.
+        problems: What shows that the dossier is not what was sealed.
+        judged_differently: The stored verdict and today's, by the run's folder name, where they differ.
+        origin_confirmed: Whether the dossier is intact, and its key is this machine's or that of the sign-in sheet.
+        digest_confirmed: Whether the dossier is intact, and has the digest of the sign-in sheet.
         verdicts: The verdict of each run, computed again from its records.
         drills: For each drill, the trainee's name, the score and whether the trainee passed.
         first_signers: The fingerprints of the keys that signed the original runs.
@@ -39,10 +50,26 @@ class DossierVerificationResult:
 
     signer: str
     digest: str
+    earlier_digests: dict[str, str] = field(default_factory=dict)
     problems: list[str] = field(default_factory=list)
+    judged_differently: dict[str, VerdictChange] = field(default_factory=dict)
+    origin_confirmed: bool = False
+    digest_confirmed: bool = False
     verdicts: list[Verdict] = field(default_factory=list)
     drills: list[dict[str, object]] = field(default_factory=list)
     first_signers: set[str] = field(default_factory=set)
+
+    @property
+    def outcome(self) -> Outcome:
+        """The result: "fail" for a changed dossier, and "unknown" while a forgery could look the same.
+
+        A verdict that the key's holder has edited and sealed again differs from today's too. Only the digest shows it.
+        """
+        if self.problems:
+            return Outcome.FAIL
+        if self.origin_confirmed and (self.digest_confirmed or not self.judged_differently):
+            return Outcome.PASS
+        return Outcome.UNKNOWN
 
 
 def verify_signatures_and_verdicts(
@@ -65,15 +92,26 @@ def verify_signatures_and_verdicts(
         verified_signer_fingerprint(folder / MANIFEST),
     )
     result = DossierVerificationResult(key, hash_run_records_and_signer(runs, key))
+    result.earlier_digests = list_digests_of_earlier_releases(runs, key)
     for run in runs:
         result.problems += [run.name + COLON + line for line in _find_run_problems(run, result)]
     result.problems += verify_folder_against_manifest(folder)
     result.problems += [] if runs else [_("it holds no run")]
-    accepted = (result.signer, result.signer.removeprefix("SHA256:"), result.digest)
-    result.problems += [
-        FINGERPRINT_MISMATCH.format(value) for value in expected_fingerprints if value.strip() not in accepted
-    ]
+    _compare_with_sheet(result, [value.strip() for value in expected_fingerprints])
     return replace(result, problems=[*map(escaped, result.problems)])
+
+
+def _compare_with_sheet(result: DossierVerificationResult, witnessed: Sequence[str]) -> None:
+    fingerprints = {result.signer, result.signer.removeprefix("SHA256:")}
+    digests = {result.digest, *result.earlier_digests.values()}
+    result.problems += [
+        FINGERPRINT_MISMATCH.format(value) for value in witnessed if value not in fingerprints | digests
+    ]
+    if result.problems:
+        return
+    is_key_witnessed = any(value != result.earlier_digests.get(FIRST_RELEASE) for value in witnessed)
+    result.origin_confirmed = is_key_witnessed or result.signer == local_signing_key_fingerprint()
+    result.digest_confirmed = not digests.isdisjoint(witnessed)
 
 
 def _find_run_problems(run_folder: Path, result: DossierVerificationResult) -> Iterator[str]:
@@ -86,7 +124,10 @@ def _find_run_problems(run_folder: Path, result: DossierVerificationResult) -> I
     try:
         yield from _find_changes_since_first_signing(run_folder, result)
         yield from _recheck_stored_verdict(run_folder, result)
-    except (LabError, ValueError, KeyError, TypeError, AttributeError) as error:  # a forger can sign any nonsense
+        if (run_folder / DRILL).exists():
+            record = parse_json_object(read_file(run_folder / DRILL))
+            result.drills.append({name: record[name] for name in ("who", "points", "passed")})
+    except BAD_DATA as error:  # a forger can sign any nonsense
         yield _("it cannot be judged: {}").format(error)
 
 
@@ -101,14 +142,16 @@ def _find_changes_since_first_signing(run_folder: Path, result: DossierVerificat
 
 
 def _recheck_stored_verdict(run_folder: Path, result: DossierVerificationResult) -> Iterator[str]:
-    run_data, stored = load_run_data(run_folder), read_verdict_ignoring_signature(run_folder)
-    result.verdicts.append(verdict := compute_run_verdict(run_data))
-    if stored is None or _verdict_values_to_compare(stored) != _verdict_values_to_compare(verdict):
-        yield VERDICT_MISMATCH.format((run_data.run.git or GitState()).commit[:10] or "?")
-    if (run_folder / DRILL).exists():
-        record = parse_json_object(read_file(run_folder / DRILL))
-        result.drills.append({name: record[name] for name in ("who", "points", "passed")})
-
-
-def _verdict_values_to_compare(verdict: Verdict) -> tuple[object, ...]:
-    return verdict.verdict, verdict.engine, *map(verdict.figures.get, ("outage_s", "planned_s", "lost", "operations"))
+    stored = read_verdict_ignoring_signature(run_folder)
+    if stored is None:
+        yield _("it has no verdict")
+        return
+    try:
+        run_data = load_run_data(run_folder)
+        yield from (_("{} was changed after the run").format(name) for name in run_data.altered)
+        today = compute_run_verdict(run_data)
+    except BAD_DATA as error:  # the seal is intact, so this is no sign of a change
+        today = make_unjudged_verdict(run_folder.name, error)
+    result.verdicts.append(today)
+    if change := find_verdict_change(stored, today):
+        result.judged_differently[run_folder.name] = change

@@ -68,7 +68,7 @@ def folder(original: Path, tmp_path: Path) -> Path:
 
 
 def test_a_third_party_can_verify_and_is_asked_to_compare_the_sheet(original: Path, capsys) -> None:
-    assert main(["evidence", "verify", str(original)]) == 0
+    assert main(["evidence", "verify", str(original)]) == 2
     output = capsys.readouterr().out
     witnessed = re.findall(r"(?:fingerprint|records): (\S+)", output)
     assert "NOT CONFIRMED" in output
@@ -121,10 +121,9 @@ def test_sealing_again_contradicts_the_first_seal_the_checkers_or_the_sheet(fold
     assert not verify_signatures_and_verdicts(folder, [sheet.signer, sheet.digest]).problems
     squeezed(run)
     sealed_again(folder, run)
-    assert re.search(
-        "time stamps were changed.*does not get its stored verdict",
-        str(verify_signatures_and_verdicts(folder).problems),
-    )
+    result = verify_signatures_and_verdicts(folder)
+    assert "time stamps were changed" in str(result.problems)
+    assert result.judged_differently
     write_file_and_signature(run / ORIGINAL, (run / SEAL).read_bytes(), signing_key())
     assert (
         str(verify_signatures_and_verdicts(folder, [sheet.signer, sheet.digest]).problems).count("it was sealed again")

@@ -1,3 +1,4 @@
+import re
 import shutil
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
@@ -20,6 +21,7 @@ from lab.results.seal.signature import (
     signing_key_path,
     verified_signer_fingerprint,
 )
+from lab.results.verdict import Outcome
 from tests.unit.results.checkers.sound_run import sound_run
 from tests.unit.results.checkers.stored_run import write
 from tests.unit.training.dossier.forgeries import FORGERIES, squeezed, values
@@ -54,6 +56,20 @@ def test_check_keeps_the_seal_and_fails_a_changed_run(capsys: pytest.CaptureFixt
     squeezed(run)
     assert main(["check"]) == 1
     assert "time stamps were changed" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("stored", "today", "status"),
+    [("pass", "fail", 2), ("fail", "pass", 2), ("unknown", "pass", 2), ("fail", "fail", 1)],
+)
+def test_a_run_that_is_judged_differently_never_passes(stored: str, today: str, status: int, capsys) -> None:
+    with_loss = replace(STORY, final={**STORY.final, "registrations": STORY.final["registrations"][1:]})
+    folder = write(STORY if today == "pass" else with_loss)
+    folder.save_verdict_and_sign(replace(VERDICT, verdict=Outcome(stored)))
+    assert main(["report", "--check"]) == status
+    assert re.search(
+        f"intact, but judged differently today. Stored: {stored} .*Today: {today} ", capsys.readouterr().out
+    )
 
 
 def test_a_run_ends_unsealed_where_the_key_is_unusable(capsys: pytest.CaptureFixture[str]) -> None:
