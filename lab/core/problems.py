@@ -90,6 +90,7 @@ class Code(Enum):
     CONTENT_NOT_CHECKED = _("the content of {1}; only an import shows that its rows are there: {0}"), "not checked"
     NOT_ASKED = _("{} could not be asked: {}"), "not checked"
     ANSWER_NOT_UNDERSTOOD = _("the answer of {} was not understood"), "not checked"
+    TIE_NOT_KNOWN = _("corosync-quorumtool does not say which node wins a tie"), "not checked"
     CHECK_FAILED = _("`{}` failed: {}")
     # Servers
     SERVER_STATE = _("the server is {}")

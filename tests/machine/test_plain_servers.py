@@ -144,7 +144,7 @@ def test_pytest_runs_the_same_suite(hospital: Hospital) -> None:
     ]
     done = subprocess.run([*words, "--inventory", hospital.folder], cwd=PROJECT, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr
-    assert f"{len(passed)} passed" in done.stdout, done.stdout + done.stderr
+    assert f"{len(passed) + 1} passed" in done.stdout, done.stdout + done.stderr  # and `test_enough_was_checked`
 
 
 @pytest.mark.parametrize("reasons", ROUNDS, ids=lambda reasons: reasons[0])

@@ -15,11 +15,8 @@ from lab.core.text import _
 from lab.plan.production import default_production_inventory, list_notes_on_inventory
 from lab.replica.docker import programs
 from lab.replica.health import targets
-from lab.replica.health.checks.data_guard import read_data_guard_status
-from lab.replica.health.checks.rac import read_rac_status
 from lab.replica.health.oracle_client import load_oracle_client
 from lab.replica.health.readiness import RecoveryReadinessReport
-from lab.replica.health.runner import run_checks
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.site.hospital import SiteReplica
 
@@ -29,7 +26,8 @@ from lab.replica.site.hospital import SiteReplica
         "Could each procedure of the plan be carried out on your real servers right now?\n\n"
         "It only reads, over SSH, and needs no replica (docs/how-to/real-servers.md). Drift since the last rehearsal, "
         "wrong clocks and what expires within a month are warnings.\n\n"
-        "Exit status: 0 yes, 1 a procedure could not be carried out, 2 bad input."
+        "Exit status: 0 yes, 1 a procedure could not be carried out, "
+        "2 no procedure could be checked, a right or an answer is missing, or bad input."
     ),
     epilog="Example: lab ready --inventory ansible/inventory/production --lang zh",
 )
@@ -40,7 +38,7 @@ from lab.replica.site.hospital import SiteReplica
 def command(options: Options, replica: bool, metrics: bool, oracle_client: bool) -> int:
     """Check, without changing anything, whether the servers are ready for each emergency procedure.
 
-    Print the results. Return the exit status: 1 if a procedure would fail now, otherwise 0.
+    Print the results, and return the exit status.
     """
     if oracle_client:
         load_oracle_client()
@@ -55,16 +53,7 @@ def command(options: Options, replica: bool, metrics: bool, oracle_client: bool)
                 echo(sentence, err=True)
         if any(server.described.ssh and not server.replica for server in servers):
             programs.require_installed("ssh")
-        rac = next(filter(None, map(read_rac_status, servers)), None)
-        readiness = RecoveryReadinessReport(
-            run_checks(servers),
-            ", ".join(host.name for host in servers if host.runs_primary_database)
-            or max(", ".join(host.active_database_nodes) for host in servers)
-            or ", ".join(rac.open_instances.values() if rac else ()),
-            servers[0].rehearsed,
-            next(filter(None, map(read_data_guard_status, servers)), None),
-            rac,
-        )
+        readiness = RecoveryReadinessReport.check_servers(servers)
     if metrics:
         echo(readiness.format_prometheus_metrics())
     elif options.json:
@@ -73,7 +62,7 @@ def command(options: Options, replica: bool, metrics: bool, oracle_client: bool)
         console = Console(markup=False, emoji=False, highlight=False, width=None if Console().is_terminal else 160)
         for part in readiness.format_report_lines():
             console.print(part, soft_wrap=isinstance(part, str))
-    return 0 if readiness.ready else 1
+    return readiness.exit_status
 
 
 def _list_replica_servers(options: Options) -> list[HealthCheckTarget]:

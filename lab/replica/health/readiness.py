@@ -15,10 +15,12 @@ from lab.core.problems import Problem, Severity, format_problem_lines
 from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local
 from lab.replica.health.check import CHECKS, FAILOVER, ONE_NODE, SWITCHOVER
-from lab.replica.health.checks.data_guard import DataGuardStatus
+from lab.replica.health.checks.backups import check_nightly_db_copy_is_recent
+from lab.replica.health.checks.data_guard import DataGuardStatus, read_data_guard_status
 from lab.replica.health.checks.database import check_database_is_usable
-from lab.replica.health.checks.rac import RacStatus
-from lab.replica.health.runner import CheckResult, list_applicable_procedures
+from lab.replica.health.checks.rac import RacStatus, read_rac_status
+from lab.replica.health.runner import CheckResult, list_applicable_procedures, run_checks
+from lab.replica.health.server import HealthCheckTarget
 from lab.replica.health.targets import Runs
 
 
@@ -38,11 +40,17 @@ STATES = dict(
         strict=True,
     )
 )
+# A right or an answer is missing for a described part. The exit status is never 0 with these.
+UNANSWERED = (
+    "no-right|not-reached|not-asked|answer-not-understood|query-rejected|query-timed-out|view-too-slow|primary-not-read"
+)
 # With these, too little is known to call a procedure ready.
 NEVER_READY = (
-    "no-right|query-rejected|query-timed-out|not-described:database|not-described:data_guard|primary-not-read"
-    "|not-asked|answer-not-understood"
+    f"{UNANSWERED}|not-described:database|not-described:data_guard|not-described:nightly_copy"
+    "|not-described:the passive node|tie-not-known"
 )
+# Their procedures are not ready without them, and they do not run if no server of their group is described.
+REQUIRED_CHECKS = (check_database_is_usable, check_nightly_db_copy_is_recent)
 COLUMNS = (_("procedure"), _("state"), _("last passed"), _("reason"))
 
 
@@ -64,10 +72,38 @@ class RecoveryReadinessReport:
     data_guard: DataGuardStatus | None = None
     rac: RacStatus | None = None
 
+    @classmethod
+    def check_servers(cls, servers: Sequence[HealthCheckTarget]) -> RecoveryReadinessReport:
+        """Run all health checks on the servers, and return their report."""
+        rac = next(filter(None, map(read_rac_status, servers)), None)
+        return cls(
+            run_checks(servers),
+            ", ".join(host.name for host in servers if host.runs_primary_database)
+            or max(", ".join(host.active_database_nodes) for host in servers)
+            or ", ".join(rac.open_instances.values() if rac else ()),
+            servers[0].rehearsed,
+            next(filter(None, map(read_data_guard_status, servers)), None),
+            rac,
+        )
+
     @property
-    def ready(self) -> bool:
-        """True if the health checks found no errors. Warnings and skipped checks are allowed."""
-        return not self.problems(ProcedureReadinessState.BLOCKED)
+    def exit_status(self) -> int:
+        """1 if something is not ready, 2 if too little was checked to tell, and otherwise 0."""
+        if self.problems(ProcedureReadinessState.BLOCKED):
+            return 1
+        return 2 if self.why_unknown else 0
+
+    @property
+    def unanswered(self) -> list[Problem]:
+        """The rights and answers that are missing for described parts."""
+        return [problem for problem in self.problems(ProcedureReadinessState.UNCHECKED) if problem.matches(UNANSWERED)]
+
+    @property
+    def why_unknown(self) -> list[str]:
+        """The reasons why too little was checked for the exit status 0."""
+        is_nothing_checked = set(self.state_by_procedure.values()) <= {ProcedureReadinessState.UNCHECKED}
+        nothing = _("no procedure could be checked: complete the description, or grant the rights")
+        return [*format_problem_lines(self.unanswered), *([nothing] if is_nothing_checked else [])]
 
     @property
     def state_by_procedure(self) -> dict[str, ProcedureReadinessState]:
@@ -83,9 +119,9 @@ class RecoveryReadinessReport:
         never_ready = NEVER_READY if checked_by_sql else f"{NEVER_READY}|no-ssh"
         if any(problem.matches(never_ready) for problem in self.problems(ProcedureReadinessState.UNCHECKED, procedure)):
             return ProcedureReadinessState.UNCHECKED
-        database = CHECKS[check_database_is_usable]
-        if procedure in database.needed_by and not any(result.check == database.name for result in self.results):
-            return ProcedureReadinessState.UNCHECKED  # no database server is described
+        for check in map(CHECKS.__getitem__, REQUIRED_CHECKS):
+            if procedure in check.needed_by and not any(result.check == check.name for result in self.results):
+                return ProcedureReadinessState.UNCHECKED
         if self.problems(ProcedureReadinessState.WARNING, procedure):
             return ProcedureReadinessState.WARNING
         passed = any(procedure in result.procedures and not result.problems for result in self.results)
@@ -105,7 +141,7 @@ class RecoveryReadinessReport:
         """Yield the text lines and the table that `lab ready` prints.
 
         The output shows errors, warnings, the state of each recovery procedure, the active database
-        node, the standby, and the health checks that could not be performed.
+        node, the standby, the health checks that could not be performed, and the reasons for the exit status 2.
         """
         yield from self._format_problem_lines(ProcedureReadinessState.BLOCKED, ProcedureReadinessState.WARNING)
         table = Table(*map(local, COLUMNS), box=SIMPLE_HEAD, show_edge=False)
@@ -124,6 +160,8 @@ class RecoveryReadinessReport:
         yield local(labelled(_("the database is on"), self.active_node or "?"))
         yield from (local(status.format_summary()) for status in (self.rac, self.data_guard) if status)
         yield from self._format_problem_lines(ProcedureReadinessState.UNCHECKED)
+        if self.exit_status == 2:
+            yield from (local(labelled(_("readiness is unknown"), reason)) for reason in self.why_unknown)
 
     def as_dict(self) -> dict[str, Any]:
         """Return the health check results and each recovery procedure's state as a dict for JSON output."""
@@ -138,8 +176,9 @@ class RecoveryReadinessReport:
         }
         checks = [vars(result) | {"problems": len(result.problems)} for result in self.results]
         return {
-            "ready": self.ready,
+            "ready": self.exit_status == 0,
             **lists(),
+            "unanswered": [problem.as_dict() for problem in self.unanswered],
             "holder": self.active_node,
             "data_guard": self.data_guard and self.data_guard.as_dict(),
             "rac": self.rac and self.rac.as_dict(),
@@ -150,9 +189,10 @@ class RecoveryReadinessReport:
     def format_prometheus_metrics(self) -> str:
         """Return the readiness of each procedure as metrics in Prometheus text format.
 
-        The metric `lab_ready` is omitted for a procedure that was not checked.
+        The metric `lab_ready` is omitted for a procedure that was not checked, so alerts need `lab_ready_status`.
         """
         registry = CollectorRegistry()
+        Gauge("lab_ready_status", "0: ready, 1: not ready, 2: unknown.", registry=registry).set(self.exit_status)
         ready = Gauge("lab_ready", "Whether the procedure could be carried out now.", ["procedure"], registry=registry)
         reasons = Gauge("lab_ready_reasons", "Reasons for this state.", ["procedure", "state"], registry=registry)
         for name, state in self.state_by_procedure.items():

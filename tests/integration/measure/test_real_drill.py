@@ -195,8 +195,8 @@ def test_oracle_11g_is_explained_and_the_option_loads_a_client(command, monkeypa
 @pytest.mark.parametrize(
     ("slow", "status", "expected"),
     [
-        (b"gv$lock", 0, "the query of GV$LOCK"),
-        (b"dba_users", 0, "the query of DBA_USERS"),
+        (b"gv$lock", 2, "the query of GV$LOCK"),
+        (b"dba_users", 2, "the query of DBA_USERS"),
         (b"SELECT ", 1, "no answer"),
     ],
 )

@@ -209,7 +209,12 @@ def check_fence_agent_reads_power(server: HealthCheckTarget) -> Problems:
     if _has_both_nodes_online(server) and (
         status := server.run(require_inventory_value(server.described.fence_test, "fence_test"), root=True).rc
     ):
-        yield Code.NOT_DESCRIBED("fence_test") if status == NOT_FOUND else Code.CANNOT_FENCE()
+        if status != NOT_FOUND:
+            yield Code.CANNOT_FENCE()
+        elif "fence_test" in server.described.model_fields_set:
+            yield Code.NOT_ASKED("fence_test", Code.PATH_MISSING(server.described.fence_test).text)
+        else:
+            yield Code.NOT_DESCRIBED("fence_test")
 
 
 def _has_both_nodes_online(server: HealthCheckTarget) -> bool:

@@ -107,7 +107,8 @@ async def _query_data_guard_status(server: HealthCheckTarget, settings: DataGuar
         try:
             await _compare_with_primary(server, status)
         except HealthCheckAborted as stopped:  # no error, because a failover is still possible
-            status.problems.append(Code.PRIMARY_NOT_READ(stopped.problem.text))
+            is_described = stopped.problem.code is not Code.NOT_DESCRIBED
+            status.problems.append(Code.PRIMARY_NOT_READ(stopped.problem.text) if is_described else stopped.problem)
     return status
 
 

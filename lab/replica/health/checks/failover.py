@@ -97,7 +97,7 @@ def check_quorum_survives_active_node(server: HealthCheckTarget) -> Problems:
     remaining = int(votes[1]) - 1
     needed = int(votes[2])
     if remaining < needed and "AutoTieBreaker" in output:
-        yield Code.NOT_ASKED("corosync-quorumtool", _("it does not say which node wins a tie"))
+        yield Code.TIE_NOT_KNOWN()
     elif remaining < needed:
         yield Code.FAILOVER_WITHOUT_QUORUM(active, remaining, needed)
 
@@ -116,7 +116,7 @@ def _find_node_to_replace(server: HealthCheckTarget) -> str:
     if server.name not in active:
         return active[0]
     if not any(peer.described.group in PAIR and peer is not server for peer in server.site):
-        raise HealthCheckAborted(Code.NOT_ASKED("crm_simulate", _("the passive node is not described")))
+        raise HealthCheckAborted(Code.NOT_DESCRIBED(_("the passive node")))
     return ""
 
 

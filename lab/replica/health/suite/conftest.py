@@ -6,10 +6,11 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import BadInput
-from lab.replica.health.runner import RunnableHealthCheck, list_checks_for_server
+from lab.replica.health.runner import list_checks_for_server
+from lab.replica.health.server import HealthCheckTarget
 from lab.replica.health.targets import connect_production_servers
 
-CASES = pytest.StashKey[list[RunnableHealthCheck]]()
+SERVERS = pytest.StashKey[list[HealthCheckTarget]]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -18,16 +19,23 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Set up SSH access to the production servers, and store the list of health checks for pytest to run."""
+    """Set up SSH access to the production servers."""
     connections = ExitStack()
     config.add_cleanup(connections.close)
     try:
-        servers = connections.enter_context(connect_production_servers(config.getoption("inventory")))
+        config.stash[SERVERS] = connections.enter_context(connect_production_servers(config.getoption("inventory")))
     except BadInput as error:
         raise pytest.UsageError(error.format_one_line()) from None
-    config.stash[CASES] = [case for server in servers for case in list_checks_for_server(server)]
+
+
+@pytest.fixture
+def servers(pytestconfig: pytest.Config) -> list[HealthCheckTarget]:
+    """Provide the described servers."""
+    return pytestconfig.stash[SERVERS]
 
 
 def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
     """Generate one test per health check case."""
-    metafunc.parametrize("case", metafunc.config.stash[CASES], ids=str)
+    if "case" in metafunc.fixturenames:
+        cases = [case for server in metafunc.config.stash[SERVERS] for case in list_checks_for_server(server)]
+        metafunc.parametrize("case", cases, ids=str)

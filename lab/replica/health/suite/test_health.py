@@ -1,9 +1,11 @@
-"""One test for each call of a health check."""
+"""One test for each call of a health check, and one for all of them."""
 
 import pytest
 
 from lab.core.problems import Severity, format_problem_lines
+from lab.replica.health.readiness import RecoveryReadinessReport
 from lab.replica.health.runner import RunnableHealthCheck
+from lab.replica.health.server import HealthCheckTarget
 
 
 def test_health(case: RunnableHealthCheck) -> None:
@@ -12,3 +14,8 @@ def test_health(case: RunnableHealthCheck) -> None:
     assert not format_problem_lines(problem for problem in problems if problem.severity is not Severity.NOT_CHECKED)
     if problems:
         pytest.skip(problems[0].text)
+
+
+def test_enough_was_checked(servers: list[HealthCheckTarget]) -> None:
+    """Fail if no procedure could be checked, or if a right or an answer is missing. Skipped tests look green."""
+    assert not RecoveryReadinessReport.check_servers(servers).why_unknown

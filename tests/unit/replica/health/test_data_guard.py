@@ -94,6 +94,12 @@ def test_a_standby_problem_has_its_code(standby, answers: dict, settings: dict, 
     assert " ".join(str(problem.code) for problem in data_guard(standby(answers, **settings))) == expected
 
 
+def test_an_undescribed_primary_is_no_missing_answer(standby) -> None:
+    server = standby({})
+    server.site.clear()
+    assert [(problem.code, problem.subject) for problem in data_guard(server)] == [(Code.NOT_DESCRIBED, "database")]
+
+
 def test_the_summary_shows_an_unread_value_as_unknown(standby) -> None:
     summary = read_data_guard_status(standby({GAPS: "ORA-01031"})).format_summary()
     assert "PHYSICAL STANDBY, MOUNTED; transport lag 1 s, apply lag 3 s, archive gaps: ?" in summary

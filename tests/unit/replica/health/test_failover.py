@@ -105,7 +105,7 @@ def test_what_cannot_be_asked_is_not_checked(check: CheckFunction, program: str,
 
 
 def test_a_pair_whose_passive_node_is_not_described_is_not_checked() -> None:
-    assert codes(run(SCHEDULER, {}, name="dbserver-b")) == "not-asked"
+    assert codes(run(SCHEDULER, {}, name="dbserver-b")) == "not-described"
 
 
 @pytest.mark.parametrize(
@@ -280,7 +280,7 @@ def test_fencing_needs_a_device_for_the_active_node() -> None:
 
 @pytest.mark.parametrize(
     ("quorum", "flag", "expected"),
-    [(1, "2Node", ""), (2, "", "failover-without-quorum"), (2, "AutoTieBreaker", "not-asked")],
+    [(1, "2Node", ""), (2, "", "failover-without-quorum"), (2, "AutoTieBreaker", "tie-not-known")],
 )
 def test_the_remaining_node_needs_the_quorum(quorum: int, flag: str, expected: str) -> None:
     answer = f"Total votes:  2\nQuorum:  {quorum}\nFlags: Quorate {flag}"

@@ -91,7 +91,7 @@ def test_a_rac_problem_has_its_code(ready, answers: dict, settings: dict, state:
     status, output = ready(answers, "--json", rac=RAC | settings)
     result = json.loads(output)["procedures"]["3.1-one-node"]
     assert {problem["code"] for problem in result["problems"] + result["warnings"]} == set(code.split())
-    assert (result["state"], status) == (state, state == "not ready")
+    assert (result["state"], status) == (state, {"not ready": 1, "not checked": 2}.get(state, 0))
 
 
 def test_without_ssh_only_what_sql_has_shown_is_ready(ready) -> None:
@@ -99,6 +99,13 @@ def test_without_ssh_only_what_sql_has_shown_is_ready(ready) -> None:
     assert "sessions his@his1 40, his@his2 31 (these checks have not yet been tried on a real RAC)" in output
     assert re.findall(r"(\S+)  +ready", output) == ["3.1-one-node"]
     assert not re.findall(r"  +ready", ready({}, rac=None)[1])
+
+
+def test_a_logon_alone_checks_no_procedure(ready) -> None:
+    status, output = ready({}, "--json", rac=None)
+    answer = json.loads(output)
+    assert {procedure["state"] for procedure in answer["procedures"].values()} == {"not checked"}
+    assert (status, answer["ready"], answer["unanswered"]) == (2, False, [])
 
 
 def test_a_rac_without_a_logon_is_bad_input(ready) -> None:
@@ -126,6 +133,7 @@ ON_ASM = {"v$datafile": [("+DATA/his/users.1",)]}
     ],
 )
 def test_the_databases_limits_are_read_or_named_as_not_checked(ready, answers: dict, state: str, text: str) -> None:
-    output = ready(answers)[1]
+    status, output = ready(answers)
+    assert status == {"not ready": 1, "not checked": 2}.get(state, 0)
     assert text in output, output
     assert re.search(f"3.1-one-node  +{state}", output), output

@@ -5,45 +5,158 @@ import json
 import os
 import random
 import re
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
 from lab.cli import main
+from lab.core.problems import Code, Problem, Severity
+from lab.core.settings import PROJECT
 from lab.plan.clause import ManualCommand
+from lab.replica.health.check import DESKTOP, ONE_NODE
+from lab.replica.health.checks import cluster
+from lab.replica.health.readiness import RecoveryReadinessReport
+from lab.replica.health.runner import CheckResult
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.site.sensitive import readable_sensitive_file_warnings
 
 pytestmark = pytest.mark.slow
 COMMANDS = dict.fromkeys(("systemctl", "lab-emergency"), "cd /; LANG=C cat /etc/passwd | tail")
+SSH = '[ "$1" = -S ] && exit; for last; do :; done; exec sh -c "$last"'
+EMERGENCY = "3.2.1-emergency-server"
+
+
+def write_program(path: Path, text: str) -> None:
+    path.write_text(f"#!/bin/sh\n{text}\n")
+    path.chmod(0o755)
 
 
 @pytest.fixture
 def ready(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]):
-    programs = {"ssh": '[ "$1" = -S ] && exit; for last; do :; done; exec sh -c "$last"', "chage": ":"}
+    programs = {"ssh": SSH, "chage": ":"}
     programs |= {"df": ":", "systemctl": "[ $1 != show ] || printf 'Id=a\\nActiveState=active\\n'"}
     for name, text in programs.items():
-        (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
-        (tmp_path / name).chmod(0o755)
+        write_program(tmp_path / name, text)
     monkeypatch.setenv("PATH", f"{tmp_path}:{os.environ['PATH']}")
     for name in ("LAB_RUNS", "LAB_STATE"):
         monkeypatch.setenv(name, str(tmp_path))
 
-    def run(*options: str, group: str = "emergency", **described: object) -> tuple[int, str]:
-        hosts = {f"{group}-server": {"commands": COMMANDS, **described}}
-        (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"children": {group: {"hosts": hosts}}}}))
+    (tmp_path / "copy.gpg").write_text("last night's")
+    sound = {"commands": COMMANDS, "nightly_copy": {"files": f"{tmp_path}/copy.gpg"}}
+
+    def run(*options: str, group: str = "emergency", others: dict | None = None, **described) -> tuple[int, str]:
+        groups = {group: {"hosts": {f"{group}-server": sound | described}}} | (others or {})
+        (tmp_path / "hosts.yml").write_text(json.dumps({"all": {"children": groups}}))
         return main(["ready", "--inventory", str(tmp_path), *options]), capsys.readouterr().out
 
     return run
 
 
-def test_undescribed_parts_are_not_reported_ready(ready) -> None:
-    status, output = ready("--json")
+def read_outputs(ready, **described) -> tuple[int, dict, str]:
+    """Return the exit status, the JSON and the text, after checking that all outputs give the same verdict."""
+    status, text = ready(**described)
+    json_status, output = ready("--json", **described)
     answer = json.loads(output)
-    assert status == 0, output
-    assert answer["procedures"]["3.2.1-emergency-server"]["state"] == "ready", output
-    assert answer["procedures"]["3.1-one-node"]["state"] == "not checked"
-    assert ("not-described", "nightly_copy") in [(item["code"], item["subject"]) for item in answer["not_checked"]]
+    metrics_status, metrics = ready("--metrics", **described)
+    assert (json_status, metrics_status, answer["ready"]) == (status, status, status == 0)
+    assert f"\nlab_ready_status {status}.0\n" in metrics
+    assert ("readiness is unknown" in text) == (status == 2)
+    return status, answer, text
+
+
+def test_one_ready_procedure_is_enough_beside_undescribed_parts_and_a_copys_content(ready) -> None:
+    status, answer, text = read_outputs(ready)
+    states = {name: procedure["state"] for name, procedure in answer["procedures"].items()}
+    assert (status, states.pop(EMERGENCY), set(states.values())) == (0, "ready", {"not checked"}), text
+    assert "content-not-checked" in [item["code"] for item in answer["procedures"][EMERGENCY]["not_checked"]]
+
+
+def test_a_procedure_with_warnings_counts_as_ready(ready) -> None:
+    status, answer, _text = read_outputs(ready, versions={"no-such-package": "1"})
+    assert (status, answer["procedures"][EMERGENCY]["state"]) == (0, "warning")
+
+
+def test_when_no_procedure_was_checked_the_status_is_2(ready) -> None:
+    status, answer, text = read_outputs(ready, ssh=False)
+    assert (status, {procedure["state"] for procedure in answer["procedures"].values()}) == (2, {"not checked"})
+    assert text.splitlines()[-1].startswith("readiness is unknown: no procedure could be checked")
+
+
+def describe_appserver(**described) -> dict:
+    return {"appservers": {"hosts": {"web": described}}}
+
+
+@pytest.fixture
+def one_command(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Put `cat` in place of the runbooks' programs, which this machine lacks."""
+    listed = HealthCheckTarget.list_runbook_commands
+    monkeypatch.setattr(
+        HealthCheckTarget, "list_runbook_commands", lambda *args: [ManualCommand((), "cat")] if listed(*args) else []
+    )
+
+
+@pytest.fixture
+def without_haproxy(ready, tmp_path: Path) -> None:
+    write_program(tmp_path / "systemctl", "[ $1 != is-active ]")
+    write_program(tmp_path / "pgrep", "false")
+
+
+@pytest.mark.parametrize("group", ["emergency", "appservers"])
+def test_without_a_nightly_copy_the_emergency_server_is_not_checked(ready, one_command, without_haproxy, group):
+    status, output = ready("--json", group=group, nightly_copy=None, units=[], others=describe_appserver(units=[]))
+    procedures = json.loads(output)["procedures"]
+    assert (procedures[EMERGENCY]["state"], procedures["3.1.2-appservers"]["state"]) == ("not checked", "ready"), output
+    assert status == 0
+
+
+def test_a_missing_answer_gives_2(ready, one_command, tmp_path: Path) -> None:
+    # HAProxy runs, but its configuration cannot be read.
+    write_program(tmp_path / "awk", 'case "$*" in *haproxy.cfg) exit 1;; esac; exec /usr/bin/awk "$@"')
+    status, answer, text = read_outputs(ready, others=describe_appserver())
+    assert (status, [item["code"] for item in answer["unanswered"]]) == (2, ["not-asked"])
+    assert "readiness is unknown: web: HAProxy could not be asked" in text
+
+
+def test_a_missing_right_gives_2_beside_a_ready_procedure_and_1_wins(ready, one_command, without_haproxy, tmp_path):
+    write_program(tmp_path / "id", '[ "$*" = -u ] && echo 1000 || /usr/bin/id "$@"')
+    write_program(tmp_path / "ssh", f'case "$*" in *emergency-server*) export REFUSED=1;; esac; {SSH}')
+    write_program(tmp_path / "chage", '[ -z "$REFUSED" ]')
+    described = {"units": [], "others": describe_appserver(units=[])}
+    status, answer, text = read_outputs(ready, **described)
+    assert (status, answer["procedures"]["3.1.2-appservers"]["state"]) == (2, "ready"), text
+    assert {(item["code"], item["host"]) for item in answer["unanswered"]} == {("no-right", "emergency-server")}
+    assert read_outputs(ready, **described, nightly_copy={"files": "/no/*.dmp"})[0] == 1
+
+
+@pytest.mark.parametrize("has_ssh", [True, False])
+def test_the_suites_junit_file_is_red_when_the_status_is_2(ready, tmp_path: Path, has_ssh: bool) -> None:
+    assert ready(ssh=has_ssh)[0] == (0 if has_ssh else 2)
+    suite = [sys.executable, "-m", "pytest", "lab/replica/health/suite", "--inventory", tmp_path]
+    result = subprocess.run([*suite, f"--junitxml={tmp_path}/junit.xml"], cwd=PROJECT, capture_output=True, text=True)
+    failures = (tmp_path / "junit.xml").read_text().count("<failure")
+    assert (result.returncode, failures) == ((0, 0) if has_ssh else (1, 1)), result.stdout
+
+
+NO_RIGHT_CAN_SUPPLY = "content-not-checked|capacity-not-read|files-not-verified|not-rehearsed|tie-not-known"
+
+
+@pytest.mark.parametrize("code", [code for code in Code if code.severity is Severity.NOT_CHECKED], ids=str)
+def test_each_kind_of_not_checked_gives_2_unless_undescribed_or_beyond_the_lab(code: Code) -> None:
+    problem = Problem(code, "a", code.severity, code.message)
+    results = [CheckResult("logon", "b", (DESKTOP,), ()), CheckResult("database", "a", (ONE_NODE,), (problem,))]
+    is_harmless = problem.matches(f"not-described|no-ssh|{NO_RIGHT_CAN_SUPPLY}")
+    assert RecoveryReadinessReport(results, "", {}).exit_status == (0 if is_harmless else 2)
+
+
+@pytest.mark.parametrize(("described", "is_unanswered"), [({}, False), ({"fence_test": "/no/test-fencing"}, True)])
+def test_a_described_fence_test_must_exist(ready, monkeypatch, tmp_path, described: dict, is_unanswered: bool) -> None:
+    write_program(tmp_path / "id", "echo 0")
+    monkeypatch.setattr(cluster, "_has_both_nodes_online", lambda _server: True)
+    answer = json.loads(ready("--json", group="dbservers", cluster_resources=[], **described)[1])
+    assert "fence_test" in [item["subject"] for item in answer["not_checked"]]
+    assert [item["subject"] for item in answer["unanswered"]] == ["fence_test"] * is_unanswered
 
 
 def test_a_missing_program_blocks_only_the_procedure_that_calls_it(ready) -> None:
