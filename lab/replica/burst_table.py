@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import select
 import signal
 import sys
 import time
@@ -23,7 +24,8 @@ CREATE = "CREATE TABLE commits (burst_id VARCHAR2(8) NOT NULL, row_no NUMBER(9) 
 INSERT = "INSERT INTO commits (burst_id, row_no) VALUES (:1, :2)"
 SELECT = "SELECT row_no FROM commits WHERE burst_id = :1"
 CALL_TIMEOUT_MS = 30_000
-MAX_LIFE_S = 30  # a server without power never answers the last call
+MAX_SILENCE_S = 30  # a server without power never answers the last call
+PAUSE_S = 0.05  # between commits, during a long injection
 
 
 def read_row_numbers(dsn: str, password: str, burst_id: str) -> set[int]:
@@ -66,26 +68,29 @@ def _connect(dsn: str, user: str, password: str) -> oracledb.Connection:
 
 
 def commit_rows(dsn: str, password: str, burst_id: str, seconds: float) -> None:
-    """Commit numbered rows for so many seconds, or until the first error. Never reconnect.
+    """Commit numbered rows for so many seconds, and then more slowly until stdin ends. Stop at the first error.
 
     Print a line with `time.monotonic()` for each acknowledgement. An error's line has its message after the time.
     """
     end = inf
+    is_last = False
     try:
         with _connect(dsn, ACCOUNT, password) as connection, connection.cursor() as cursor:
             for number in count():
                 cursor.execute(INSERT, [burst_id, number])
                 now = time.monotonic()
                 print(now, flush=True)
-                end = min(end, now + seconds)
-                if now >= end:
+                if is_last:
                     break
+                signal.alarm(MAX_SILENCE_S)
+                end = min(end, now + seconds)
+                is_last = now >= end and sys.stdin in select.select([sys.stdin], [], [], PAUSE_S)[0]
     except (oracledb.Error, OSError) as error:
         print(time.monotonic(), describe_error(error), flush=True)
 
 
 if __name__ == "__main__":
-    signal.alarm(MAX_LIFE_S)
+    signal.alarm(MAX_SILENCE_S)
     with suppress(PermissionError):
         os.nice(-10)  # the injection takes the processors in the very milliseconds that count
-    commit_rows(*json.load(sys.stdin))
+    commit_rows(*json.loads(input()))

@@ -7,7 +7,7 @@ from dataclasses import asdict, dataclass, field
 from enum import StrEnum
 from typing import Any
 
-from lab.core.text import restored, translations
+from lab.core.text import _, labelled, restored, translations
 from lab.core.timing import TimingProfile
 
 SCHEMA = 1
@@ -35,6 +35,10 @@ class Unchecked(StrEnum):
     ACCEPTED = "accepted"  # could not be checked, and site.yml names the checker in `accept_unchecked`
 
 
+MARKS = {
+    Unchecked.BEYOND_THE_LAB: _("not checked, beyond the lab"),
+    Unchecked.ACCEPTED: _("not checked, accepted in site.yml"),
+}
 EXIT_STATUS = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}  # a command's exit status
 SEVERITY = {Outcome.PASS: 0, Outcome.UNKNOWN: 1, Outcome.FAIL: 2}
 
@@ -129,6 +133,14 @@ class Verdict:
         if commits and commits.verdict is Outcome.FAIL:
             count += commits.figures["acknowledged"]
         return count
+
+    def describe_unchecked(self) -> list[str]:
+        """Return a line for each kind of check that the run lacks, although it may have passed."""
+        lines: list[str] = []
+        for kind, label in MARKS.items():
+            if names := [finding.checker for finding in self.findings if finding.unchecked is kind]:
+                lines.append(labelled(label, ", ".join(names)))
+        return lines
 
     def as_dict(self) -> dict[str, Any]:
         """Return the verdict as a dictionary that can be written to verdict.json.

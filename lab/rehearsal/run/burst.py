@@ -64,12 +64,18 @@ class BurstSession:
     def start(self, dsn: str, password: str) -> None:
         """Begin to commit, and return LEAD_S after the first commit, or at once after an error."""
         assert self._process.stdin is not None
-        with self._process.stdin as stdin:
-            stdin.write(json.dumps([dsn, password, self._id, MAX_BURST_S]).encode())
+        self._process.stdin.write(json.dumps([dsn, password, self._id, MAX_BURST_S]).encode() + b"\n")
+        self._process.stdin.flush()
         with suppress(TimedOut):  # the fault then comes without a burst, which the checker reports
             lines = wait_until(self._read_lines, FIRST_COMMIT_TIMEOUT_S, _("{} to commit").format(dsn), interval=0.02)
             if " " not in lines[0]:
                 deliberate_sleep(LEAD_S)
+
+    def end_fault(self, time: float) -> None:
+        """Note when the injection ended, and let the process stop."""
+        assert self._process.stdin is not None
+        self.fault_ended = time
+        self._process.stdin.close()
 
     def look_for_rows(self, dsn: str, password: str) -> CommitBurst:
         """Return the burst with its missing rows, or with the error that kept the table from being read."""
@@ -98,6 +104,7 @@ class BurstSession:
             failed_at=failed_at,
             missing=missing,
             error=message,
+            is_extended=True,
         )
 
     def _read_lines(self) -> list[str]:
@@ -152,7 +159,7 @@ class BurstRecorder:
         try:
             yield
         finally:
-            session.fault_ended = self.record.now()
+            session.end_fault(self.record.now())
 
     def look_for_rows(self) -> Rows:
         """Look for each acknowledged row in the database that is the primary now. Return the bursts for final.json."""

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from enum import Enum
+from enum import Enum, auto
+from typing import Any
 
 from lab.core.text import Text, _
 from lab.results.run_data import SCHEMA_WITH_STATES, RunData
 from lab.results.verdict import Finding
 
 Check = Callable[[RunData], Finding]
+Headline = Callable[[Finding], Mapping[str, Any]]
 # `purpose` in run.json; an ordinary rehearsal has none. CHANGE: `lab verify` changes the replica on purpose.
 DRILL, EXERCISE, SOAK, MISHAPS, CHANGE = "drill", "exercise", "soak", "mishaps", "change"
 WITH_PEOPLE = (DRILL, EXERCISE)
@@ -27,6 +29,14 @@ class CheckerCategory(Enum):
     VALIDITY = _("Validity of the run")
 
 
+class Scope(Enum):
+    """How much of a run a checker needs. If a run stops before its fault, findings that need more are left out."""
+
+    START = auto()  # not even the clients
+    CLIENTS = auto()
+    WHOLE_RUN = auto()
+
+
 @dataclass(frozen=True)
 class Checker:
     """One check of a stored run, with its metadata.
@@ -41,6 +51,8 @@ class Checker:
         drills: Whether the check also applies to drills and exercises, which people control.
         timed: Whether the check can fail just because the machine is slow.
         name: The checker's id, if it differs from the function's name.
+        scope: How much of a run the check needs.
+        headline: A function that picks from a finding what it adds to the run's own figures.
         sample: Whether the check applies only to the sample hospital.
     """
 
@@ -52,6 +64,8 @@ class Checker:
     drills: bool
     timed: bool
     name: str = ""
+    scope: Scope = Scope.CLIENTS
+    headline: Headline | None = None
     sample: bool = False
 
     def __call__(self, run_data: RunData) -> Finding:
@@ -74,13 +88,15 @@ def checker(
     drills: bool = False,
     timed: bool = False,
     name: str = "",
+    scope: Scope = Scope.CLIENTS,
+    headline: Headline | None = None,
 ) -> Callable[[Check], Checker]:
     """Return a decorator that turns a function into a `Checker`, an automatic check of a stored run.
 
     `Checker` describes the arguments. The id comes from the function's name: `check_lost_operations`
     gets the id `lost-operations`, unless `name` gives another id.
     """
-    return lambda check: Checker(check, heading, asks, clause, when, drills, timed, name)
+    return lambda check: Checker(check, heading, asks, clause, when, drills, timed, name, scope, headline)
 
 
 def get_run_purpose(run_data: RunData) -> str:

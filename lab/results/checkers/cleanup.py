@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
+from math import inf
 from statistics import median
 from textwrap import shorten
 
@@ -15,11 +16,13 @@ from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_le
 from lab.results.checkers.checker import (
     CHANGE,
     CheckerCategory,
+    Scope,
     checker,
     get_run_purpose,
     should_have_before_after_snapshots,
 )
 from lab.results.checkers.overload import LAST_WAIT_S
+from lab.results.checkers.unchecked import could_not_check, does_not_apply
 from lab.results.history import ClientRequestState
 from lab.results.records import require
 from lab.results.run_data import RunData
@@ -50,7 +53,7 @@ def check_forgotten_faults(run_data: RunData) -> Finding:
     )
 
 
-@checker(CheckerCategory.CLEANUP, _("Was everything in service before and after?"))
+@checker(CheckerCategory.CLEANUP, _("Was everything in service before and after?"), scope=Scope.START)
 def check_steady_state(run_data: RunData) -> Finding:
     """Check that the replica was healthy before and after the rehearsal.
 
@@ -189,7 +192,8 @@ def check_speed_restored(run_data: RunData) -> Finding:
 
     A response is slow if its time grew by more than the limit `added_latency_s`. The check fails if a
     third of a server's last responses are slow, or if one type of operation is always slow or still
-    fails. The result is "unknown" if no fault was injected.
+    fails. The result is "unknown" if no fault was injected, or if a server's answers cannot be compared.
+    The check does not apply to a server whose clients had moved to another one.
     """
     fault, limit = run_data.faults[0].time, run_data.limits.added_latency_s
     all_attempts = attempts_from_ledger(run_data.history)
@@ -211,8 +215,11 @@ def check_speed_restored(run_data: RunData) -> Finding:
         else:
             uncompared.append(server)
     if uncompared and not problems:
-        reason = _("not compared: {} gave no answers before or after the fault")
-        return Finding("speed-restored", Outcome.NOT_CHECKED, reason.format(", ".join(uncompared)))
+        if silent := [server for server in uncompared if not _have_clients_moved(server, all_attempts)]:
+            reason = _("not compared: {} gave no answers before or after the fault")
+            return could_not_check("speed-restored", reason.format(", ".join(silent)))
+        reason = _("not compared: the clients of {} had moved to another server")
+        return does_not_apply("speed-restored", reason.format(", ".join(uncompared)))
     summary = (
         _("some requests go unanswered, or take over {:g} s longer than before").format(limit)
         if problems
@@ -220,6 +227,13 @@ def check_speed_restored(run_data: RunData) -> Finding:
     )
     outcome = Outcome.FAIL if problems else Outcome.PASS
     return Finding("speed-restored", outcome, summary, {}, tuple(problems), tuple(misses))
+
+
+def _have_clients_moved(server: str, attempts: Sequence[ClientRequestAttempt]) -> bool:
+    """Return whether a server's clients were answered elsewhere, after their last request to it."""
+    last = max((attempt.invoked for attempt in attempts if attempt.server == server), default=inf)
+    own = (attempt for attempt in attempts if attempt.desk.partition(" ")[0] == server)
+    return any(attempt.phase is ClientRequestState.OK and attempt.invoked > last for attempt in own)
 
 
 def _describe_slowdown_after_fault(

@@ -21,6 +21,7 @@ from lab.results.checkers.checker import (
     is_disk_array_repair_run,
     is_escalation_run,
 )
+from lab.results.checkers.unchecked import does_not_apply
 from lab.results.checkers.windows import PeriodAfterFault, list_periods_after_faults, workload_end_time
 from lab.results.details import ArrayDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
@@ -145,7 +146,7 @@ def check_failover_as_expected(run_data: RunData) -> Finding:
         misses = tuple(Miss(time - FAILOVER_S, time) for time, _old, _new in needless)
         return Finding("takeover", Outcome.FAIL, _("the database failed over without a fault"), {}, lines, misses)
     if expected is FailoverExpectation.ALLOWED:
-        return Finding("takeover", Outcome.NOT_CHECKED, _("the database may move or stay"))
+        return does_not_apply("takeover", _("the database may move or stay"))
     moves = [
         (span.fault, *_active_node_before_and_after_fault(run_data, span))
         for span in list_periods_after_faults(run_data)

@@ -34,7 +34,9 @@ from lab.results.checkers.checker import (
     has_procedure_or_step_with_prefix,
 )
 from lab.results.checkers.exercise_timeline import DepartmentOutageDuration, ExerciseTimeline
+from lab.results.checkers.headline import pick_outage
 from lab.results.checkers.locked_out import without_lock_waits
+from lab.results.checkers.unchecked import does_not_apply
 from lab.results.checkers.user_outages import HANGING_S, find_user_outages
 from lab.results.checkers.windows import list_periods_after_faults, workload_end_time
 from lab.results.details import RedirectDetail
@@ -50,7 +52,9 @@ NEVER_RECOVERED = _("never came back")
 STALLED_OPERATION = _("{}: an operation waited {:.2f} s while the others were served, limit {:g} s")
 
 
-@checker(CheckerCategory.OUTAGE, _("Did the service come back in time?"), timed=True, name="outage")
+@checker(
+    CheckerCategory.OUTAGE, _("Did the service come back in time?"), timed=True, name="outage", headline=pick_outage
+)
 def check_outage_within_limits(run_data: RunData) -> Finding:
     """Check that outages and planned stops kept to their time limits, and that all clients recovered.
 
@@ -164,7 +168,7 @@ def check_no_failures(run_data: RunData) -> Finding:
     """Check that the number of failed client requests does not exceed the limit `failed_attempts`.
 
     The limit applies from each fault until the next planned downtime or the end of the workload. Later failures
-    are reported too, as `later_failed_attempts`. The result is "not checked" if no limit is set.
+    are reported too, as `later_failed_attempts`. The check does not apply if no limit is set.
     """
     run_data = without_lock_waits(run_data)
     limit, failures = run_data.limits.failed_attempts, _list_requests_failed_after_faults(run_data)
@@ -178,7 +182,7 @@ def check_no_failures(run_data: RunData) -> Finding:
     if total > len(failures):
         summary = _("{}; {} of them before a planned stop").format(summary, len(failures))
     if limit is None:
-        return Finding("no-failures", Outcome.NOT_CHECKED, _("{}, no limit is set").format(summary), figures)
+        return does_not_apply("no-failures", _("{}, no limit is set").format(summary), figures)
     outcome = Outcome.PASS if len(failures) <= limit else Outcome.FAIL
     misses = _list_timeouts(run_data, failures, limit)
     return Finding("no-failures", outcome, _("{}, limit {}").format(summary, limit), figures, details, misses)
@@ -444,6 +448,7 @@ def _format_duration(seconds: float | None) -> str:
     when=lambda run: get_run_purpose(run) == EXERCISE,
     drills=True,
     timed=True,
+    headline=pick_outage,
 )
 def check_departments_served(run_data: RunData) -> Finding:
     """Check that each department in an exercise served a patient within the RTO after each fault.
@@ -489,7 +494,7 @@ def check_reads_answered(run_data: RunData) -> Finding:
 
     The check fails if a read got HTTP 404, or failed while its server answered all writes. A temporary
     error counts only if it occurs READ_ATTEMPTS times in a row. If there are no reads to judge, the result
-    is "unknown" when reads were required, and "not checked" otherwise.
+    is "unknown" when reads were required; otherwise the check does not apply.
     """
     reads = list_finished_read_attempts(run_data)
     failures = list(_find_reads_failed_outside_outage(run_data, reads))
@@ -497,7 +502,7 @@ def check_reads_answered(run_data: RunData) -> Finding:
     if not answered and not failures:
         if run_data.run.reads:
             raise RunDataIncomplete(NOTHING_READ)
-        return Finding("reads-answered", Outcome.NOT_CHECKED, NOTHING_READ)
+        return does_not_apply("reads-answered", NOTHING_READ)
     only_unanswered = all(read.error.startswith(TEMPORARY_ERRORS) for read, _request in failures)
     return Finding(
         "reads-answered",

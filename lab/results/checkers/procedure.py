@@ -13,6 +13,7 @@ from lab.core.text import Text, _, labelled
 from lab.results.checkers.checker import (
     MISHAPS,
     CheckerCategory,
+    Scope,
     checker,
     get_run_purpose,
     run_uses_offline_pcs_and_paper,
@@ -25,7 +26,7 @@ from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Miss, Outcome
 
 
-@checker(CheckerCategory.PROCEDURE, _("Was every step done, in order?"))
+@checker(CheckerCategory.PROCEDURE, _("Was every step done, in order?"), scope=Scope.WHOLE_RUN)
 def check_steps_in_order(run_data: RunData) -> Finding:
     """Check that every required runbook step was done once, successfully and in the plan's order.
 

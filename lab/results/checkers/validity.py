@@ -16,6 +16,7 @@ from lab.results.checkers.checker import (
     get_run_purpose,
     should_have_before_after_snapshots,
 )
+from lab.results.checkers.unchecked import does_not_apply
 from lab.results.checkers.windows import workload_end_time
 from lab.results.details import FaultDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
@@ -39,10 +40,12 @@ def check_faults_proved(run_data: RunData) -> Finding:
         for mark in marks
         for host in _list_hosts_targeted_by_fault(mark)
     ]
+    if not proofs:
+        return does_not_apply("faults-proved", _("no fault was injected on a server"))
     missing = [_("{}: no proof that it took effect").format(injection) for injection, proof in proofs if not proof]
     return Finding(
         "faults-proved",
-        Outcome.UNKNOWN if missing else Outcome.PASS if proofs else Outcome.NOT_CHECKED,
+        Outcome.UNKNOWN if missing else Outcome.PASS,
         _("{} of {} injected faults were observed on their servers").format(len(proofs) - len(missing), len(proofs)),
         {"injected": len(proofs), "unproved": len(missing)},
         tuple(missing or (labelled(injection, proof) for injection, proof in proofs)),
@@ -61,11 +64,11 @@ RECENT_S = 10.0  # before a fault, in which those clients must have been answere
 def check_faults_hit_work(run_data: RunData) -> Finding:
     """Check that clients depended on the broken part at each fault, and were answered in the 10 seconds before.
 
-    Otherwise the result is "unknown". It is "not checked" if the test declares all its parts as idle.
+    Otherwise the result is "unknown". It does not apply if the test declares all its parts as idle.
     """
     faults = [mark for mark in run_data.faults if _list_hosts_targeted_by_fault(mark) and not mark.detail.idle]
     if not faults:
-        return Finding("faults-hit-work", Outcome.NOT_CHECKED, _("no fault was meant for a part that carries work"))
+        return does_not_apply("faults-hit-work", _("no fault was meant for a part that carries work"))
     answers = [record for record in (*run_data.history, *run_data.probes) if record.phase is ClientRequestState.OK]
     message = _("{} on {} broke a part that carried no work. If that is intended, add `idle=True` to @rehearses")
     idle = []
@@ -135,7 +138,7 @@ def check_whole_ledger(run_data: RunData) -> Finding:
     The check fails if the database holds an operation of this run that is not in the ledger. The result
     is "unknown" if the ledger lost records or contradicts itself. It is also "unknown" if the tables were
     not read at the end, or if the prefix of the run's operation keys was not recorded or matches nothing.
-    A locustfile makes its own keys, which cannot be told from older rows: alone, it gives "not checked".
+    A locustfile makes its own keys. With it alone, the search for the run's prefix does not apply.
     """
     run = run_data.run.key_prefix or ""
     if not run:
@@ -154,10 +157,11 @@ def check_whole_ledger(run_data: RunData) -> Finding:
         raise RunDataIncomplete(
             _("The ledger's record of {} at {:.3f} s does not fit those before it").format(damaged.key, damaged.time)
         )
+    if not stored and run_data.run.locustfile is not None:
+        return does_not_apply("whole-ledger", _("the ledger has all that its writers wrote; no key is the lab's own"))
     if not stored:
-        outcome = Outcome.NOT_CHECKED if run_data.run.locustfile is not None else Outcome.UNKNOWN
         summary = _("no key in the database has this run's prefix, so requests that the ledger lacks cannot be found")
-        return Finding("whole-ledger", outcome, summary)
+        return Finding("whole-ledger", Outcome.UNKNOWN, summary)
     return Finding(
         "whole-ledger",
         Outcome.FAIL if unrequested else Outcome.PASS,

@@ -53,7 +53,12 @@ def format_outage_times(metrics: Mapping[str, Any]) -> tuple[str, str]:
 
 def list_notes(verdict: Verdict) -> list[str]:
     """List all that belongs beside a run's figures: the reasons for a failure, explanations and warnings."""
-    return [*failure_reasons(verdict), *_explain_loss(verdict), *verdict.diagnosis, *_list_limitations(verdict)]
+    return [*failure_reasons(verdict), *_list_row_marks(verdict), *verdict.diagnosis, *_list_limitations(verdict)]
+
+
+def _list_row_marks(verdict: Verdict) -> list[str]:
+    """List what a pass would otherwise hide: an allowed loss, and the checks that were not made."""
+    return [*_explain_loss(verdict), *verdict.describe_unchecked()]
 
 
 def _explain_loss(verdict: Verdict) -> list[str]:
@@ -154,9 +159,9 @@ class VerdictTable:
         yield Styled("─" * min(self._name_width + RIGHT_EDGES[-1], self.width))
 
     def format_row(self, verdict: Verdict) -> Iterator[Styled]:
-        """Yield the line of one run, and one more for a loss that is allowed."""
+        """Yield the line of one run, and further ones for an allowed loss and for checks that were not made."""
         yield from self._format_cells(format_verdict_as_table_row(verdict), STYLES[verdict.verdict])
-        yield from (Styled(f"  {local(text)}") for text in _explain_loss(verdict))
+        yield from (Styled(f"  {_localise_and_escape(text)}") for text in _list_row_marks(verdict))
 
     @property
     def _name_width(self) -> int:
@@ -211,7 +216,7 @@ def print_runs(runs: Sequence[StoredRun], console: Console | None = None) -> Non
     print_table(console, (_("run"), _("state"), _("trigger", context="report"), *COLUMNS[1:], _("engine")), rows)
     _print_footnotes(console, (run.verdict.figures for run in runs if run.verdict))
     for run, row in zip(runs, rows, strict=True):
-        _print_notes(console, row[0], _explain_loss(run.verdict) if run.verdict else ())
+        _print_notes(console, row[0], _list_row_marks(run.verdict) if run.verdict else ())
 
 
 def print_trends(trends: Mapping[RehearsalKey, Sequence[RunResultForTrend]], console: Console | None = None) -> None:

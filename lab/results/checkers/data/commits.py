@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from lab.core.text import SEMICOLON, _
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.checker import CHANGE, CheckerCategory, checker, has_locustfile_without_keys
+from lab.results.checkers.headline import pick_lost_commits
+from lab.results.checkers.unchecked import BeyondTheLab, beyond_the_lab, could_not_check, does_not_apply
 from lab.results.failovers import list_site_failovers
 from lab.results.history import ClientRequestState
 from lab.results.records import Record
@@ -18,7 +20,7 @@ from lab.results.verdict import Finding, Outcome
 LOST_COMMITS = "lost-commits"
 BURSTS = "commit_bursts"  # in final.json
 SCHEMA_WITH_BURSTS = 7  # run.json's `schema` since which a run has them
-MAX_BURST_S = 3.0
+MAX_BURST_S = 3.0  # without a pause
 STORAGE_FULL = "storage-full"  # the fault that fills the database's disk
 NO_ROOM = ("ORA-00257", "ORA-01653", "ORA-30036")  # in the archive area, the table, the undo
 
@@ -35,6 +37,7 @@ class CommitBurst(Record):
         failed_at: When the session got an error, if it got one.
         missing: The acknowledged rows that the database lacked at the end; None if the table could not be read.
         error: Why the table could not be read, or else the session's error.
+        is_extended: Whether it went on until the injection had ended. In release 2.5, it stopped after MAX_BURST_S.
     """
 
     fault: str
@@ -46,6 +49,7 @@ class CommitBurst(Record):
     failed_at: float | None = None
     missing: Sequence[int] | None = None
     error: str = ""
+    is_extended: bool = False
 
     @property
     def has_met_fault(self) -> bool:
@@ -57,7 +61,8 @@ class CommitBurst(Record):
     def has_ended_early(self) -> bool:
         """Whether its time was over before the injection ended, so that a crash may have come later."""
         return (
-            bool(self.acknowledged)
+            not self.is_extended
+            and bool(self.acknowledged)
             and self.acknowledged[0] + MAX_BURST_S - 0.001 <= self.acknowledged[-1] < self.fault_ended
         )
 
@@ -66,23 +71,25 @@ class CommitBurst(Record):
     CheckerCategory.DATA,
     _("Is every commit stored that was acknowledged just before a fault?"),
     when=lambda run_data: run_data.run.schema >= SCHEMA_WITH_BURSTS and run_data.run.purpose != CHANGE,
+    headline=pick_lost_commits,
 )
 def check_lost_commits(run_data: RunData) -> Finding:
     """Check the numbered rows that one session committed, without a pause, at each fault of the database.
 
     Only a failover to the other site may lose rows: the last ones before it, within the limit `rpo_s`.
-    Rows from before a restore are not checked. The result is "unknown" if the database was committing and
-    the session was not, or if the rows could not be read. A fault on a disk that the run had filled is not checked.
+    Rows from before a restore are beyond the lab. The result is "unknown" if the database was committing and
+    the session was not, or if the rows could not be read. The check does not apply to a fault on a disk that the
+    run had filled, because no commit is acknowledged there.
     """
     bursts = [CommitBurst.from_json(row) for row in run_data.final_rows(BURSTS)]
     restored = max((entry.time for entry in run_data.timeline_entries(Kind.RESTORE)), default=0.0)
     if bursts and bursts[-1].began < restored:
         summary = _("the commits at the fault were not checked, because the database was restored from a backup")
-        return Finding(LOST_COMMITS, Outcome.NOT_CHECKED, summary)
+        return beyond_the_lab(BeyondTheLab.RESTORED_COMMITS, summary)
     bursts = [burst for burst in bursts if burst.began >= restored]
     bursts = [burst for burst in bursts if burst.acknowledged or _was_database_committing(run_data, burst)]
     if not bursts:
-        return Finding(LOST_COMMITS, Outcome.NOT_CHECKED, _("no fault met a database that was committing"))
+        return does_not_apply(LOST_COMMITS, _("no fault met a database that was committing"))
     finding = _count_losses(run_data, [burst for burst in bursts if burst.missing is not None])
     if finding.verdict is Outcome.FAIL:
         return finding
@@ -95,9 +102,12 @@ def check_lost_commits(run_data: RunData) -> Finding:
         if burst.missing is None:
             summary = _("the commits at {} could not be read afterwards").format(burst.fault)
             return Finding(LOST_COMMITS, Outcome.UNKNOWN, summary, details=details)
+    in_part = _("checked only in part: {}").format(finding.summary)
     if gaps := tuple(_describe_gaps(run_data, bursts)):
-        summary = _("checked only in part: {}").format(finding.summary)
-        return replace(finding, verdict=Outcome.NOT_CHECKED, summary=summary, details=gaps)
+        return could_not_check(LOST_COMMITS, in_part, finding.figures, gaps)
+    if refused := [burst.fault for burst in bursts if _was_disk_filled(run_data, burst)]:
+        reasons = tuple(map(_("the database had no room for the checked commits at {}").format, refused))
+        return does_not_apply(LOST_COMMITS, in_part, finding.figures, reasons)
     return finding
 
 
@@ -105,10 +115,8 @@ def _describe_gaps(run_data: RunData, bursts: Sequence[CommitBurst]) -> Iterator
     for burst in bursts:
         if burst.has_ended_early:
             yield _("{} lasted longer than the checked commits").format(burst.fault)
-        if _was_disk_filled(run_data, burst):
-            yield _("the database had no room for the checked commits at {}").format(burst.fault)
         if 0 in (burst.missing or ()) and has_locustfile_without_keys(run_data):
-            yield _("the loss began before the first checked commit, so its length is not known")
+            yield _("the loss began before the first checked commit, so its length is not known. Add `workload: kept`")
 
 
 def _count_losses(run_data: RunData, bursts: Sequence[CommitBurst]) -> Finding:

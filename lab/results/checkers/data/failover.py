@@ -8,6 +8,7 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.text import _
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.checker import CheckerCategory, checker
+from lab.results.checkers.unchecked import BeyondTheLab, beyond_the_lab
 from lab.results.failovers import (
     SiteFailover,
     idempotency_key_for_reentry,
@@ -50,15 +51,14 @@ def check_failover_losses(run_data: RunData) -> Finding:
     ]
     notes += [_describe_lost_operation(run_data, answer) for answer in lost]
     summary = _("{} lost operations, {} more that the old primary did not answer, {} problems")
-    if only_listed := run_data.run.locustfile is not None:
-        notes.insert(0, _("lost requests of a locustfile are not entered again; those with a key are listed"))
-    return Finding(
-        "failover-losses",
-        Outcome.FAIL if problems else Outcome.NOT_CHECKED if only_listed else Outcome.PASS,
-        summary.format(len(lost), len(in_doubt), len(problems)),
-        {"lost": len(lost), "in_doubt": len(in_doubt)},
-        tuple(problems[:50] or notes),
-    )
+    summary = summary.format(len(lost), len(in_doubt), len(problems))
+    figures = {"lost": len(lost), "in_doubt": len(in_doubt)}
+    if problems:
+        return Finding("failover-losses", Outcome.FAIL, summary, figures, tuple(problems[:50]))
+    if run_data.run.locustfile is not None:
+        note = _("lost requests of a locustfile are not entered again; those with a key are listed")
+        return beyond_the_lab(BeyondTheLab.LOCUST_REENTRY, summary, figures, (note, *notes))
+    return Finding("failover-losses", Outcome.PASS, summary, figures, tuple(notes))
 
 
 def _find_unanswered_commits(run_data: RunData, failover: SiteFailover) -> set[str]:

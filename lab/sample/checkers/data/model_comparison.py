@@ -26,6 +26,7 @@ from lab.results.checkers.checker import (
 )
 from lab.results.checkers.outage import NOTHING_READ, describe_read_request_problem, list_finished_read_attempts
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
+from lab.results.checkers.unchecked import BeyondTheLab, beyond_the_lab, does_not_apply
 from lab.results.failovers import without_discarded_history
 from lab.results.history import ClientRequestState, first_success_per_operation
 from lab.results.run_data import Row, RunData
@@ -245,9 +246,10 @@ def check_right_answers(evidence: RunData) -> Finding:
         for read, request in list_finished_read_attempts(evidence)
         if read.phase is ClientRequestState.OK
     ]
-    if not reads or get_run_purpose(evidence) == CHANGE:
-        why = _("the change may alter the answers") if reads else NOTHING_READ
-        return Finding("right-answers", Outcome.NOT_CHECKED, why)
+    if not reads:
+        return does_not_apply("right-answers", NOTHING_READ)  # `reads-answered` knows whether there had to be some
+    if get_run_purpose(evidence) == CHANGE:
+        return beyond_the_lab(BeyondTheLab.CHANGED_ANSWERS, _("the change may alter the answers"))
     model = ExpectedDataOverTime(evidence)
     answers = {record.key: record.response or {} for record in first_success_per_operation(evidence.reads)}
     problems = [

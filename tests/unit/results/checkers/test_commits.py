@@ -49,7 +49,8 @@ def with_bursts(run: RunData, *bursts: CommitBurst) -> RunData:
         pytest.param([burst_at(), burst_at(FAULT_AT + 3, acknowledged=[])], Outcome.PASS, id="it was down already"),
         pytest.param([burst_at(), burst_at(BACK_AT + 3, acknowledged=[])], Outcome.UNKNOWN, id="it was back"),
         pytest.param([burst_at(acknowledged=[]), burst_at(20, missing=[0])], Outcome.FAIL, id="a loss comes first"),
-        pytest.param([burst_at(acknowledged=[9.5, 12.5], fault_ended=20)], Outcome.NOT_CHECKED, id="over too soon"),
+        pytest.param([burst_at(acknowledged=[9.5, 12.5], fault_ended=20)], Outcome.UNKNOWN, id="over too soon"),
+        pytest.param([burst_at(acknowledged=[9.5, 12.5], fault_ended=20, is_extended=True)], Outcome.PASS, id="hung"),
         pytest.param([], Outcome.NOT_CHECKED, id="no fault of the database"),
     ],
 )
