@@ -177,6 +177,9 @@ def test_a_sealed_run_that_is_judged_differently_shows_both_verdicts(lab: Lab) -
     status, output = lab("report", "--check", *trust(run))
     assert status == 2
     assert re.search(r"intact, but judged differently today. Stored: pass \(outage 3.0 s.*Today: unknown", output)
+    status, output = lab("evidence", run, *trust(run))
+    assert status == 2
+    assert "intact, but judged differently today" in output
 
 
 def unpack_dossier(name: str) -> tuple[list[str], list[str]]:

@@ -23,8 +23,9 @@ from lab.results.run_data import RunData, hash_run_data, load_run_data
 from lab.results.seal.outline import describe_changes_since_signing, parse_json_object
 from lab.results.seal.runs import DRILL, ORIGINAL, SEAL, sign_run_files, write_signed_drill_record
 from lab.results.seal.signature import Key, fingerprint
-from lab.results.store import replace_verdict
+from lab.results.store import read_verdict_ignoring_signature, replace_verdict
 from lab.results.verdict import Verdict
+from lab.results.verdict_change import find_verdict_change
 
 PERSONAL_FIELDS = {
     "name",
@@ -134,7 +135,7 @@ def write_pseudonymised_run(source: Path, destination: Path, key: Key) -> tuple[
     run_data = load_run_data(destination)
     replace_verdict(destination, verdict := compute_run_verdict(run_data))
     sign_run_files(destination, key)
-    _require_same_verdict(source, destination)
+    _require_same_verdict(source, destination, verdict)
     if (source / DRILL).exists():
         write_signed_drill_record(
             destination, _pseudonymise_drill_record(parse_json_object(read_file(source / DRILL)), names), key
@@ -200,15 +201,17 @@ def _pseudonymise_drill_record(record: dict[str, Any], pseudonymiser: PersonalDa
     return {**pseudonymiser.pseudonymise_free_text(record), "events": events, "run": ""}
 
 
-def _require_same_verdict(source: Path, destination: Path) -> None:
+def _require_same_verdict(source: Path, destination: Path, verdict: Verdict) -> None:
     if other := [
         *describe_changes_since_signing(
             *(parse_json_object(read_file(destination / name))["outline"] for name in (ORIGINAL, SEAL))
         )
     ]:
+        stored = read_verdict_ignoring_signature(source)
+        change = stored and find_verdict_change(stored, verdict)
         raise RunDataIncomplete(
             _("Judged again, the run gets another verdict"),
-            where=f"{source}: " + SEMICOLON.join(other),
+            where=f"{source}: " + (change.describe(is_sealed=True) if change else SEMICOLON.join(other)),
             todo=_("`lab report --check` gives the reason. Repeat the run with this release"),
         )
 
