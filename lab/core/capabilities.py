@@ -34,6 +34,7 @@ class EngineCapabilities:
         standby_tested: Whether the project has run the standby on this engine itself, and not only on a test double.
         changes_character_set: Whether the lab can give the database another character set than AL32UTF8.
         reads_oracle_files: Whether it reads sqlnet.ora, listener.ora and the like.
+        remaps_code: Whether REMAP_SCHEMA also changes `OWNER.NAME` in views and stored code, which Oracle's does not.
     """
 
     encrypts_dumps: bool
@@ -50,6 +51,7 @@ class EngineCapabilities:
     standby_tested: bool = True
     changes_character_set: bool = False
     reads_oracle_files: bool = True
+    remaps_code: bool = False
 
     @property
     def warnings(self) -> list[str]:
@@ -76,6 +78,7 @@ CAPABILITIES = {
         own_grammar=True,
         changes_character_set=True,
         reads_oracle_files=False,
+        remaps_code=True,
         stamp_tables="/opt/oracle/bin/dbstamps",
         verify_files="/opt/oracle/bin/dbverify",
         show_settings="/opt/oracle/bin/dbsettings",

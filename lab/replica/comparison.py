@@ -342,27 +342,6 @@ def _guess_altered_columns(
     return altered if len(altered) <= len(equal) else []
 
 
-def count_damaged_rows(
-    main_before: Contents, copy: Contents, main: Contents, columns: Mapping[str, Collection[str]], keys: Collection[str]
-) -> Iterator[tuple[str, str, int]]:
-    """Yield (table, problem, rows) for the main database's rows that a merge has removed, and for those it has doubled.
-
-    `columns` never change in normal work. Only a row with one of the emergency system's `keys` can count as doubled,
-    because the main system's clients may insert equal rows meanwhile.
-    """
-    for name in sorted(columns.keys() & main_before.keys() & copy.keys() & main.keys()):
-        old, new, merged = (
-            Counter(tuple(map(row.get, columns[name])) for row in side[name].rows_as_dicts())
-            for side in (main_before, copy, main)
-        )
-        yield name, "removed", (old - merged).total()
-        yield (
-            name,
-            "doubled",
-            sum(count for row, count in (merged - new).items() if any(value in keys for value in row)),
-        )
-
-
 def _guess_busy_tables(source_before: Contents, source_after: Contents) -> PossibleRowChanges:
     """Guess from two snapshots in which tables the clients can update or delete rows.
 

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import zlib
-from collections.abc import Collection, Sequence
+from array import array
+from collections.abc import Collection, Iterator, Sequence
 
 import oracledb
 
@@ -43,8 +44,7 @@ def read_group_sums(
     """Return the number of rows and their checksum for each group of a table. Raises oracledb.Error."""
     sums = dict.fromkeys(range(groups), (0, 0))
     if not (row_hash := build_row_hash(columns)):
-        for row in read_rows(cursor, table, list_table_columns(cursor, table), decimals=True):
-            checksum = zlib.crc32(repr(row).encode())
+        for checksum in _hash_streamed_rows(cursor, table, columns):
             count, total = sums[checksum % groups]
             sums[checksum % groups] = count + 1, total + checksum
         return sums
@@ -54,3 +54,30 @@ def read_group_sums(
         hashes = f'SELECT {row_hash} AS h FROM "{table}"'
         query = f"SELECT MOD(h, {groups}), COUNT(*), SUM(h) FROM ({hashes}) GROUP BY MOD(h, {groups})"
     return sums | {int(group): (int(count), int(total or 0)) for group, count, total in cursor.execute(query)}
+
+
+def read_row_hashes(cursor: oracledb.Cursor, table: str, columns: Sequence[Column]) -> Sequence[int]:
+    """Return a hash of these columns for each row, in ascending order. Raises oracledb.Error."""
+    if not (row_hash := build_row_hash(columns)):
+        return array("I", sorted(_hash_streamed_rows(cursor, table, columns)))
+    return array("I", (int(value) for (value,) in cursor.execute(f'SELECT {row_hash} FROM "{table}" ORDER BY 1')))
+
+
+def count_common_hashes(first: Sequence[int], second: Sequence[int]) -> int:
+    """Count the rows that are in both results of `read_row_hashes`."""
+    common = 0
+    place = 0
+    for value in first:
+        while place < len(second) and second[place] < value:
+            place += 1
+        if place < len(second) and second[place] == value:
+            common += 1
+            place += 1
+    return common
+
+
+def _hash_streamed_rows(cursor: oracledb.Cursor, table: str, columns: Sequence[Column]) -> Iterator[int]:
+    """Hash each row in this process, for columns that ORA_HASH does not take."""
+    names = {column.name for column in columns}
+    wanted = [column for column in list_table_columns(cursor, table) if column.name in names]
+    return (zlib.crc32(repr(row).encode()) for row in read_rows(cursor, table, wanted, decimals=True))

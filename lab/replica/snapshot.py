@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -45,23 +45,18 @@ Snapshot = dict[str, TableSnapshot]
 NO_TABLE = TableSnapshot({}, Counter())
 
 
-def read_snapshot(
-    connection: oracledb.Connection,
-    column_filter: Callable[[str, str], bool] = lambda *_: True,
-    skipped: Collection[str] = (),
-) -> Snapshot:
-    """Read all tables of the connected user, except those `skipped`, in one read-only transaction.
+def read_snapshot(connection: oracledb.Connection) -> Snapshot:
+    """Read all tables of the connected user in one read-only transaction.
 
     Any open transaction is rolled back first. The keys of the result are lower-case table names.
-    A column is read if `column_filter(table, column)` is true. If no column of a table is wanted, only the
-    number of its rows is read. Raises oracledb.Error or QueryRejected.
+    Raises oracledb.Error or QueryRejected.
     """
     connection.rollback()
     with connection.cursor() as cursor:
         cursor.arraysize = cursor.prefetchrows = 2_000
-        names = [name for (name,) in fetch_dictionary_rows(cursor, TABLES) if name not in skipped]
+        names = [name for (name,) in fetch_dictionary_rows(cursor, TABLES)]
         cursor.execute("SET TRANSACTION READ ONLY")
-        snapshot = {name.lower(): _read_table_snapshot(cursor, name, column_filter) for name in sorted(names)}
+        snapshot = {name.lower(): _read_table_snapshot(cursor, name) for name in sorted(names)}
     connection.rollback()
     return snapshot
 
@@ -112,12 +107,8 @@ def _hash_column_value(value: Any) -> str | None:
     return None if value is None else hashlib.sha256(repr(value).encode()).hexdigest()[:32]
 
 
-def _read_table_snapshot(
-    cursor: oracledb.Cursor, name: str, column_filter: Callable[[str, str], bool]
-) -> TableSnapshot:
-    columns = [column for column in list_table_columns(cursor, name) if column_filter(name, column.name)]
-    if not columns:
-        return TableSnapshot({}, Counter({(): int(cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchall()[0][0])}))
+def _read_table_snapshot(cursor: oracledb.Cursor, name: str) -> TableSnapshot:
+    columns = list_table_columns(cursor, name)
     scales = {column.name.lower(): max(column.scale or 0, 0) for column in columns}
     return TableSnapshot(scales, Counter(read_rows(cursor, name, columns)))
 

@@ -369,6 +369,7 @@ class NightDetail(AlarmDetail):
         before: The schema and time of the copy that was in use before.
         after: The same afterwards.
         copy: The copy that is in use afterwards.
+        owner_in_code: The code that names its owner, if the engine's import has changed that, as Oracle's would not.
     """
 
     seconds: Mapping[str, float] | None = None
@@ -376,6 +377,7 @@ class NightDetail(AlarmDetail):
     before: str | None = None
     after: str | None = None
     copy: NightlyCopy | None = field(default=None, metadata=ALWAYS_WRITTEN)
+    owner_in_code: Sequence[str] = ()
 
 
 @dataclass(frozen=True, kw_only=True)

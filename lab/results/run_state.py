@@ -36,12 +36,14 @@ class TableCounts(Record):
         gone: How many of them were changed or deleted.
         new: How many rows were changed or added.
         explain: Which of `gone` and `new` the site's operations can cause.
+        altered: Whether its columns have changed, so that its rows were only counted.
     """
 
     rows: int
     gone: int
     new: int
     explain: Sequence[str]
+    altered: bool = False
 
 
 Table = TypeVar("Table", TableRows, TableCounts)

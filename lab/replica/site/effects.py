@@ -6,7 +6,6 @@ import json
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
-from pathlib import Path
 from random import Random
 from typing import Any
 
@@ -14,15 +13,14 @@ import oracledb
 
 from lab.core.errors import BadInput
 from lab.replica.large_tables import read_group_sums
-from lab.replica.site.export_reader import ExportedStatement
 from lab.replica.site.operation import DML, KEY, LEDGER, QUERY, ClientOperation
+from lab.replica.site.reach import read_programs
 from lab.replica.site.references import SchemaReferences, find_references
 from lab.replica.site.site import Site
 from lab.replica.snapshot import TABLES, Snapshot, TableSnapshot
 from lab.services.emergency.row_hash import read_columns
 
 PROGRESS = "(effects)"  # an entry of a snapshot that is not a table
-SOURCE = "SELECT type, name, text FROM user_source ORDER BY type, name, line"
 ANSWERS = f"SELECT answer FROM {LEDGER} WHERE kind = :1 AND answer IS NOT NULL ORDER BY created_at, op_key"
 COUNTS = f"SELECT kind, COUNT(answer) FROM {LEDGER} GROUP BY kind"
 MAX_TRIALS = 10
@@ -44,7 +42,7 @@ class OperationEffects:
         self._tables: dict[str, set[str]] = defaultdict(set)
         self._lookups: set[str] = set()  # operations whose code reads tables, and writes none
         if any(map(_calls_program, self._operations)):  # plain DML reports its own number of rows
-            schema = SchemaReferences([*site.schema_statements, *self._read_programs()], is_complete=True)
+            schema = SchemaReferences([*site.schema_statements, *read_programs(self._cursor)], is_complete=True)
             existing = {name for (name,) in self._cursor.execute(TABLES)} - {LEDGER.upper()}
             self._columns = read_columns(self._cursor)
             for operation in self._operations:
@@ -115,12 +113,6 @@ class OperationEffects:
 
     def _read_sums(self, tables: Iterable[str]) -> Sums:
         return {table: read_group_sums(self._cursor, table, self._columns[table], 1)[0] for table in tables}
-
-    def _read_programs(self) -> list[ExportedStatement]:
-        lines = defaultdict(list)
-        for kind, name, text in self._cursor.execute(SOURCE):
-            lines[kind, name].append(text or "")
-        return [ExportedStatement(Path(), "CREATE " + "".join(texts)) for texts in lines.values()]
 
 
 def _calls_program(operation: ClientOperation) -> bool:

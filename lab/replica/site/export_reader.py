@@ -410,10 +410,13 @@ def remap_owner(
 
 
 def find_owner_in_code(
-    statements: Sequence[ExportedStatement], owners: Collection[str]
+    statements: Sequence[ExportedStatement], owners: Collection[str], objects: Collection[str] = ()
 ) -> dict[ExportedStatement, str]:
-    """Return the views and stored code that put an owner before an object of the schema, with one such name."""
-    objects = {statement.subject[1] for statement in statements}
+    """Return the views and stored code that put an owner before an object of the schema, with one such name.
+
+    The schema's `objects` are by default those of the statements.
+    """
+    objects = objects or {statement.subject[1] for statement in statements}
     names = {}
     for statement in statements:
         head = HEAD.match(statement.sql)

@@ -3,23 +3,28 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
-from collections.abc import Collection, Mapping, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Sequence
 from dataclasses import dataclass
+from pathlib import Path
 
 import oracledb
 
 from lab.replica.comparison import DEFINITIONS, SEQUENCES, PossibleRowChanges
-from lab.replica.large_tables import choose_summed_tables, read_group_sums
+from lab.replica.large_tables import choose_summed_tables, count_common_hashes, read_group_sums, read_row_hashes
+from lab.replica.queries import fetch_dictionary_rows
+from lab.replica.site.export_reader import ExportedStatement, find_owner_in_code
 from lab.replica.site.operation import DML, LEDGER, ClientOperation
 from lab.replica.site.references import has_dynamic_sql
-from lab.replica.snapshot import NO_TABLE, TABLES, Snapshot, TableSnapshot, read_snapshot
+from lab.replica.snapshot import TABLES, Snapshot, TableSnapshot
 from lab.results.run_state import TableCounts
 from lab.services.dbclient.script import remove_comments_and_strings
 from lab.services.emergency.row_hash import read_columns
 
-MAX_ROWS = 50_000  # a larger table is only counted
 SOURCE = "SELECT text FROM user_source ORDER BY name, type, line"
+PROGRAMS = "SELECT type, name, text FROM user_source ORDER BY type, name, line"
+VIEWS = "SELECT view_name, text FROM user_views"
+OBJECTS = "SELECT object_name FROM user_objects"
 TRIGGERS = "SELECT trigger_body FROM user_triggers"
 COLUMNS = "SELECT table_name, column_name, virtual_column FROM user_tab_cols"
 DEPENDENT = "SELECT table_name FROM user_constraints WHERE delete_rule IN ('CASCADE', 'SET NULL')"
@@ -48,6 +53,21 @@ class WritableTablesAndColumns:
     def tables(self) -> set[str]:
         """All tables that may change."""
         return {*self.inserts, *self.deletes, *self.updates}
+
+
+@dataclass(frozen=True)
+class HashedTable(TableSnapshot):
+    """A table of which only hashes are kept, so that its size does not matter. `scales` names the hashed columns.
+
+    Attributes:
+        count: The number of rows.
+        checksum: The sum of their hashes.
+        hashes: The hash of each row, in ascending order. Empty if only the checksum was read.
+    """
+
+    count: int = 0
+    checksum: int = 0
+    hashes: Sequence[int] = ()
 
 
 def find_writable_tables_and_columns(
@@ -81,6 +101,24 @@ def read_plsql_source(connection: oracledb.Connection) -> str:
     """Return the text of all procedures, packages and triggers. Raises oracledb.Error."""
     with connection.cursor() as cursor:
         return "".join(text or "" for query in (SOURCE, TRIGGERS) for (text,) in cursor.execute(query).fetchall())
+
+
+def read_programs(cursor: oracledb.Cursor) -> list[ExportedStatement]:
+    """Return the definition of each procedure, package, type and trigger. Raises oracledb.Error."""
+    lines = defaultdict(list)
+    for kind, name, text in cursor.execute(PROGRAMS):
+        lines[kind, name].append(text or "")
+    return [ExportedStatement(Path(), "CREATE " + "".join(texts)) for texts in lines.values()]
+
+
+def list_code_with_owner(connection: oracledb.Connection) -> list[str]:
+    """List the views and stored code that put their owner before one of its objects. Raises oracledb.Error."""
+    with connection.cursor() as cursor:
+        code = read_programs(cursor)
+        code += [ExportedStatement(Path(), f'CREATE VIEW "{name}" AS {text}') for name, text in cursor.execute(VIEWS)]
+        objects = {name for (name,) in cursor.execute(OBJECTS)}
+    names = find_owner_in_code(code, {connection.username.upper()}, objects)
+    return sorted(f"{' '.join(statement.subject)} ({name})" for statement, name in names.items())
 
 
 def read_allowed_row_changes(
@@ -153,19 +191,13 @@ def find_insert_only_columns(
     return {**lasting, LEDGER: {"op_key", "kind", "request_hash", "answer"}}
 
 
-def inserts_into_compared_table(operation: ClientOperation, columns: Mapping[str, Collection[str]]) -> bool:
-    """Return whether the operation inserts a row into a table that has some of `find_insert_only_columns`."""
-    text = " ".join(statement for statement, _ in operation.statements).lower().replace('"', "")
-    return any(map(columns.get, re.findall(rf"\binto{TARGET}", text)))
-
-
 def snapshot_never_updated_columns(
     connection: oracledb.Connection, writable: WritableTablesAndColumns | None
 ) -> Snapshot:
-    """Take a snapshot of the columns that no operation updates.
+    """Hash the columns that no operation updates.
 
     `writable` says what the operations may change. If it is None (unknown), the snapshot is empty.
-    In a large schema, each row of a table that they do not write stands for the whole table's checksum.
+    In a large schema, a table that they do not write gets one checksum, and no hash for each row.
 
     Raises:
         oracledb.Error: A query failed.
@@ -173,25 +205,26 @@ def snapshot_never_updated_columns(
     if writable is None:
         return {}
     summed = choose_summed_tables(connection, writable.tables)
-    sums = {}
+    snapshot: Snapshot = {}
     with connection.cursor() as cursor:
         cursor.arraysize = cursor.prefetchrows = 2_000
-        tables = {name for (name,) in cursor.execute(TABLES)}
-        columns = read_columns(cursor) if summed else {}
-        for name in sorted(tables & summed.keys()):
-            count, checksum = read_group_sums(cursor, name, columns[name], 1)[0]
-            sums[name.lower()] = TableSnapshot({"(checksum)": 0}, Counter({(checksum,): count}))
-        names = tables - summed.keys()
-        small = {name for name in names if cursor.execute(f'SELECT COUNT(*) FROM "{name}"').fetchone()[0] <= MAX_ROWS}
-        computed = {
-            (table, column) for table, column, virtual in cursor.execute(COLUMNS).fetchall() if virtual == "YES"
-        }
-
-    def is_stable(table: str, column: str) -> bool:
-        updated = column.upper() in writable.updates.get(table.upper(), ())
-        return table in small and not updated and (table, column) not in computed
-
-    return read_snapshot(connection, is_stable, summed) | sums
+        columns = read_columns(cursor)
+        computed = {(table, column) for table, column, virtual in cursor.execute(COLUMNS) if virtual == "YES"}
+        for (table,) in sorted(fetch_dictionary_rows(cursor, TABLES)):
+            updated = writable.updates.get(table.upper(), ())
+            stable = [
+                column
+                for column in columns[table]
+                if column.name.upper() not in updated and (table, column.name) not in computed
+            ]
+            names = {column.name.lower(): 0 for column in stable}
+            if table in summed:
+                count, checksum = read_group_sums(cursor, table, stable, 1)[0]
+                snapshot[table.lower()] = HashedTable(names, Counter(), count, checksum)
+            else:
+                hashes = read_row_hashes(cursor, table, stable)
+                snapshot[table.lower()] = HashedTable(names, Counter(), len(hashes), sum(hashes), hashes)
+    return snapshot
 
 
 def count_table_changes(
@@ -203,19 +236,24 @@ def count_table_changes(
         A dict for each table, without patient data. `rows` is the earlier row count. `gone` and `new`
         are the numbers of removed and added rows; a changed row counts as both. The list `explain`
         contains "gone" if clients may delete from the table, and "new" if they may insert into it.
-        The result is empty if `writable` is None.
+        A table whose columns were `altered` is only counted. The result is empty if `writable` is None.
     """
     if writable is None:
         return {}
     tables = {}
     for name, old in before.items():
-        now = after.get(name, NO_TABLE)
-        rows_before, rows_after = old.rows.total(), now.rows.total()
-        unchanged = (old.rows & now.rows).total() if old.scales == now.scales else min(rows_before, rows_after)
+        now = after.get(name, HashedTable(old.scales, Counter()))
+        assert isinstance(old, HashedTable)
+        assert isinstance(now, HashedTable)
+        is_altered = list(old.scales) != list(now.scales)
+        if is_altered or (old.count, old.checksum) == (now.count, now.checksum):
+            unchanged = min(old.count, now.count)
+        else:
+            unchanged = count_common_hashes(old.hashes, now.hashes)
         explain = [
             what for what, names in (("gone", writable.deletes), ("new", writable.inserts)) if name.upper() in names
         ]
         tables[name] = TableCounts(
-            rows=rows_before, gone=rows_before - unchanged, new=rows_after - unchanged, explain=explain
+            rows=old.count, gone=old.count - unchanged, new=now.count - unchanged, explain=explain, altered=is_altered
         )
     return tables

@@ -16,7 +16,6 @@ import pytest
 from lab.core.errors import BadInput
 from lab.core.settings import LabSettings
 from lab.core.wait import wait_until
-from lab.replica.comparison import Contents, count_damaged_rows, read_schema_contents
 from lab.replica.site.database import SiteDatabase
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import LEDGER
@@ -203,20 +202,3 @@ def test_only_the_merge_script_has_links_and_only_to_read(tmp_path: Path, name: 
     (folder / "emergency" / name).write_text(f"INSERT INTO postings SELECT * FROM {table};")
     with pytest.raises(BadInput, match=name):
         read_site(folder)
-
-
-def test_rows_that_a_script_removes_or_doubles_are_counted(main: SiteDatabase, copy: SiteDatabase) -> None:
-    def read(database: SiteDatabase) -> Contents:
-        with database.connect() as connection:
-            return read_schema_contents(connection, None)
-
-    main.enter_paper_form("transfer", "before", {"employee": 1, "department": 1})
-    copy.enter_paper_form("transfer", "during", {"employee": 1, "department": 1})
-    insert = "INSERT INTO postings SELECT postings_seq.NEXTVAL, 1, 1, file_no FROM postings@e WHERE file_no = 'during'"
-    before, script = read(main), ("DELETE FROM postings WHERE file_no = 'before'", insert, insert, "COMMIT", "typo")
-    assert merge_by_script(copy, main, *script).new == 1
-    with main.connect() as connection:
-        columns = main.columns_preserved_by_merge(connection, {})
-    keys = {row["op_key"] for row in read(copy)[LEDGER].rows_as_dicts()}
-    damage = count_damaged_rows(before, read(copy), read(main), columns, keys)
-    assert [item for item in damage if item[2]] == [("postings", "removed", 1), ("postings", "doubled", 1)]

@@ -26,7 +26,7 @@ from lab.replica.health.checks.database import _query_db_version_and_problems
 from lab.replica.site.database import SiteDatabase
 from lab.replica.site.loader import read_site
 from lab.replica.site.operation import LEDGER
-from lab.replica.site.reach import list_db_objects_sql_may_change
+from lab.replica.site.reach import list_code_with_owner, list_db_objects_sql_may_change
 from lab.replica.site.scaffold import EXAMPLE, create_site_folder_from_example, default_settings_for_new_site
 from lab.replica.site.site import DATABASE
 from lab.replica.site.values import SiteWorkloadSettings
@@ -282,6 +282,52 @@ CREATE TRIGGER moved AFTER INSERT ON postings BEGIN UPDATE moves SET total = tot
         connection.cursor().execute("INSERT INTO departments VALUES (99, 'New')")
         connection.commit()
         assert damaged() == {"employees", "postings", "departments"}
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("note", ["VARCHAR2(9)", "CLOB"])
+def test_one_changed_row_of_a_large_table_is_found_among_new_ones(database: SiteDatabase, note: str) -> None:
+    table = f"CREATE TABLE prices (id NUMBER, price NUMBER(8,2), sold NUMBER, note {note});"
+    rows = "INSERT INTO prices SELECT LEVEL, 1.5, 0, 'x' FROM dual CONNECT BY LEVEL <= 50000;"
+    operation = "/* every: 1 */ INSERT INTO prices VALUES (0, 2, 0, NULL);\nUPDATE prices SET sold = sold + 1;"
+    database = with_file(
+        with_file(database, "schema/030_prices.sql", f"{table}\n{rows}"), "operations/a.sql", operation
+    )
+    database.ensure_schema(recreate_outdated=False)
+    with database.connect() as connection:
+        before = database.snapshot(connection)
+
+        def change(statement: str) -> tuple[int, int, bool]:
+            connection.cursor().execute(statement)
+            connection.commit()
+            counts = database.compare_snapshots(before, database.snapshot(connection), [])["prices"]
+            return counts.gone, counts.new, counts.altered
+
+        database.enter_paper_form("a", "one", {})
+        assert change("COMMIT") == (0, 1, False)
+        assert change("UPDATE prices SET price = 1.51 WHERE id = 777") == (1, 2, False)
+        assert change("UPDATE prices SET price = 0") == (50_000, 50_001, False)
+        assert change("ALTER TABLE prices DROP COLUMN price") == (0, 1, True)
+
+
+@pytest.mark.thorough
+def test_code_that_names_its_owner_is_read_from_the_database(database: SiteDatabase) -> None:
+    code = """
+CREATE VIEW named AS SELECT id FROM staff.employees;
+CREATE VIEW staff.plain AS SELECT staff.id FROM employees staff;
+CREATE PROCEDURE corrected IS BEGIN DELETE FROM staff.postings; END;
+/
+CREATE OR REPLACE PROCEDURE staff.corrected IS BEGIN DELETE FROM postings; END;
+/
+CREATE PROCEDURE purge_all IS BEGIN DELETE FROM staff.postings; END;
+/
+CREATE TRIGGER on_postings BEFORE INSERT ON postings FOR EACH ROW BEGIN NULL; END;
+/
+"""
+    with_file(database, "schema/030_code.sql", code).ensure_schema(recreate_outdated=False)
+    with database.connect() as connection:
+        names = list_code_with_owner(connection)
+    assert names == ["PROCEDURE PURGE_ALL (STAFF.POSTINGS)", "VIEW NAMED (STAFF.EMPLOYEES)"]
 
 
 EXPORT = """\ufeffSET DEFINE OFF;

@@ -7,9 +7,11 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from functools import partial
+from typing import Any
 
 import oracledb
 
+from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import LabError, QueryRejected, TimedOut
 from lab.core.text import _
 from lab.core.wait import wait_until
@@ -22,13 +24,14 @@ from lab.replica.comparison import (
     PossibleRowChanges,
     begin_reading,
     compare_copy,
-    count_damaged_rows,
     count_unmerged_rows,
     read_schema_contents,
 )
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.operation import LEDGER
+from lab.replica.site.merge_comparison import MergeReadings, compare_merge
+from lab.replica.site.merge_rules import read_merge_rules
+from lab.replica.site.reach import list_code_with_owner
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.details import ComparisonDetail, CopyDifference
 from lab.results.timeline import Kind
@@ -98,6 +101,7 @@ class CopyAudit:
     record: RunRecord
     _before_night: Contents = field(default_factory=dict)
     _copies: dict[str, Contents] = field(default_factory=dict)  # by schema, as they were after their nights
+    _night: Contents = field(default_factory=dict)  # the activated copy, as it was after its night
     _opened: Contents = field(default_factory=dict)
     _before_merge: Contents = field(default_factory=dict)
     _seconds: float = 0.0  # spent on reading the source since the last comparison
@@ -109,6 +113,11 @@ class CopyAudit:
         It is False in runs with real people and in `lab verify`, where any data may change at any time.
         """
         return self.record.folder.run.purpose not in (CHANGE, *WITH_PEOPLE)
+
+    @property
+    def judges_merge_script(self) -> bool:
+        """Whether the site has a script for the merge, and SQL operations whose rows it must bring back."""
+        return bool(self.replica.site.merge and self.replica.site.sql_operations)
 
     def record_comparison(
         self, kind: str, name: str, compare: Callable[[], CopyComparison], at: float | None = None
@@ -190,6 +199,18 @@ class CopyAudit:
         if before and (after := self.read_main_database(before, TIMEOUT_S)):
             self.record_comparison("night", schema, compare)
 
+    def list_code_that_oracle_breaks(self) -> list[str]:
+        """List the code that works in the copy only because this engine renames its owner. Raises TimedOut."""
+
+        def read() -> tuple[list[str]]:
+            with connect_as_schema_owner(self.replica) as connection:
+                return (list_code_with_owner(connection),)  # `wait_until` would not take an empty list
+
+        if not self.enabled or not CAPABILITIES[self.replica.settings.engine].remaps_code:
+            return []
+        with self._measure_audit_time():
+            return wait_until(read, TIMEOUT_S, _("the data to compare"), interval=1)[0]
+
     def check_stored_copy_unchanged(self, schema: str) -> None:
         """Check that the nightly database copy in `schema` still has the data that it had when it was made.
 
@@ -209,6 +230,7 @@ class CopyAudit:
         """
         if not (old := self._copies.pop(schema, {})):
             return lambda: None
+        self._night = old if self.judges_merge_script else {}
         connection = cleanups.enter_context(connect_to_emergency_schema(self.replica, schema))
         connection.call_timeout = _call_timeout_ms(self.replica)
         with _report_as_unreadable():
@@ -224,9 +246,34 @@ class CopyAudit:
 
     def snapshot_before_merge_script(self) -> None:
         """Save the main database's contents in memory, to see what a site's script does to its SQL operations' rows."""
-        if (site := self.replica.site).merge and site.sql_operations:
+        if self.judges_merge_script:
             self._before_merge = self.read_main_database(self._opened, TIMEOUT_S)
-            self._opened = self._opened if self._before_merge else {}  # the merge is then reported as not compared
+
+    def check_merge_script(self, schema: str) -> dict[str, Any]:
+        """Check that the site's script has merged the rows of its SQL operations.
+
+        Returns:
+            The fields that `MergeComparison` adds to a comparison, or `unread` if a database could not be read.
+        """
+        findings: dict[str, Any] = {"unread": True}
+
+        def compare() -> CopyComparison:
+            closed = self._read_emergency_schema_copy(schema, self._opened)
+            with connect_as_schema_owner(self.replica) as connection:
+                rules = read_merge_rules(connection, self.replica.site)
+            result = compare_merge(MergeReadings(self._night, self._opened, closed, self._before_merge, main), rules)
+            findings.clear()
+            findings.update(
+                missing_keys=result.missing_keys,
+                missing_rows=result.missing_rows,
+                unclear_tables=result.unclear_tables,
+                not_compared=result.not_compared,
+            )
+            return result
+
+        if self._opened and self._before_merge and (main := self.read_main_database(self._opened, TIMEOUT_S)):
+            self.record_comparison("merge", schema, compare, self.record.folder.timeline[-1].time)
+        return findings
 
     def check_merged_rows(self, schema: str) -> None:
         """Check that the rows added on the emergency server were merged into the main database."""
@@ -235,12 +282,7 @@ class CopyAudit:
             copy = self._read_emergency_schema_copy(schema, self._opened)
             with connect_as_schema_owner(self.replica) as connection:
                 columns = self.replica.database.columns_preserved_by_merge(connection, copy)
-            result = count_unmerged_rows(self._opened, copy, main, columns)
-            if self._before_merge:
-                keys = {row["op_key"] for row in copy[LEDGER].rows_as_dicts()}
-                for difference in count_damaged_rows(self._before_merge, copy, main, columns, keys):
-                    result.add_difference(*difference)
-            return result
+            return count_unmerged_rows(self._opened, copy, main, columns)
 
         if self._opened and (main := self.read_main_database(self._opened, TIMEOUT_S)):
             self.record_comparison("merge", schema, compare, self.record.folder.timeline[-1].time)

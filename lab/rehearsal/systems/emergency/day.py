@@ -23,9 +23,7 @@ from lab.rehearsal.systems.copies.nightly import (
     read_copy_summary,
 )
 from lab.rehearsal.systems.emergency.server import EmergencyServer, get_emergency_server
-from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.database import read_keys_of_stored_requests
-from lab.replica.site.reach import inserts_into_compared_table
 from lab.replica.workload.config import WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, NOT_MERGED, list_rows_created_on_main_system
@@ -125,8 +123,9 @@ class EmergencyServerPeriod:
 
     def _check_merged_rows(self) -> Rows:
         opening = self.server.status()["opening"]
-        if opening and opening["merged"]:
-            get_copy_audit(self.context).check_merged_rows(opening["schema"])
+        audit = get_copy_audit(self.context)
+        if opening and opening["merged"] and not audit.judges_merge_script:
+            audit.check_merged_rows(opening["schema"])
         return {}
 
     def _undo_emergency_activation(self) -> None:
@@ -213,19 +212,13 @@ class EmergencyServerPeriod:
         """
         result = self.server.command("merge", "--batch", f"{BATCH}-again", allowed=(0, 1))
         opening = self.server.status()["opening"]
-        if (replica := self.context.replica).site.merge:
-            result["not_compared"] = self._list_uncompared_operations()
-        elif replica.settings.site:
+        replica = self.context.replica
+        if (audit := get_copy_audit(self.context)).judges_merge_script:
+            result |= audit.check_merge_script(opening["schema"])
+        elif replica.settings.site and not replica.site.merge:
             with connect_to_emergency_schema(replica, opening["schema"]) as copy:
                 kept = read_keys_of_stored_requests(copy, replica.site)
             sent = {record.key for record in read_ledger(self.context.record.folder.ledger_path)}
             # The column's other values may be real data.
             self.rows.append({"record": NOT_MERGED, "keys": [key for key in kept if key in sent]})
         self.rows += [{"record": "opening", **opening}, {"record": "merged again", **result}]
-
-    def _list_uncompared_operations(self) -> list[str]:
-        """List the SQL operations for which the lab cannot see whether the site's script has merged them."""
-        hospital = self.context.replica.database
-        with connect_as_schema_owner(self.context.replica) as connection:
-            columns = hospital.columns_preserved_by_merge(connection, {})
-        return [item.name for item in hospital.site.sql_operations if not inserts_into_compared_table(item, columns)]

@@ -253,6 +253,7 @@ class EmergencyServer:
             before=_name_current_copy(status_before),
             after=_name_current_copy(after),
             copy=NightlyCopy.from_json(after["current"]) if after["current"] else None,
+            owner_in_code=self.audit.list_code_that_oracle_breaks() if self.audit and not progress["failed"] else (),
         )
         self.record.add_timeline_entry(Kind.NIGHT, start_time, detail, name=timeline_name, until=until)
         if self.audit and after["current"] and not progress["failed"]:

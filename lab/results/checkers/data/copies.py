@@ -16,6 +16,7 @@ from lab.results.checkers.checker import (
     has_procedure_or_step_with_prefix,
     is_disk_array_repair_run,
 )
+from lab.results.checkers.unchecked import could_not_check, does_not_apply
 from lab.results.details import AlarmDetail, BackupFigures, ComparisonDetail, CopyDifference, NightDetail, NightlyCopy
 from lab.results.failovers import SECOND_SITE_COPY
 from lab.results.history import LOCUST_USER, ClientRequestState
@@ -81,7 +82,7 @@ def check_copy_contents(run_data: RunData) -> Finding:
         names = SEMICOLON.join(COPY_LABELS[kind] for kind in lacking)
         raise RunDataIncomplete(_("Not compared with its source: {}").format(names))
     if not marks:
-        return Finding("copy-contents", Outcome.NOT_CHECKED, _("no copy was made"))
+        return does_not_apply("copy-contents", _("no copy was made"))
     figures = {
         "compared": sum(mark.detail.compared for mark in marks),
         "in_flux": sum(mark.detail.in_flux for mark in marks),
@@ -150,11 +151,11 @@ def check_proved_backup(run_data: RunData) -> Finding:
     """Check that the backup is complete and that a test restore produced the same data.
 
     The backup must not be empty, and must contain all rows written before it began. The result is
-    "unknown" if the backup step recorded no statistics or no proof, and "not checked" if no backup was required.
+    "unknown" if the backup step recorded no statistics or no proof. The check does not apply without a backup.
     """
     clause = run_data.required_steps.backup
     if not clause:
-        return Finding("proved-backup", Outcome.NOT_CHECKED, _("this rehearsal has no backup"))
+        return does_not_apply("proved-backup", _("this rehearsal has no backup"))
     backups = [
         mark.detail.backup
         for mark in run_data.timeline_entries(Kind.STEP)
@@ -194,6 +195,10 @@ def _judge_test_restore(backup: BackupFigures) -> Finding:
 
 
 CLOCK_SKEW_S = 10.0  # between the clocks of the lab and of the database
+OWNER_IN_CODE = _(
+    "on Oracle, the copy of code that names its owner fails or uses the original schema; the stand-in hides that. "
+    "Remove the owner from the names in {} objects, such as {}"
+)
 NIGHTLY_COPY_STAGES = ("begin", "export", "copy", "import", "verify", "switch")
 
 
@@ -209,7 +214,8 @@ def check_nightly_copy(run_data: RunData) -> Finding:
     At least one job must succeed, and no job may succeed during an injected fault. A successful job must
     finish all stages within their time limits, copy current data and schema changes, and raise no alarm.
     A failed job must raise an alarm and keep the previous copy. A missed job must be reported. The copy
-    in use must not be modified. The result is "unknown" if the job never ran.
+    in use must not be modified. The result is "unknown" if the job never ran, or if the schema's code names its
+    owner on the stand-in, which hides that Oracle would break it in the copy.
     """
     nights = run_data.timeline_entries(Kind.NIGHT)
     if not nights:
@@ -225,13 +231,16 @@ def check_nightly_copy(run_data: RunData) -> Finding:
     problems += [] if good else [_("no nightly copy succeeded")]
     longest = max((mark.end - mark.time for mark in good), default=0.0)
     first = dict(good[0].detail.seconds or {}) if good else {}
+    figures = {"nights": len(nights), "longest_s": round(longest, 1), **{f"{name}_s": s for name, s in first.items()}}
+    if not problems and (code := sorted({name for mark in good for name in mark.detail.owner_in_code})):
+        return could_not_check("nightly-copy", OWNER_IN_CODE.format(len(code), code[0]), figures, tuple(code[:50]))
     return Finding(
         "nightly-copy",
         Outcome.FAIL if problems else Outcome.PASS,
         _("{} of {} nightly copies succeeded, the longest in {:.1f} s, {} problems").format(
             len(good), len(nights), longest, len(problems)
         ),
-        {"nights": len(nights), "longest_s": round(longest, 1), **{f"{name}_s": s for name, s in first.items()}},
+        figures,
         tuple(problems),
     )
 

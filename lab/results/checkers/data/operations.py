@@ -24,6 +24,7 @@ from lab.results.checkers.checker import (
 from lab.results.checkers.exercise_timeline import TO_PAPER, ExerciseTimeline
 from lab.results.checkers.plugin import CheckersPlugin
 from lab.results.checkers.procedure import EMERGENCY_SERVER, EMERGENCY_SOURCE
+from lab.results.checkers.unchecked import could_not_check
 from lab.results.failovers import SiteFailover, list_site_failovers
 from lab.results.history import (
     LOCUST_USER,
@@ -258,6 +259,9 @@ def check_data_kept(run_data: RunData) -> Finding:
         return Finding(
             "data-kept", Outcome.NOT_CHECKED, _("not compared: the statements do not show what the operations touch")
         )
+    if not problems and (altered := [name for name, table in tables.items() if table.altered]):
+        summary = _("not compared, because their columns changed during the run: {}. Change them before it")
+        return could_not_check("data-kept", summary.format(COMMA.join(altered)))
     return Finding(
         "data-kept",
         Outcome.FAIL if problems else Outcome.PASS,

@@ -20,6 +20,7 @@ from tests.unit.results.checkers.emergency_run import (
 from tests.unit.results.checkers.sound_run import FAULT_AT
 
 NIGHT_CASES: list[tuple[str, Outcome, str, Spoil]] = [
+    ("nightly-copy", UNKNOWN, "code names its owner", nights(night(owner_in_code=["VIEW V (HIS.PATIENTS)"]))),
     ("nightly-copy", FAIL, "a stage is missing", nights(night(seconds={"begin": 1.0}))),
     ("nightly-copy", FAIL, "nothing compared", nights(night(copy={**COPY, "rows": 0}))),
     (

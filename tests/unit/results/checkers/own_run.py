@@ -84,6 +84,7 @@ OWN_CASES: list[tuple[str, Outcome, str, Spoil, str]] = [
         lambda run: with_state(run, ("tables", "employees", "gone"), 9),
         "employees: 9",
     ),
+    ("data-kept", UNKNOWN, "only counted", lambda run: with_state(run, ("tables", "employees", "altered"), True), ""),
     ("data-kept", UNKNOWN, "not compared", lambda run: replace(run, state=None), ""),
     ("operations-wrote", FAIL, "no row", table("effects", lambda rows: ({**rows[0], "wrote": False},)), "`hire`"),
     (

@@ -5,10 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+import pytest
+
 from lab.results.checkers.data.operations import NOT_MERGED
 from lab.results.checkers.judge import CHECKERS, run_checker
 from lab.results.history import LOCUST_USER, ClientRequestState, LedgerRecord
-from lab.results.verdict import Finding, Outcome
+from lab.results.verdict import Finding, Outcome, Unchecked
 from tests.stored_values import with_metadata
 from tests.unit.results.checkers.own_run import sound_own_run
 
@@ -38,6 +40,7 @@ def test_a_script_passes_only_if_it_merges_every_request() -> None:
 def test_without_a_script_the_requests_are_listed_and_not_lost() -> None:
     merged, lost = judge("a", {"record": NOT_MERGED, "keys": "abc"})
     assert (merged.verdict, lost.verdict) == (Outcome.NOT_CHECKED, Outcome.PASS)
+    assert (merged.unchecked, merged.figures["unchecked"]) == (Unchecked.DOES_NOT_APPLY, 2)
     assert [line[-1] for line in merged.details] == ["b", "c"]
 
 
@@ -46,10 +49,25 @@ def test_a_missing_script_excuses_no_other_loss() -> None:
     assert judge("a", {"record": NOT_MERGED, "keys": "ab"})[1].figures["lost"] == 1
 
 
-def test_an_operation_whose_rows_cannot_be_compared_is_no_pass() -> None:
-    merged, _lost = judge("abc", {"record": "merged again", "new": 0, "not_compared": ["transfer"]})
-    assert merged.verdict is Outcome.NOT_CHECKED
-    assert "transfer" in merged.summary
+def test_an_operation_whose_rows_are_missing_fails_although_the_ledger_has_its_key() -> None:
+    merged, _lost = judge("abc", {"record": "merged again", "new": 0, "missing_keys": {"c": ["receipts"]}})
+    assert (merged.verdict, merged.figures["missing"], merged.figures["unchecked"]) == (Outcome.FAIL, 1, 0)
+    assert merged.details == ("not merged into receipts: task on emergency-server at 1.0 s: c",)
+
+
+@pytest.mark.parametrize(
+    "tables, advice",
+    [({}, "for task: no new row"), ({"log": "no-key"}, "log. Store :lab_key"), ({"log": "large"}, "Load fewer")],
+)
+def test_an_operation_whose_rows_cannot_be_compared_is_unknown(tables: dict[str, str], advice: str) -> None:
+    day = {"record": "merged again", "new": 0, "not_compared": ["task"], "unclear_tables": tables}
+    merged, _lost = judge("abc", day)
+    assert (merged.verdict, merged.unchecked, merged.figures["unchecked"]) == (Outcome.UNKNOWN, Unchecked.COULD_NOT, 2)
+    assert advice in merged.summary
+
+
+def test_a_merge_whose_databases_were_not_read_is_unknown() -> None:
+    assert judge("abc", {"record": "merged again", "new": 0, "unread": True})[0].verdict is Outcome.UNKNOWN
 
 
 def test_a_second_merge_that_fails_is_no_pass() -> None:

@@ -1,0 +1,96 @@
+"""A site whose operation calls a procedure, with a merge script that forgets its rows and with a right one."""
+
+from __future__ import annotations
+
+import shutil
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+import pytest
+
+from lab.core.settings import make_settings
+from lab.rehearsal.runner import RunResult
+from lab.replica import provision
+from lab.replica.site.hospital import SiteReplica
+from lab.replica.site.loader import read_site
+from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.results.verdict import Outcome
+from tests.conftest import NAME, say
+
+from .conftest import perform
+
+pytestmark = [
+    pytest.mark.thorough,
+    pytest.mark.catalogue,
+    pytest.mark.timeout(1800),
+    pytest.mark.usefixtures("runs"),
+]
+SCHEMA = """
+CREATE TABLE payments (id NUMBER(12) PRIMARY KEY, amount NUMBER(10,2) NOT NULL, request VARCHAR2(64) NOT NULL);
+CREATE TABLE payment_lines (payment_id NUMBER(12) REFERENCES payments, item NUMBER(2));
+CREATE TABLE till_journal (id NUMBER(12) PRIMARY KEY, made TIMESTAMP(6) DEFAULT SYSTIMESTAMP);
+CREATE SEQUENCE numbers;
+CREATE PROCEDURE pay(p_amount NUMBER, p_request VARCHAR2) IS
+BEGIN
+  INSERT INTO payments VALUES (numbers.NEXTVAL, p_amount, p_request);
+  INSERT INTO payment_lines VALUES (numbers.CURRVAL, 1);
+  INSERT INTO till_journal (id) VALUES (numbers.NEXTVAL);
+END;
+/
+"""
+OPERATION = "/*\nevery: 0.5\nbinds: {amount: [8.40, 25]}\n*/\nBEGIN pay(:amount, :lab_key); END;\n/\n"
+JOURNAL = """
+INSERT INTO till_journal SELECT numbers.NEXTVAL, e.made FROM till_journal@emergency e
+WHERE e.made NOT IN (SELECT made FROM till_journal);
+"""
+PAYMENTS = """
+INSERT INTO payments SELECT numbers.NEXTVAL, e.amount, e.request FROM payments@emergency e
+WHERE e.request NOT IN (SELECT request FROM payments);
+INSERT INTO payment_lines SELECT p.id, l.item FROM payment_lines@emergency l
+JOIN payments@emergency e ON e.id = l.payment_id JOIN payments p ON p.request = e.request
+WHERE p.id NOT IN (SELECT payment_id FROM payment_lines);
+"""
+
+
+@pytest.fixture(scope="module")
+def rehearse_with(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable[[str], RunResult]]:
+    """Provide a function that installs a merge script, and rehearses the emergency server with it."""
+    folder = tmp_path_factory.mktemp("merge") / "clinic"
+    create_site_folder_from_example(folder, default_settings_for_new_site(folder))
+    shutil.rmtree(folder / "operations")
+    write_file(folder / "schema/030_payments.sql", SCHEMA)
+    write_file(folder / "operations/pay.sql", OPERATION)
+    settings = make_settings(f"{NAME[:14]}-merge", size="tiny")
+
+    def rehearse(script: str) -> RunResult:
+        write_file(folder / "emergency/merge.sql", script)
+        lab = SiteReplica(read_site(folder).apply_to_settings(settings))
+        provision.up(lab, say)
+        (run,) = perform(lab, "3.2.1-emergency-server: power-loss, everything")
+        return run
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("LAB_SITE", str(folder))
+        yield rehearse
+        provision.down(SiteReplica(read_site(folder).apply_to_settings(settings)))
+
+
+def write_file(path: Path, text: str) -> None:
+    path.parent.mkdir(exist_ok=True)
+    path.write_text(text)
+
+
+def test_a_script_that_forgets_the_payments_fails_and_names_them(rehearse_with: Callable[[str], RunResult]) -> None:
+    run = rehearse_with(JOURNAL)
+    merged = run.verdict.finding_of_checker("emergency-merged")
+    assert (run.verdict.verdict, merged.verdict) == (Outcome.FAIL, Outcome.FAIL)
+    assert merged.figures["missing"] == merged.figures["operations"] > 0
+    assert merged.details[-1].startswith("not merged into payment_lines, payments: pay on emergency-server")
+    assert "till_journal" not in " ".join(merged.details)
+
+
+def test_a_script_that_renumbers_all_rows_passes(rehearse_with: Callable[[str], RunResult]) -> None:
+    run = rehearse_with(JOURNAL + PAYMENTS)
+    assert [(item.checker, item.summary) for item in run.verdict.findings if item.prevents_pass] == []
+    merged = run.verdict.finding_of_checker("emergency-merged")
+    assert (merged.verdict, merged.figures["missing"], merged.figures["unchecked"]) == (Outcome.PASS, 0, 0)
