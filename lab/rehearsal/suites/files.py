@@ -14,6 +14,7 @@ import pytest
 
 from lab.core.errors import LabError, MachineNotReady
 from lab.core.ownership import open_folder
+from lab.core.privacy import mask_patient_data
 from lab.core.text import _, escaped
 from lab.results.store import ensure_private_runs_folder, write_suite_file
 
@@ -154,4 +155,5 @@ def _escape_lines(text: str) -> str:
 def _describe_error(error: BaseException) -> str:
     if isinstance(error, KeyboardInterrupt):
         return _("interrupted", context="Ctrl-C")
-    return error.format_one_line() if isinstance(error, LabError) else f"{type(error).__name__}: {error}"
+    message = error.format_one_line() if isinstance(error, LabError) else f"{type(error).__name__}: {error}"
+    return mask_patient_data(message)

@@ -191,6 +191,16 @@ def test_no_value_of_a_sites_operations_is_copied(tmp_path: Path) -> None:
     assert not re.search("王芳|5550123456", records(tmp_path / "copy"))
 
 
+def test_a_sites_answers_keep_their_keys_so_that_the_copy_passes(tmp_path: Path) -> None:
+    story = own_run.sound_own_run()
+    history = [
+        replace(record, response={"op_key": record.key, "rows": 1}) if record.phase == "ok" else record
+        for record in story.history
+    ]
+    run = ended(write(replace(story, history=history)))
+    assert write_pseudonymised_run(run, tmp_path / "copy", signing_key())[1].verdict is Outcome.PASS
+
+
 @pytest.mark.thorough
 def test_the_copy_preserves_a_loss_and_its_amount(tmp_path: Path) -> None:
     run = recording("desktop")
