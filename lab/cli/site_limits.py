@@ -13,6 +13,7 @@ from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.limits import Limits
 from lab.plan.site_limits import SiteLimit, list_followed_procedures
 from lab.rehearsal.suites.marks import SUITES, Rehearsal
+from lab.replica.health.check import ONE_NODE
 from lab.replica.site.site import Site
 from lab.results.departures import LIMITS_BY_CHECKER
 
@@ -44,6 +45,8 @@ def warn_of_unused_limits(site: Site, rehearsals: Sequence[Rehearsal]) -> list[s
     """Return a warning for each limit in site.yml that judges none of these rehearsals."""
     plan = read_emergency_plan(site_plan=site.folder / "plan")
     used = {limit for rehearsal in rehearsals for limit in _list_applied_values(site, plan, rehearsal)}
+    if (failover := site.choose_limits(Limits(), ONE_NODE).get("rto_s")) and not failover.subject:
+        used.add(failover)  # `lab verify` and the review of a connect string use it too
     message = _("warning: site.yml: {} judges nothing: your rehearsals do not measure it, or use another limit")
     warnings: list[str] = []
     for subject, values in {"": site.limits, **site.procedure_limits}.items():
