@@ -60,6 +60,7 @@ GROUPS = {
         "doctor": _("Check that the lab can run on this machine."),
         "bundle": _("Pack the lab for a machine without a network."),
         "reset": _("Restore the initial data and a healthy replica."),
+        "prune": _("Delete the old runs of rehearsals."),
     },
 }
 LISTED = [name for group in GROUPS.values() for name in group]

@@ -20,7 +20,7 @@ FRESH = ValidRunCriteria(make_settings(), now=datetime(2030, 6, 1, tzinfo=UTC))
 
 
 def rehearsed(started: str = "2030-01-01T08:00:00+00:00", **values) -> Path:
-    return ended(write(sound_run()), started=started, clauses=[CLAUSE], **values)
+    return ended(write(sound_run()), started=started, **{"clauses": [CLAUSE], **values})
 
 
 def proof(**changed) -> ClauseRehearsalStatus:
