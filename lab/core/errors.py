@@ -81,7 +81,7 @@ class StepFailed(LabError):
 
 
 class ServiceFailedPermanently(StepFailed):
-    """An error raised when a cluster resource or a systemd unit has failed and will not recover.
+    """An error raised when a cluster resource, a systemd unit or the workload has failed and will not recover.
 
     It makes `wait_until` stop waiting at once. The attached log lines show the cause.
     """

@@ -99,10 +99,14 @@ def replace_file(path: Path, content: bytes, mode: int = 0o666, *, hand_over: bo
     with open_folder(path.parent) as folder:
         part = folder / f".{path.name}.{threading.get_native_id()}.part"  # two labs may write the same file
         part.unlink(missing_ok=True)
-        with open(part, "wb", opener=lambda _name, flags: _create_file(part, flags, mode)) as file:
-            file.write(content)
-            if hand_over:
-                give_to_sudo_user(file.fileno())
+        try:
+            with open(part, "wb", opener=lambda _name, flags: _create_file(part, flags, mode)) as file:
+                file.write(content)
+                if hand_over:
+                    give_to_sudo_user(file.fileno())
+        except OSError:  # such as a full disk
+            part.unlink(missing_ok=True)
+            raise
         try:
             os.replace(part, folder / path.name)
         except PermissionError:  # on Windows, a virus scanner keeps a new file open for a moment

@@ -245,6 +245,8 @@ class Watch:
         noted = 0.0
         gc.freeze()  # so that a collection takes no time
         while not self.stop.wait(STEP_S) and not self._is_over(recorder, now := recorder.now()):
+            if recorder.folder.write_error:  # also of a mark or a pause, which another thread could not store
+                break
             if now - noted >= 1:
                 noted = now
                 recorder.note(ALIVE)
@@ -253,7 +255,7 @@ class Watch:
                 self._stop_all(_("its terminal had been gone for an hour"))
             elif not self._urls and all(probe.is_dropped for probe in self._probes):
                 self._stop_all(self._probes[0].logon.error)
-        self._stop_all()
+        self._stop_all(recorder.folder.write_error)
         if not self._problem:  # on a full disk, only the missing end can show it
             recorder.note(END)
 
@@ -321,11 +323,13 @@ def finish(path: Path, account: Account, say: Say) -> bool:
             folder.write_final_rows({PRIMARY: [primary]})
             run_data = replace(run_data, final={PRIMARY: (primary,)})
     verdict = compute_run_verdict(run_data)
-    if complete := bool(run_data.final or not run_data.run.as_measurement().table):
-        folder.save_verdict_and_sign(verdict)
-    else:
+    complete = bool(run_data.final or not run_data.run.as_measurement().table)
+    if run_data.run.problem or not complete:  # the disk may still be full, and a sealed run cannot be finished later
         replace_verdict(path, verdict)
-    write_report(path, replace(run_data, run=folder.run))
+        write_report(path, run_data)
+    if complete:
+        folder.save_verdict_and_sign(verdict)
+        write_report(path, replace(run_data, run=folder.run))
     return complete
 
 

@@ -109,7 +109,7 @@ class Recorder:
     def note(self, kind: str, **values: Any) -> None:
         """Append a record that belongs to no target."""
         with self._lock:
-            self._append(LedgerRecord(self.now(), ClientRequestState.OK, "", kind, "", 1, "", values))
+            self._ledger.append(LedgerRecord(self.now(), ClientRequestState.OK, "", kind, "", 1, "", values))
 
     def record(
         self,
@@ -126,17 +126,8 @@ class Recorder:
         values = {"sent": sent, **request}
         with self._lock:
             record = LedgerRecord(self.now(), phase, "", client.kind, row, 1, client.target, values, identity, error)
-            self._append(record)
+            self._ledger.append(record)
             client.update(record)
-
-    def _append(self, record: LedgerRecord) -> None:
-        """Write nothing after a write has failed: the ledger would have a hole, and could look complete."""
-        if not self._closed:
-            try:
-                self._ledger.append(record)
-            except OSError:
-                self._closed = True
-                raise
 
     def close(self) -> None:
         """End the ledger. Threads that still hang can no longer change the run."""

@@ -15,6 +15,7 @@ from lab.core.ownership import replace_file, without_links
 from lab.core.settings import make_state_folder
 from lab.core.text import Say, _
 from lab.core.topology import Topology
+from lab.core.wait import wait_until
 from lab.plan.areas import HospitalArea
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import ClauseKind
@@ -44,6 +45,8 @@ from lab.results.run_data import RunData, load_run_data
 from lab.results.store import RunFolderWriter, create_run_folder
 from lab.results.timeline import Kind, select_entries
 from lab.results.verdict import Outcome, Verdict
+
+DISK_SPACE_TIMEOUT_S = 30.0
 
 
 @dataclass(frozen=True)
@@ -76,7 +79,9 @@ def rehearse(
         try:
             lifecycle.run(hospital.context, partial(test_body, hospital))
         except (Exception, pytest.fail.Exception) as error:
-            problem = _store_error(hospital.context, error)
+            problem = None if folder.write_error else _store_error(hospital.context, error)
+    if folder.write_error:
+        _store_write_error(folder)
     _store_comparison_with_plan(replica, scenario, folder)
     open(folder.ledger_path, "ab", opener=without_links).close()
     verdict = compute_run_verdict(load_run_data(folder.path))
@@ -192,6 +197,17 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
             own = site.limits_with_site_overrides(scenario.plan_limits, scenario.procedure, scenario.clauses)
             run = replace(run, site_limits=own.as_dict())
     return create_run_folder(run, scenario.runs)
+
+
+def _store_write_error(folder: RunFolderWriter) -> None:
+    """Mark the run's records as incomplete, as soon as there is room again. Raises TimedOut if there is none."""
+    cause = _("the lab could not write its ledger or other records: {}").format(folder.write_error)
+
+    def store() -> bool:
+        folder.update_run_json(lambda run: replace(run, crash=cause, has_gaps=True))
+        return True
+
+    wait_until(store, DISK_SPACE_TIMEOUT_S, _("room to store the run"), interval=0.5)
 
 
 def _store_error(context: RunContext, error: BaseException) -> BaseException:

@@ -17,7 +17,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from enum import StrEnum
 from pathlib import Path
-from typing import Any, TextIO
+from typing import Any
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.ownership import read_file, without_links
@@ -84,12 +84,11 @@ class LedgerFileWriter:
     """A writer for the log of client requests (the ledger).
 
     Each record is flushed immediately, so that it stays in the file even if the process is killed.
+    A write that fails raises OSError and closes the ledger without its end: with a hole, it could look complete.
     """
 
     def __init__(self, path: Path) -> None:
-        self._file: TextIO = open(  # noqa: SIM115
-            path, "a", encoding="utf-8", newline="\n", buffering=1, opener=without_links
-        )
+        self._file = open(path, "ab", buffering=0, opener=without_links)  # noqa: SIM115
         self._written, self._link, self._lock = 0, secrets.token_hex(3), threading.Lock()
 
     def append(self, record: LedgerRecord) -> None:
@@ -98,7 +97,7 @@ class LedgerFileWriter:
         with self._lock:
             if not self._file.closed:
                 self._link = _compute_next_chain_hash(self._link, body)
-                self._file.write(f'{body},"{CHAIN}":"{self._link}"}}\n')
+                self._write_line(f'{body},"{CHAIN}":"{self._link}"}}\n')
                 self._written += 1
 
     def close(self, record_count: int | None = None) -> None:
@@ -108,8 +107,20 @@ class LedgerFileWriter:
         """
         with self._lock:
             if not self._file.closed:
-                self._file.write(json.dumps({END: self._written if record_count is None else record_count}) + "\n")
+                self._write_line(json.dumps({END: self._written if record_count is None else record_count}) + "\n")
                 self._file.close()
+
+    def _write_line(self, line: str) -> None:
+        content = line.encode()
+        done = 0
+        try:
+            while done < len(content):
+                done += self._file.write(content[done:])
+        except OSError:
+            with suppress(OSError), self._file:
+                if done:  # or another writer would continue the broken line
+                    self._file.truncate(self._file.tell() - done)
+            raise
 
 
 def find_hash_chain_break(ledger: bytes) -> int | None:

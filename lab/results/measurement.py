@@ -264,8 +264,9 @@ class Measurement:
         return gaps
 
     def was_measured_to_end(self, target: str) -> bool:
-        """Return whether a target, and all that replace it, were measured until the end."""
-        return all(self.dropped.keys().isdisjoint(group) for group in self.groups if target in group)
+        """Return whether a target, and all that replace it, were measured until a regular end."""
+        groups = (group for group in self.groups if target in group)
+        return bool(self.records["", END]) and all(self.dropped.keys().isdisjoint(group) for group in groups)
 
     def _list_outages(self, with_pauses: bool) -> Iterator[Outage]:
         for group in self.groups:

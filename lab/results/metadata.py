@@ -192,7 +192,8 @@ class RunMetadata(Record):
         assertion: The test's failed assertion. A run with this, a `problem` or a `crash` never passes.
         problem: Why the run stopped early.
         timed_out_s: If that was a time-out, when it came, in seconds since the run began.
-        crash: The exception from a defect of the lab.
+        crash: The exception from a defect of the lab, or the error of a failed write.
+        has_gaps: Whether such a write has left the records incomplete. No checker judges them then.
         departures: Where the run left the plan; None in older runs.
         reworded: The clauses whose text the site has changed.
         excluded: The clauses that the site has left out.
@@ -248,6 +249,7 @@ class RunMetadata(Record):
     problem: str = ""
     timed_out_s: float | None = None
     crash: str = ""
+    has_gaps: bool = False
     departures: Sequence[Departure] | None = None
     reworded: Sequence[str] = ()
     excluded: Sequence[str] = ()

@@ -6,7 +6,7 @@ import contextlib
 import json
 import os
 import threading
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -47,11 +47,16 @@ REAL = "real"  # the folder in runs/ for `lab measure`, where nothing looks for 
 
 @dataclass
 class RunFolderWriter:
-    """The folder of a run in progress. Files are replaced atomically or grow by whole lines, so they stay readable."""
+    """The folder of a run in progress. Files are replaced atomically or grow by whole lines, so they stay readable.
+
+    Attributes:
+        write_error: The first error of a write to the folder, from any thread or from the clients' process.
+    """
 
     path: Path
     run: RunMetadata
     timeline: list[TimelineEntry] = field(default_factory=list)
+    write_error: str = ""
     _run_lock: threading.Lock = field(default_factory=threading.Lock, repr=False, compare=False)
 
     @property
@@ -84,9 +89,26 @@ class RunFolderWriter:
         self.write_json("timeline.json", self._mask([entry.to_json() for entry in self.timeline]))
 
     def append_node_sample(self, sample: NodeStateSample) -> None:
-        """Append to samples.jsonl one observation of which nodes have the database open."""
-        with open(self.path / "samples.jsonl", "a", encoding="utf-8", opener=without_links) as file:
-            file.write(json.dumps(asdict(sample)) + "\n")
+        """Append to samples.jsonl one observation of which nodes have the database open.
+
+        After a failed write, nothing more is stored, because the last line may be incomplete.
+        """
+        if not self.write_error:
+            path = self.path / "samples.jsonl"
+            with self._noting_write_error(), open(path, "a", encoding="utf-8", opener=without_links) as file:
+                file.write(json.dumps(asdict(sample)) + "\n")
+
+    def note_write_error(self, error: str) -> None:
+        """Remember that a record of the run is missing, so that the run will not be judged."""
+        self.write_error = self.write_error or error
+
+    @contextlib.contextmanager
+    def _noting_write_error(self) -> Iterator[None]:
+        try:
+            yield
+        except OSError as error:
+            self.note_write_error(str(error))
+            raise
 
     def write_final_rows(self, tables: Mapping[str, Sequence[Mapping[str, Any]]]) -> None:
         """Write the table rows that were read at the end of the run to final.json."""
@@ -137,7 +159,9 @@ class RunFolderWriter:
 
     def write_json(self, name: str, value: Any, indent: int | None = 1) -> None:
         """Replace one JSON file of the run atomically. `indent=None` is much faster for large values."""
-        write_atomically(self.path / name, json.dumps(value, ensure_ascii=False, indent=indent, default=str) + "\n")
+        text = json.dumps(value, ensure_ascii=False, indent=indent, default=str) + "\n"
+        with self._noting_write_error():
+            write_atomically(self.path / name, text)
 
 
 @dataclass(frozen=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import resource
 import signal
 import subprocess
 import sys
@@ -96,6 +97,42 @@ def test_ctrl_c_in_the_middle_of_the_procedure_heals_at_once(lab: SiteReplica, s
     assert registry.describe_detected_faults(lab) == []
     wait_until(all_gone, 60, "every process of the rehearsal to be gone")
     assert [run.finished_or_unfinished for run in stored_runs()] == ["unfinished"]
+    provision.up(lab)
+
+
+def test_a_closed_terminal_heals_the_fault(lab: SiteReplica, start: Start, tmp_path: Path) -> None:
+    process = start("3.1-one-node", "--trigger", "cut-lan", "--target", "active")
+    wait_said(tmp_path, process, "cut-lan on")
+    wait_until(lambda: registry.describe_detected_faults(lab), 60, "the cable to be out")
+    os.killpg(process.pid, signal.SIGHUP)
+    assert process.wait(120) == 130, (tmp_path / "said").read_text()
+    assert registry.describe_detected_faults(lab) == []
+    assert 'errors="1"' in Path(os.environ["LAB_RUNS"], "junit.xml").read_text()
+    provision.up(lab)
+
+
+def test_a_rehearsal_passes_after_a_kill_with_a_cut_cable(lab: SiteReplica, start: Start, tmp_path: Path) -> None:
+    process = start("3.1-one-node", "--trigger", "cut-lan", "--target", "active")
+    wait_said(tmp_path, process, "cut-lan on")
+    wait_until(lambda: registry.describe_detected_faults(lab), 60, "the cable to be out")
+    process.kill()
+    process.wait()
+    assert 'errors="1"' in Path(os.environ["LAB_RUNS"], "junit.xml").read_text()
+    subprocess.run(command(lab, "faults", "heal", "--all"), check=True, cwd=PROJECT)
+    (done,) = perform(lab, "3.1-one-node: kill-database, active")
+    assert done.verdict.verdict is Outcome.PASS, done.verdict.findings
+
+
+def test_a_ledger_that_cannot_be_written_gives_unknown(lab: SiteReplica, start: Start, tmp_path: Path) -> None:
+    process = start("3.1-one-node", "--trigger", "kill-database", "--target", "active")
+    wait_said(tmp_path, process, "kill-database on")
+    children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
+    (clients,) = (pid for pid in children if b"lab.replica.workload" in Path(f"/proc/{pid}/cmdline").read_bytes())
+    resource.prlimit(int(clients), resource.RLIMIT_FSIZE, (1, 1))
+    assert process.wait(300) == 2, (tmp_path / "said").read_text()
+    (run,) = stored_runs()
+    (finding,) = run.verdict.findings
+    assert "could not write its ledger" in finding.summary
     provision.up(lab)
 
 

@@ -120,6 +120,7 @@ class Session:
             self.close()
             return None
         config = new_process.config
+        running.on_write_error = new_process.on_write_error
         running.resume(ResumeClientsMessage(config.history, config.epoch, config.run, config.seed))
         return running
 
@@ -171,7 +172,9 @@ class Clients:
         load = self.replica.database.read_schema_load()
         left_out = list_titles(load.left_out)
         folder.update_run_json(lambda run: replace(run, left_out=left_out, schema_notes=load.describe()))
-        clients = WorkloadProcess(config, folder.log_folder / "desks.log", module=self.session.module or module)
+        log = folder.log_folder / "desks.log"
+        module = self.session.module or module
+        clients = WorkloadProcess(config, log, module=module, on_write_error=folder.note_write_error)
         self.process = self.session.open_clients(clients)
         if self.process is clients and config.probed:
             self.record.say(describe_rate(folder.run))

@@ -28,7 +28,7 @@ from lab.replica.workload.config import (
     parse_message,
     parse_workload_config_json,
 )
-from lab.replica.workload.ledger import ClientRequestLogWriter
+from lab.replica.workload.ledger import WRITE_ERROR, ClientRequestLogWriter
 from lab.results.history import PROBE
 
 PAUSED = "resting"  # printed when the clients have paused
@@ -44,7 +44,12 @@ async def run_clients(
     `create_pools` is the function that creates the clients. `control_messages` is a queue of control messages that
     pause, resume or redirect the clients.
     """
-    ledger = ClientRequestLogWriter(config.history, config.epoch)
+
+    def report_and_stop(error: OSError) -> None:
+        print(f"{WRITE_ERROR}{error}", flush=True)  # standard error goes to the same disk
+        stop_event.set()
+
+    ledger = ClientRequestLogWriter(config.history, config.epoch, on_error=report_and_stop)
     try:
         async with AsyncExitStack() as stack:
             pools = await create_pools(config, ledger, stack)
@@ -134,14 +139,19 @@ async def main(create_pools: PoolFactory | None = None) -> None:
     The first input line is the configuration, and later lines are control messages. `create_pools` is the
     function that creates the clients. By default, the sample hospital's clients are created.
     """
-    config = parse_workload_config_json(sys.stdin.readline())
-    closed, notices, loop = asyncio.Event(), asyncio.Queue[str](), asyncio.get_running_loop()
+    # A thread that reads the input would keep the process alive after its clients have stopped.
+    lines = asyncio.StreamReader(limit=sys.maxsize)
+    await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
+    config = parse_workload_config_json((await lines.readline()).decode())
+    closed = asyncio.Event()
+    notices = asyncio.Queue[str]()
 
-    def read() -> None:
-        for line in sys.stdin:
-            loop.call_soon_threadsafe(notices.put_nowait, line)
+    async def read() -> None:
+        async for line in lines:
+            notices.put_nowait(line.decode())
 
-    loop.run_in_executor(None, read).add_done_callback(lambda _: closed.set())
+    reader = asyncio.create_task(read())
+    reader.add_done_callback(lambda _: closed.set())
     await run_clients(config, closed, notices, create_pools or load_plugin(WorkloadPlugin).create_pools)
 
 

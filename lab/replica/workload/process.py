@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
+import os
 import select
 import signal
 import subprocess
 import sys
 from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Callable, Collection, Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from math import inf
 from pathlib import Path
 from types import TracebackType
 
-from lab.core.errors import StepFailed
+from lab.core.errors import ServiceFailedPermanently, StepFailed
 from lab.core.ownership import read_file, without_links
 from lab.core.settings import PROJECT
 from lab.core.text import _
@@ -28,6 +30,7 @@ from lab.replica.workload.config import (
     WorkloadConfig,
     WorkloadControlMessage,
 )
+from lab.replica.workload.ledger import WRITE_ERROR
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.user_outages import HANGING_S, find_user_outages
 from lab.results.history import LOCUST, LOCUST_USER, ClientRequestState, IncrementalLedgerReader, LedgerRecord
@@ -49,12 +52,15 @@ class WorkloadProcess:
     Attributes:
         log: The file that receives the standard error of the process.
         used: A map from each client group's original server to the server that the group uses now.
+        on_write_error: Receives the error if the process could not write its ledger. It then stops.
     """
 
     config: WorkloadConfig
     log: Path
     used: dict[str, str] = field(default_factory=dict)
     module: str = "lab.replica.workload"
+    on_write_error: Callable[[str], None] = lambda _error: None
+    _write_error: str = ""
     _process: subprocess.Popen[bytes] | None = None
     _ledger: IncrementalLedgerReader | None = None
 
@@ -86,12 +92,27 @@ class WorkloadProcess:
         process, self._process = self._process, None
         if process is None or process.stdin is None:
             return
-        process.stdin.close()
+        with suppress(BrokenPipeError):  # it has exited
+            process.stdin.close()
         try:
             process.wait(CLOSE_SECONDS)
         except subprocess.TimeoutExpired:
             process.kill()
             process.wait()
+        self._read_write_error(process)
+
+    def _read_write_error(self, process: subprocess.Popen[bytes]) -> None:
+        """Look for a write error in the output of the process, which has ended."""
+        assert process.stdout is not None
+        os.set_blocking(process.stdout.fileno(), False)  # a child may still have the pipe open
+        self._note_write_error(process.stdout.read() or b"")
+
+    def _note_write_error(self, output: bytes) -> bool:
+        error = output.decode(errors="replace").partition(WRITE_ERROR)[2].partition("\n")[0]
+        if error:
+            self._write_error = error
+            self.on_write_error(error)
+        return bool(error)
 
     def redirect(self, message: RedirectClientsMessage) -> None:
         """Redirect clients to another server. Raises StepFailed if the workload has stopped."""
@@ -125,7 +146,8 @@ class WorkloadProcess:
         """
         stdout = self._send_control_message(PauseClientsMessage()).stdout
         assert stdout is not None
-        if not select.select([stdout], [], [], CLOSE_SECONDS)[0] or not stdout.readline():
+        reply = stdout.readline() if select.select([stdout], [], [], CLOSE_SECONDS)[0] else b""
+        if not reply or self._note_write_error(reply):
             raise StepFailed(_("The workload did not pause"), todo=_("See {}").format(self.log))
 
     def resume(self, message: ResumeClientsMessage) -> None:
@@ -161,6 +183,10 @@ class WorkloadProcess:
     def raise_if_exited(self) -> None:
         """Raise StepFailed if the process has exited, or ClientsCrashed if a signal killed it."""
         status = self._process.poll() if self._process is not None else None
+        if self._process is not None and status is not None:
+            self._read_write_error(self._process)
+        if self._write_error:
+            raise ServiceFailedPermanently(_("The ledger could not be written"), where=self._write_error)
         if status is not None and status < 0:
             raise ClientsCrashed(
                 _("{} killed the workload process, which points to a defect; see {}").format(

@@ -61,7 +61,8 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
     """
     if is_measurement(run_data.run):
         return judge_measurement(run_data)
-    run, names = run_data.run, _select_checkers(run_data, checkers)
+    run = run_data.run
+    names = [] if run.has_gaps else _select_checkers(run_data, checkers)  # a gap would look like an outage or a loss
     findings = tuple(_with_failed_queries(run_checker(name, CHECKERS[name], run_data), run) for name in names)
     figures = _collect_verdict_metrics(run_data, findings)
     if has_no_fault := _has_stopped_before_fault(run_data):
@@ -86,9 +87,9 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
         limits=run_data.limits.as_dict(),
         starved=overload is not None,
         timing=run.timing_profile.value,
-        caveats=() if has_no_fault else tuple(_list_verdict_warnings(run_data, findings)),
-        diagnosis=_diagnose_without_raising(run_data),
-        summary=_summarise_without_raising(run_data, findings),
+        caveats=() if has_no_fault or run.has_gaps else tuple(_list_verdict_warnings(run_data, findings)),
+        diagnosis=() if run.has_gaps else _diagnose_without_raising(run_data),
+        summary={} if run.has_gaps else _summarise_without_raising(run_data, findings),
     )
 
 

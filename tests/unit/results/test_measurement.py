@@ -114,6 +114,13 @@ def test_the_verdict_follows_from_the_periods_of_service(name: str) -> None:
     assert [verdict.verdict, verdict.figures["outage_s"]] == expected
 
 
+@pytest.mark.parametrize(("last_answer", "expected"), [(55, "unknown"), (40, "fail")])
+def test_a_ledger_that_breaks_off_in_an_outage_fails_only_above_the_limit(last_answer: int, expected: str) -> None:
+    run_data = make_run(served(1, 0, last_answer), failure(last_answer + 0.1), failure(60, kind=LOGON))
+    assert compute_run_verdict(run_data).verdict == "fail"
+    assert compute_run_verdict(replace(run_data, history=run_data.history[:-1])).verdict == expected
+
+
 def test_five_cuts_are_one_outage_and_their_total_is_shown() -> None:
     returns = [served(1, 2 + 8.8 * number - 0.8, 2 + 8.8 * number) for number in range(1, 5)]
     outage = compute_run_verdict(make_run(served(1, 0, 2), *returns, served(1, 45.2, 60))).findings[0]

@@ -185,7 +185,8 @@ class EmergencyServerPeriod:
             **options,
         )
         log = record.folder.log_folder / "emergency-desks.log"
-        self.clients = WorkloadProcess(config, log, module=module).__enter__()
+        clients = WorkloadProcess(config, log, module=module, on_write_error=record.folder.note_write_error)
+        self.clients = clients.__enter__()
         self.context.clients.wait_for_service(self.server.name, for_clients=self.clients)
         self._finish_check_of_activation()
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import resource
 import time
 from collections.abc import Callable
 from dataclasses import replace
@@ -9,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, StepFailed
 from lab.core.wait import wait_until
 from lab.plan.areas import HospitalArea
 from lab.replica.workload.config import (
@@ -208,3 +209,22 @@ def test_lookups_are_repeated_and_recorded_apart_from_business(tmp_path: Path) -
         with replace(clients, config=replace(clients.config, probed=True)):
             wait_until(lambda: len(set(sent := paths())) < len(sent), LONG, "a repeated lookup")
     assert {record.operation for record in load_write_request_records(tmp_path / "history.jsonl")} <= OUTPATIENT
+
+
+@pytest.mark.parametrize("moment", ["serving", "pausing", "closing"])
+def test_clients_that_cannot_write_their_ledger_stop_and_report_it(tmp_path: Path, moment: str) -> None:
+    errors: list[str] = []
+    ledger = tmp_path / "history.jsonl"
+    with fake_his() as his, replace(_desks(tmp_path, his), on_write_error=errors.append) as clients:
+        wait_until(lambda: clients.count_acknowledged().total() > 10, LONG, "some operations")
+        size = ledger.stat().st_size + (100 if moment == "serving" else 0)
+        resource.prlimit(clients._process.pid, resource.RLIMIT_FSIZE, (size, size))
+        if moment == "serving":
+            with pytest.raises(StepFailed, match="The ledger could not be written"):
+                wait_until(lambda: not clients.read_records(), LONG, "the clients to stop")
+        if moment == "pausing":
+            with pytest.raises(StepFailed):
+                clients.pause()
+    assert errors == ["[Errno 27] File too large"]
+    assert ledger.read_bytes().endswith(b"}\n")
+    assert b'{"end"' not in ledger.read_bytes()
