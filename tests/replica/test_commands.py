@@ -40,6 +40,7 @@ lab report
 lab check
 lab plan coverage
 lab due # 1
+lab prune --keep-days 30
 lab evidence write --out dossier
 lab evidence verify dossier
 lab ready --replica # 1
