@@ -149,6 +149,7 @@ def test_a_request_that_ends_while_its_call_is_being_broken_off_leaves_no_lock(
                 valve.freeze()
                 async with asyncio.timeout(0.75):
                     await connection.execute("SELECT 1 FROM dual")
+        await asyncio.sleep(0.3)  # the pool has begun to close the connection
         valve.thaw()
         await asyncio.to_thread(wait_until, lambda: not locked(hospital, schedule), LONG, "the lock to be gone")
         await pool.stop()
