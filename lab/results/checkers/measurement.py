@@ -9,6 +9,7 @@ from itertools import chain, groupby
 from math import inf
 
 from lab.core.text import SEMICOLON, Text, _, labelled
+from lab.results.checkers.unchecked import BeyondTheLab, beyond_the_lab, could_not_check, does_not_apply
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.measurement import END, GET, KINDS, LOGON, MARK, PRIMARY, SESSION, STABLE_S, Measurement
 from lab.results.metadata import MEASURE
@@ -18,12 +19,17 @@ from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
 
 NO_TABLE = _("no rows were written, because --table was not given")
-INSTANCES_UNKNOWN = _("GV$INSTANCE was not read, so an instance that no logon reaches cannot be named")
+INSTANCES_UNKNOWN = _(
+    "GV$INSTANCE was not read, so an instance that no logon reaches cannot be named. Grant SELECT on GV_$INSTANCE"
+)
 DOUBLE_WRITES = _("two databases took writes at once")
 LOSS_NOT_MEASURED = _(
     "{}; the final primary has no row from a time in which {} served, so what that database lacked was not measured. "
     "Measure again, and end while it is the primary"
 )
+NEVER_REACHED = _("no logon ever succeeded at {}. Correct that target, or leave it out")
+NO_SWITCH = _("no target replaced another, so no switch was measured. Measure during the switch, or leave out `or`")
+MOUNTED = re.compile("ORA-01033|ORA-01109")  # the answer of a standby that is not open
 NOTHING_TO_JUDGE = _("without --rto and --table there are figures, but no pass")
 
 
@@ -92,7 +98,19 @@ def _check_outages(data: Measurement) -> Finding:
         "total_s": round(data.total_outage_s, 1),
     }
     details += [*_describe_slow_logons(data), *_describe_slowdowns(data), *_describe_unserved_targets(data)]
+    if outcome in (Outcome.PASS, Outcome.NOT_CHECKED) and _has_missed_switch(data):
+        return could_not_check("outage", SEMICOLON.join((summary, NO_SWITCH)), figures, tuple(details))
+    if outcome is Outcome.NOT_CHECKED:
+        return does_not_apply("outage", summary, figures, tuple(details))
     return Finding("outage", outcome, summary, figures, tuple(details))
+
+
+def _has_missed_switch(data: Measurement) -> bool:
+    """Return whether targets were to replace each other, but there was no outage, and none of them stopped serving."""
+    targets = [target for group in data.groups if len(group) > 1 for target in group]
+    if not targets or any(not outage.is_slow_logon for outage in data.outages):
+        return False
+    return not any(gap.follows_service for target in targets for gap in data.gaps[target, data.list_kinds(target)[0]])
 
 
 def _depends_on_missing_groups(data: Measurement, outcome: Outcome) -> bool:
@@ -124,9 +142,7 @@ def _judge_outages(data: Measurement) -> tuple[Outcome, str]:
     if any(data.end - outage.end < STABLE_S for outage in outages):
         message = _("{}, but the measurement ended before the service had been stable for {:g} s")
         return Outcome.UNKNOWN, message.format(summary, STABLE_S)
-    # The other instances of a RAC stall too when one fails, but only briefly.
-    has_lost_session = any(record.error for record in data.attempts if record.operation == SESSION)
-    if data.unwatched_instances and not has_lost_session:
+    if data.unwatched_instances and not _has_lost_session(data):
         return Outcome.UNKNOWN, _("{}, but not every instance was watched").format(summary)
     if rto_s < inf:
         return Outcome.PASS, summary
@@ -179,7 +195,7 @@ def _describe_unserved_targets(data: Measurement) -> Iterator[str]:
 
 def _check_loss(data: Measurement) -> Finding:
     if not data.run.table:
-        return Finding("lost-rows", Outcome.NOT_CHECKED, NO_TABLE)
+        return does_not_apply("lost-rows", NO_TABLE)
     if not data.primary:
         return Finding("lost-rows", Outcome.UNKNOWN, _("the final primary was not read; use `lab measure --finish`"))
     if not data.acknowledged:
@@ -247,50 +263,72 @@ def _check_double_writes(data: Measurement) -> Finding:
     ):
         return Finding("split-brain", Outcome.FAIL, DOUBLE_WRITES, details=details)
     if not data.run.table or len(data.databases) < 2:
-        return Finding("split-brain", Outcome.NOT_CHECKED, _("this needs --table, and the standby's connect string"))
-    reached = {record.server for record in data.attempts if record.response or not record.error}
+        return does_not_apply("split-brain", _("this needs --table, and the standby's connect string"))
+    reached = {record.server for record in data.attempts if _has_reached(record)}
     if unseen := [data.name(target) for target in data.databases if target not in reached]:
-        return Finding("split-brain", Outcome.NOT_CHECKED, _("no logon ever succeeded at {}").format(", ".join(unseen)))
+        return could_not_check("split-brain", NEVER_REACHED.format(", ".join(unseen)))
     if dropped := ", ".join(map(data.name, data.dropped)):
-        return Finding("split-brain", Outcome.NOT_CHECKED, _("{} was not measured until the end").format(dropped))
+        return could_not_check("split-brain", _("{} was not measured until the end").format(dropped))
     outcome = Outcome.PASS if data.primary and data.acknowledged else Outcome.UNKNOWN
     return Finding("split-brain", outcome, _("no writes to two databases at once were seen"))
+
+
+def _has_reached(record: LedgerRecord) -> bool:
+    """Return whether the target itself answered, if only as a standby."""
+    return bool(record.response or not record.error or MOUNTED.search(record.error))
 
 
 def _check_clients(data: Measurement) -> Finding:
     """List the missing clients. They do not fail the run, because their users may have closed them."""
     before = data.list_clients_before()
     if before is None or not data.primary or data.primary["clients"] is None:
-        return Finding("clients", Outcome.NOT_CHECKED, _("GV$SESSION could not be read both before and after"))
+        return beyond_the_lab(BeyondTheLab.OTHER_CLIENTS, _("GV$SESSION could not be read both before and after"))
     missing = tuple(sorted(before - set(data.primary["clients"])))
     summary = _("{} of {} clients that were connected before have not come back").format(len(missing), len(before))
-    return Finding("clients", Outcome.PASS if before and not missing else Outcome.NOT_CHECKED, summary, details=missing)
+    if before and not missing:
+        return Finding("clients", Outcome.PASS, summary)
+    return beyond_the_lab(BeyondTheLab.OTHER_CLIENTS, summary, details=missing)
 
 
 def _check_targets(data: Measurement) -> Finding:
-    """Name the targets and instances that were not measured. Only the loss of a serving target prevents a pass."""
-    details = list(data.run.warnings)
+    """Name the targets and instances that were not measured.
+
+    Once a session has failed, the instance that failed was watched. The others then change no verdict.
+    """
+    targets = list(_describe_unmeasured_targets(data))
+    instances = [
+        _("instance {} was not reached in time, so its clients were not measured").format(name)
+        for name in data.unwatched_instances
+    ]
+    if data.run.instances is None:
+        instances.append(INSTANCES_UNKNOWN)
+    late = []
+    for target in data.run.unusable_urls:
+        if answers := [record for record in data.records[target, GET] if _has_reached(record)]:
+            late.append(_("{} was measured only from {} on").format(data.name(target), data.clock(answers[0].time)))
+    details = (*targets, *instances, *late, *data.run.warnings)
+    if targets or (instances and not _has_lost_session(data)):
+        return could_not_check("targets", _("not everything was measured"), details=details)
+    if instances or late:
+        return does_not_apply("targets", _("not everything was measured"), details=details)
+    return Finding("targets", Outcome.PASS, _("all targets and instances were measured"), details=details)
+
+
+def _describe_unmeasured_targets(data: Measurement) -> Iterator[str]:
     for target in data.run.names:
         records = data.records[target, LOGON if target in data.databases else GET]
-        answers = [record for record in records if record.response or not record.error]
         if drop := data.dropped.get(target):
             message = _("{} was not measured after {}: {}")
-            details.append(message.format(data.name(target), data.clock(drop.time), drop.request["reason"]))
-        elif records and not answers:
-            details.append(_("{} never answered as it should: {}").format(data.name(target), records[-1].error))
-        elif not answers:
-            details.append(labelled(data.name(target), _("no answer")))
-        elif target in data.run.unusable_urls:
-            details.append(_("{} was measured only from {} on").format(data.name(target), data.clock(answers[0].time)))
-    details += map(
-        _("instance {} was not reached in time, so its clients were not measured").format, data.unwatched_instances
-    )
-    if data.run.instances is None:
-        details.append(INSTANCES_UNKNOWN)
-    if not details:
-        return Finding("targets", Outcome.PASS, _("all targets and instances were measured"))
-    outcome = Outcome.UNKNOWN if any(data.records[target, SESSION] for target in data.dropped) else Outcome.NOT_CHECKED
-    return Finding("targets", outcome, _("not everything was measured"), details=tuple(details))
+            yield message.format(data.name(target), data.clock(drop.time), drop.request["reason"])
+        elif not records:
+            yield labelled(data.name(target), _("no answer"))
+        elif not any(map(_has_reached, records)):
+            yield _("{} never answered as it should: {}").format(data.name(target), records[-1].error)
+
+
+def _has_lost_session(data: Measurement) -> bool:
+    # The other instances of a RAC stall too when one fails, but only briefly.
+    return any(record.error for record in data.attempts if record.operation == SESSION)
 
 
 def _check_completeness(data: Measurement) -> Finding:

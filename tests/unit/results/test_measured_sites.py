@@ -15,11 +15,12 @@ from lab.results.measurement import DROPPED, GET, LOGON, SESSION
 from lab.results.report.page import write_report
 from lab.results.verdict import Finding
 
-from .test_measurement import FAIL, OK, make_run, served, store
+from .test_measurement import FAIL, OK, failure, make_run, served, store
 
 STRINGS = {"#1": "HIS", "#2": "HIS_MAIN", "#3": "HIS_DR"}
 PAGES = {"names": {"#1": "HIS", "#2": "http://main", "#3": "http://dr"}, "connect_strings": {"#1": "HIS"}}
 GROUPS = [["#1"], ["#2", "#3"]]
+NO_OR = [["#1"], ["#2"]]
 
 
 def answers(target: int, durations: list[float], kind: str = GET) -> Iterator[LedgerRecord]:
@@ -132,9 +133,9 @@ def test_a_slowdown_is_named_and_only_a_hang_is_an_outage(kind: str, name: str) 
     durations, *expected = SLOWDOWNS[name]
     durations = [0.6] * 10 + durations
     if kind == GET:
-        outage = judge_outage(served(1, 0, 60), answers(2, durations), groups=GROUPS, unusable_urls=["#3"], **PAGES)
+        outage = judge_outage(served(1, 0, 60), answers(2, durations), groups=NO_OR, **PAGES)
     else:
-        outage = judge_outage(answers(1, [1], LOGON), answers(1, durations, SESSION))
+        outage = judge_outage(answers(1, [1], LOGON), answers(1, durations, SESSION), groups=[["#1"]])
     assert [outage.verdict, outage.figures["outage_s"], "slow answers" in str(outage.details)] == expected
 
 
@@ -159,7 +160,7 @@ SLOW_PAGES: dict[str, tuple[Any, ...]] = {
 @pytest.mark.parametrize("name", SLOW_PAGES)
 def test_a_pages_answer_within_the_timeout_is_service(name: str) -> None:
     durations, timeout_s, *expected = SLOW_PAGES[name]
-    outage = judge_outage(served(1, 0, 60), answers(2, durations), groups=GROUPS, timeout_s=timeout_s, **PAGES)
+    outage = judge_outage(served(1, 0, 60), answers(2, durations), groups=NO_OR, timeout_s=timeout_s, **PAGES)
     assert [outage.verdict, outage.figures["outage_s"]] == expected
     assert "slow answers" in str(outage.details)
 
@@ -168,7 +169,7 @@ def test_a_pages_answer_within_the_timeout_is_service(name: str) -> None:
 def test_a_pages_answer_after_the_end_decides_its_last_wait(error: str | None, verdict: str) -> None:
     last = LedgerRecord(62, FAIL if error else OK, "", GET, "", 1, "#2", {"sent": 57}, None, error)
     page = answers(2, [4] + [0.5] * 106 + [99])
-    assert judge_outage(served(1, 0, 60), page, [last], groups=GROUPS, **PAGES).verdict == verdict
+    assert judge_outage(served(1, 0, 60), page, [last], groups=NO_OR, **PAGES).verdict == verdict
 
 
 def serve_in_turn(databases: str) -> list[Iterator[LedgerRecord]]:
@@ -234,3 +235,30 @@ def test_the_verdict_says_whether_the_primary_moved(periods: list, text: str, tm
     header, _end, body = write_report(path).read_text().partition("</header>")
     assert text in header
     assert 'class="chart"' in body
+
+
+@pytest.mark.parametrize("limits", [{"rto_s": 15}, {}])
+def test_or_without_an_outage_or_a_move_is_unknown(limits: dict) -> None:
+    verdict = compute_run_verdict(make_run(served(1, 0, 60), refuse_logons("ORA-01033"), limits=limits))
+    assert [finding.checker for finding in verdict.findings if finding.prevents_pass] == ["outage"]
+    assert verdict.verdict == "unknown"
+    assert "no switch was measured" in verdict.findings[0].summary
+
+
+def refuse_logons(error: str) -> list[LedgerRecord]:
+    return [LedgerRecord(time + 0.1, FAIL, "", LOGON, "", 1, "#2", {"sent": time}, None, error) for time in range(60)]
+
+
+@pytest.mark.parametrize(("error", "red"), [("ORA-01033", []), ("DPY-6001", ["split-brain", "targets"])])
+def test_a_standby_must_have_answered_if_only_as_mounted(error: str, red: list) -> None:
+    verdict = compute_run_verdict(make_run(served(1, 0, 20), served(1, 23, 60), refuse_logons(error), instances=["1"]))
+    assert [finding.checker for finding in verdict.findings if finding.prevents_pass] == red
+
+
+@pytest.mark.parametrize(
+    ("instances", "errors", "verdict"), [(["1"], [], "pass"), (None, [], "unknown"), (None, failure(21), "pass")]
+)
+def test_unknown_instances_matter_unless_a_session_failed(instances: list | None, errors: list, verdict: str) -> None:
+    one = {"names": {"#1": "HIS"}, "connect_strings": {"#1": "HIS"}, "groups": [["#1"]]}
+    run = make_run(served(1, 0, 20), errors, served(1, 23, 60), instances=instances, **one)
+    assert compute_run_verdict(run).verdict == verdict

@@ -44,12 +44,18 @@ def failure(time: float, error: str = "ORA-03113", kind: str = SESSION, row: str
 
 
 def make_run(*parts, lost=lambda record: False, pause=None, end=60.0, **values) -> RunData:
-    """Make a run with the targets `#1 or #2` and a limit of 15 s. `values` replace those of its run.json."""
+    """Make a run with the targets `#1 or #2` and a limit of 15 s. `values` replace those of its run.json.
+
+    If `#2` has no records, it is a mounted standby.
+    """
+    parts = [list(part) for part in parts]
+    if "names" not in values and not any(record.server == "#2" for part in parts for record in part):
+        parts.append([LedgerRecord(0.1, FAIL, "", LOGON, "", 1, "#2", {"sent": 0.05}, None, "ORA-01033")])
     records = sorted((record for part in parts for record in part), key=lambda record: record.time)
     names = {"#1": "HIS_SCAN", "#2": "HIS_DR"}
     run = {"purpose": "measure", "trigger": "with writes", "target": "HIS_SCAN HIS_DR", "engine": "external"}
     run |= {"names": names, "connect_strings": names, "table": "P.T", "timeout_s": 5, "limits": {"rto_s": 15}}
-    run |= {"groups": [["#1", "#2"]]}
+    run |= {"groups": [["#1", "#2"]], "instances": []}
     run |= {"clock": "2026-12-29T09:00:00+08:00", "machine": "pc", "user": "P", "key": "k", **values}
     rows = [int(record.key) for record in records if record.key and not lost(record)]
     return RunData(
@@ -74,7 +80,7 @@ def store(run_data: RunData, runs: Path) -> Path:
 
 # The periods of service, a pause, the verdict, and the longest outage.
 OUTAGES: dict[str, tuple] = {
-    "quiet, with a standby": ([(1, 0, 60)], None, "pass", 0),
+    "quiet, with a standby": ([(1, 0, 60)], None, "unknown", 0),
     "a hang without an error": ([(1, 0, 20), (1, 23, 60)], None, "pass", 3),
     "over the limit": ([(1, 0, 20), (1, 36, 60)], None, "fail", 16),
     "not ended": ([(1, 0, 58)], None, "fail", None),
@@ -99,10 +105,10 @@ OUTAGES: dict[str, tuple] = {
     "only just back": ([(1, 0, 50), (1, 58, 60)], None, "unknown", 8),
     "a pause just after an outage": ([(1, 0, 10), (1, 20, 22), (1, 32, 60)], (22, 32), "unknown", 10),
     "the new site fails too": ([(1, 0, 10), (2, 14, 40, "B")], None, "fail", None),
-    "a pause": ([(1, 0, 20), (1, 30, 60)], (20, 30), "pass", 0),
+    "a pause": ([(1, 0, 20), (1, 30, 60)], (20, 30), "unknown", 0),
     "a pause over the limit": ([(1, 0, 20), (1, 40, 60)], (20, 40), "unknown", 0),
     "a pause in an outage": ([(1, 0, 20), (1, 40, 60)], (25, 35), "unknown", 10),
-    "two instances": ([(1, 0, 60), (2, 0, 60, "A", "2")], None, "pass", 0),
+    "two instances": ([(1, 0, 60), (2, 0, 60, "A", "2")], None, "unknown", 0),
     "two databases": ([(1, 0, 60), (2, 50, 60, "B")], None, "fail", 0),
 }
 
@@ -112,6 +118,14 @@ def test_the_verdict_follows_from_the_periods_of_service(name: str) -> None:
     periods, pause, *expected = OUTAGES[name]
     verdict = compute_run_verdict(make_run(*(served(*period) for period in periods), pause=pause))
     assert [verdict.verdict, verdict.figures["outage_s"]] == expected
+
+
+@pytest.mark.parametrize("name", ["quiet, with a standby", "a pause", "two instances"])
+def test_a_time_without_an_outage_passes_if_no_switch_was_expected(name: str) -> None:
+    periods, pause, *_with_or = OUTAGES[name]
+    groups = [[f"#{period[0]}"] for period in periods]
+    verdict = compute_run_verdict(make_run(*(served(*period) for period in periods), pause=pause, groups=groups))
+    assert (verdict.verdict, verdict.figures["outage_s"]) == ("pass", 0)
 
 
 @pytest.mark.parametrize(("last_answer", "expected"), [(55, "unknown"), (40, "fail")])
@@ -235,7 +249,7 @@ def test_a_pause_counts_for_a_loss_that_it_touches(pause: tuple, rpo_s: float, v
 
 
 def test_an_error_after_the_end_starts_no_outage() -> None:
-    assert compute_run_verdict(make_run(served(1, 0, 60), failure(60.1))).verdict == "pass"
+    assert compute_run_verdict(make_run(served(1, 0, 60), failure(60.1), groups=[["#1"]])).verdict == "pass"
 
 
 def test_an_error_is_an_outage_of_its_own_client_unless_a_pause_explains_it() -> None:
