@@ -20,7 +20,6 @@ from pathlib import Path
 import docker
 
 from lab.core.settings import PROJECT, make_state_folder, state_root_folder
-from lab.results.checkers.judge import list_failed_queries
 from lab.results.store import list_runs_in_folder
 from lab.results.verdict import Outcome
 from tests.oracle_double import EDITIONS, build_double
@@ -70,8 +69,7 @@ def list_open_tests(planned: list[dict[str, str]], runs: Path) -> list[str]:
     for stored in list_runs_in_folder(runs):
         run = stored.run
         key = (run.procedure, run.trigger.removesuffix(f" [timing={run.timing}]"), run.target)
-        is_pass = stored.verdict is not None and stored.verdict.verdict is Outcome.PASS
-        has_passed[key] = is_pass and not list_failed_queries(run)
+        has_passed[key] = stored.verdict is not None and stored.verdict.verdict is Outcome.PASS
     return [row["test"] for row in planned if not has_passed.get((row["procedure"], row["trigger"], row["target"]))]
 
 

@@ -1,13 +1,13 @@
-"""Validate the `plan` folder of a site."""
+"""Validate what a site says about the plan, drills and checkers."""
 
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, suggest_names
 from lab.core.text import _, labelled
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.letterhead import read_letterhead
@@ -41,6 +41,15 @@ def find_plan_drill_and_form_errors(folder: Path) -> Iterator[str]:
     except BadInput as error:
         file, line = error.where.removeprefix(f"{folder}/"), BadInput(error.what, todo=error.todo).format_one_line()
         yield labelled(file, line) if file else line
+
+
+def find_unknown_accepted_checkers(names: Sequence[str]) -> Iterator[str]:
+    """Yield a message for each name in `accept_unchecked` of site.yml that is no checker of a site."""
+    known = [name for name, checker in CHECKERS.items() if not checker.sample]
+    for name in names:
+        if name not in known:
+            error = BadInput(_("there is no checker {!r}").format(name), todo=suggest_names(name, known))
+            yield labelled("site.yml: accept_unchecked", error.format_one_line())
 
 
 def _find_unknown_servers(plan: EmergencyPlan, inventory: Path) -> Iterator[str]:

@@ -190,7 +190,9 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
     )
     if replica.settings.site:
         site = replica.site
-        run = replace(run, site=replica.settings.site, hospital=site.title)
+        run = replace(
+            run, site=replica.settings.site, hospital=site.title, accept_unchecked=list(site.accept_unchecked)
+        )
         if site.workload:
             run = replace(run, locustfile=Locustfile(users=site.workload.users, has_keys=bool(site.workload.kept)))
         if scenario.plan_limits:

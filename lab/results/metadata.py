@@ -187,8 +187,8 @@ class RunMetadata(Record):
         replica_cores: The number of processor cores that the replica kept busy, for `lab verify`.
         pool: The connection pools of a site's application.
         database_clients: The clients that ran; empty in older runs.
-        failed_queries: The errors of the lab's own queries, by checker. That checker says "not checked" instead of
-            "pass", and the suite does not pass.
+        failed_queries: The errors of the lab's own queries, by checker. That checker cannot pass.
+        accept_unchecked: The checkers of which the site accepts that they could not check.
         assertion: The test's failed assertion. A run with this, a `problem` or a `crash` never passes.
         problem: Why the run stopped early.
         timed_out_s: If that was a time-out, when it came, in seconds since the run began.
@@ -245,6 +245,7 @@ class RunMetadata(Record):
     pool: ConnectionPools | None = None
     database_clients: Sequence[DatabaseClient] = ()
     failed_queries: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    accept_unchecked: Sequence[str] = ()
     assertion: str = ""
     problem: str = ""
     timed_out_s: float | None = None

@@ -15,6 +15,7 @@ from lab.results.checkers.availability import (
     successful_planned_stops,
 )
 from lab.results.checkers.checker import WITH_PEOPLE
+from lab.results.checkers.headline import pick_unmerged
 from lab.results.details import FaultDetail
 from lab.results.failovers import idempotency_key_for_reentry, list_operations_lost_in_failovers
 from lab.results.history import first_success_per_operation
@@ -201,13 +202,14 @@ def _describe_what_was_lost(run_data: RunData, findings: Mapping[str, Finding]) 
             **commits.figures
         )
     finding = findings.get("lost-operations")
+    merge = findings.get("emergency-merged")
     if not finding or not finding.figures.get("acknowledged"):
         yield _("Whether operations were lost was not checked.")
-    elif not finding.figures["lost"]:
-        yield _("None of the {acknowledged:,} acknowledged operations was lost.").format(**finding.figures)
-    else:
+    elif finding.figures["lost"]:
         yield _("The database lost {lost:,} of {acknowledged:,} acknowledged operations.").format(**finding.figures)
         yield from _describe_loss_in_failover(run_data, finding)
+    elif not (merge and any(pick_unmerged(merge).values())):  # otherwise the sentence on the merge says more
+        yield _("None of the {acknowledged:,} acknowledged operations was lost.").format(**finding.figures)
     yield from _describe_restore(run_data)
     for name, subject in OTHER_DATA.items():
         if name in findings and findings[name].verdict is Outcome.FAIL:

@@ -158,7 +158,7 @@ def test_a_war_runs_on_last_nights_copy_and_its_merge_script_is_judged(
         (run,) = perform(lab, "3.2.1-emergency-server: power-loss, everything")
     red = {item.checker for item in run.verdict.findings if item.prevents_pass}
     assert red == ({"emergency-merged", "lost-operations"} if expected is Outcome.FAIL else set())
-    assert run.verdict.figures["lost"] == (expected is Outcome.FAIL)
+    assert run.verdict.figures["lost"] == {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.NOT_CHECKED: None}[expected]
     assert (merged := run.verdict.finding_of_checker("emergency-merged"))
     assert merged.verdict is expected
     assert "Apache Tomcat/9" in (run.path / "application/emergency-server.log").read_text()

@@ -8,7 +8,7 @@ from shlex import quote
 import click
 
 from lab.cli.bilingual import echo, option
-from lab.cli.site_check import find_plan_drill_and_form_errors
+from lab.cli.site_check import find_plan_drill_and_form_errors, find_unknown_accepted_checkers
 from lab.cli.site_limits import describe_limits, warn_of_unused_limits
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
@@ -116,6 +116,7 @@ def validate_site_folder(folder: Path | None) -> int:
     place = folder or selected_site_folder() or Path()
     site, left_out, problems = check_site(place)
     problems += find_plan_drill_and_form_errors(place.resolve())
+    problems += find_unknown_accepted_checkers(site.accept_unchecked)
     warnings = [*format_warnings(left_out), *_warn_of_private_values(site), *_warn_of_owner_in_code(site)]
     warnings += warn_of_outdated_job_script(place)
     for warning in warnings:

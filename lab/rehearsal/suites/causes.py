@@ -6,6 +6,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from enum import Enum
+from itertools import chain
 
 from lab.core.errors import TimedOut
 from lab.core.privacy import mask_data_in_error
@@ -19,11 +20,12 @@ from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.trial import REPORT
 from lab.replica.queries import REJECTED
 from lab.results.checkers.checker import CheckerCategory
-from lab.results.checkers.judge import CHECKERS, group_findings_by_category, list_failed_queries
+from lab.results.checkers.judge import CHECKERS, group_findings_by_category
 from lab.results.checkers.overload import OVERLOAD
 from lab.results.control import ControlResult
 from lab.results.verdict import Finding, Outcome
 
+FAILED_QUERY = _("not checked, because a query of the lab failed: {}")
 DETAILS_SHOWN = 3  # of each finding; the report has all
 SNAPSHOT, STANDBY_CREATE, STANDBY_REMOVE = "snapshot", "standby create", "standby remove"  # they can fail in a suite
 
@@ -80,7 +82,8 @@ def summarise_by_cause(results: Mapping[str, RunResult], failed_steps: Sequence[
 
 def _list_problems(result: RunResult) -> Iterator[tuple[Cause, str]]:
     control = result.run.control or ControlResult()
-    queries = list_failed_queries(result.run)
+    failed_queries = result.run.failed_queries
+    queries = [FAILED_QUERY.format(error) for error in sorted(set(chain(*failed_queries.values())))]
     if noise := control.noise:
         yield Cause.CONFIGURATION, _("only a note: the engine changes these by itself: {}").format("; ".join(noise))
     yield from ((Cause.OWN_SQL, text) for text in (*control.problems, *queries))
@@ -90,6 +93,8 @@ def _list_problems(result: RunResult) -> Iterator[tuple[Cause, str]]:
             # After a run has stopped early, most checkers only say that their data are missing.
             if finding.checker == OVERLOAD:
                 yield Cause.TIME, labelled(finding.checker, finding.summary)
+            elif finding.unchecked and finding.checker in failed_queries:
+                continue  # named above
             elif finding.verdict is Outcome.FAIL or (finding.prevents_pass and early_end in (None, finding)):
                 details = SEMICOLON.join(finding.details[:DETAILS_SHOWN])
                 text = _("{} ({})").format(finding.summary, details) if details else finding.summary

@@ -16,7 +16,6 @@ from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.causes import STANDBY_REMOVE, summarise_by_cause
 from lab.rehearsal.suites.overview import write_overview
 from lab.rehearsal.suites.suite import RehearsalSuitePlugin
-from lab.results.checkers.judge import list_failed_queries
 from lab.results.report.table import VerdictTable, list_table_footnotes, wide_console
 from lab.results.seal.runs import verify_run_signature
 from lab.results.verdict import Outcome, Verdict, worst_outcome
@@ -43,7 +42,7 @@ class ResultTableReporter:
 
     @property
     def outcome(self) -> Outcome:
-        """The suite's outcome; pass only if every planned rehearsal has passed, and all of it was checked."""
+        """The suite's outcome; pass only if every planned rehearsal has passed."""
         complete = len(self.results) == len(self._suite.planned) and not self.list_errors()
         return worst_outcome(
             [*(run.verdict.verdict for run in self.results), Outcome.PASS if complete else Outcome.UNKNOWN]
@@ -51,10 +50,9 @@ class ResultTableReporter:
 
     def list_errors(self) -> list[str]:
         """List what keeps the suite from passing, besides the verdicts."""
-        queries = (text for result in self.results for text in list_failed_queries(result.run))
         steps = {STANDBY_REMOVE, *self._suite.not_tried.values()}
         messages = (message for step, message in self._suite.failed_steps.items() if step in steps)
-        return [*self._errors, *dict.fromkeys(queries), *messages]
+        return [*self._errors, *messages]
 
     def _describe_causes(self) -> Iterator[str]:
         suite, names = self._suite, {case.test: case.name for case in self._suite.planned}

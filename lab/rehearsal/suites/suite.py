@@ -23,7 +23,6 @@ from lab.replica.docker.lock import lab_lock
 from lab.replica.queries import REJECTED
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
-from lab.results.checkers.judge import list_failed_queries
 from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome
 
@@ -174,11 +173,12 @@ class RehearsalSuitePlugin:
         verdict = result.verdict
         facts = {"verdict": verdict.verdict, "engine": verdict.engine, **verdict.figures, "report": result.report}
         item.user_properties += [(name, str(value)) for name, value in facts.items()]
-        self._needs_reset, queries = _may_have_damaged_replica(result), list_failed_queries(result.run)
-        if verdict.verdict is Outcome.PASS and not queries:
+        item.user_properties += [("not_checked", line) for line in verdict.describe_unchecked()]
+        self._needs_reset = _may_have_damaged_replica(result)
+        if verdict.verdict is Outcome.PASS:
             return
         text = "\n".join(
-            [f"verdict on {verdict.engine}: {verdict.verdict}", *failure_reasons(verdict), *queries, str(result.report)]
+            [f"verdict on {verdict.engine}: {verdict.verdict}", *failure_reasons(verdict), str(result.report)]
         )
         if result.error and not isinstance(result.error, LabError):
             item.add_report_section("call", "verdict", text)
@@ -208,11 +208,12 @@ class RehearsalSuitePlugin:
 
 
 def _may_have_damaged_replica(result: RunResult) -> bool:
-    """Return whether a run did not pass, for another reason than queries that would be rejected again after a reset."""
+    """Return whether a run did not pass, for another reason than checks that a reset would not make possible."""
     queries = result.run.failed_queries
     rejected = {checker for checker, errors in queries.items() if all(map(REJECTED.search, errors))}
     if result.verdict.verdict is Outcome.UNKNOWN:
         # `as-before` is not "unknown" for a rejected query, but for a server that did not answer.
         excused = rejected - {"as-before"}
+        excused |= {finding.checker for finding in result.verdict.findings if finding.unchecked}
         return any(finding.prevents_pass and finding.checker not in excused for finding in result.verdict.findings)
     return result.verdict.verdict is not Outcome.PASS

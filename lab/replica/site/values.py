@@ -94,7 +94,7 @@ class SiteWorkloadSettings(StrictYamlModel):
     )
     kept: Stripped = Field(
         "",
-        description="A SELECT of the keys of all stored requests. Without it, only the outage is measured.",
+        description="A SELECT of the keys of all stored requests. Without it, a verdict is unknown.",
         examples=["kept: SELECT note FROM payments"],
     )
 
@@ -162,6 +162,11 @@ class SiteFile(StrictYamlModel):
         [],
         description="The left-out triggers and constraints without which your operations may write to a table.",
         examples=["accept_missing: [ORDERS_AUDIT]"],
+    )
+    accept_unchecked: list[Stripped] = Field(
+        [],
+        description="The checkers with which a run may pass although they could not check. Its row then names them.",
+        examples=["accept_unchecked: [emergency-merged]"],
     )
     rows: Count = Field(0, le=MAX_ROWS, description="Rows to generate in each empty table.")
 

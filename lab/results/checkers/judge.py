@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
@@ -15,15 +15,21 @@ from lab.core.plugins import load_plugin
 from lab.core.text import COMMA, _
 from lab.plan.limits import limits_from_dict
 from lab.results.checkers.attempts import attempts_from_ledger
-from lab.results.checkers.checker import Check, CheckerCategory, has_second_site, should_have_before_after_snapshots
+from lab.results.checkers.checker import (
+    Check,
+    CheckerCategory,
+    Scope,
+    has_second_site,
+    should_have_before_after_snapshots,
+)
 from lab.results.checkers.cleanup import describe_files_modified_before_run
-from lab.results.checkers.data.commits import LOST_COMMITS
-from lab.results.checkers.data.operations import IN_DOUBT
+from lab.results.checkers.headline import combine_headlines
 from lab.results.checkers.locked_out import find_locked_out
 from lab.results.checkers.measurement import judge_measurement
 from lab.results.checkers.overload import explain_by_overload, median_slowness
 from lab.results.checkers.plugin import CheckersPlugin, collect_checkers
 from lab.results.checkers.plurals import with_singulars
+from lab.results.checkers.unchecked import could_not_check, settle_unchecked
 from lab.results.diagnosis.recovery import diagnose_recovery
 from lab.results.history import LOCUST_USER, first_success_per_operation
 from lab.results.measurement import is_measurement
@@ -31,15 +37,17 @@ from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
 from lab.results.summary import summarise_run
 from lab.results.timeline import Kind
-from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
+from lab.results.verdict import Finding, Outcome, Unchecked, Verdict, worst_outcome
 
 logger = logging.getLogger(__name__)
 CHECKERS = collect_checkers(lab.results.checkers) | {
     name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
 }
 LEFT_OUT = _("left out of the schema, because the engine rejected it: {}")
-OUTAGE_FIGURES = ("outage_s", "outage_limit_s", "outage_group", "simulated", "fallback_used", "waited_for_repair")
-PLANNED_FIGURES = ("planned_s", "planned_longest_s", "planned_limit_s")
+ACCEPT_HINT = _("if you cannot add what is missing, write `accept_unchecked: [{}]` into site.yml")
+# Findings of the judge itself.
+ASSERTIONS = "assertions"
+COMPLETED = "completed"
 
 
 def list_applicable_checkers(run_data: RunData) -> list[str]:
@@ -64,6 +72,7 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
     run = run_data.run
     names = [] if run.has_gaps else _select_checkers(run_data, checkers)  # a gap would look like an outage or a loss
     findings = tuple(_with_failed_queries(run_checker(name, CHECKERS[name], run_data), run) for name in names)
+    findings = tuple(settle_unchecked(finding, run.accept_unchecked) for finding in findings)
     figures = _collect_verdict_metrics(run_data, findings)
     if has_no_fault := _has_stopped_before_fault(run_data):
         logger.debug("the run ended before its fault, so only findings that may explain that count: %s", run.problem)
@@ -100,24 +109,19 @@ def _has_stopped_before_fault(run_data: RunData) -> bool:
 
 def _may_explain_early_stop(finding: Finding, run_data: RunData) -> bool:
     """Return False for a finding that only misses what the run never reached: its clients, fault or steps."""
+    scope = CHECKERS[finding.checker].scope
     if not run_data.history:
-        return finding.checker == "steady-state" and finding.verdict is Outcome.FAIL
-    return finding.verdict is not Outcome.UNKNOWN and finding.checker != "steps-in-order"
-
-
-def list_failed_queries(run: RunMetadata) -> list[str]:
-    """List a message for each of the lab's own queries that failed in a run."""
-    errors = {error for errors in run.failed_queries.values() for error in errors}
-    return [_("not checked, because a query of the lab failed: {}").format(error) for error in sorted(errors)]
+        return scope is Scope.START and finding.verdict is Outcome.FAIL
+    return finding.verdict is not Outcome.UNKNOWN and scope is not Scope.WHOLE_RUN
 
 
 def _with_failed_queries(finding: Finding, run: RunMetadata) -> Finding:
     """Add the errors of the queries that a checker needed. It can still fail on the rest, but it cannot pass."""
     errors = run.failed_queries.get(finding.checker, ())
-    if errors and finding.verdict is Outcome.PASS:
+    if errors and not finding.prevents_pass:
         logger.debug("%s cannot pass, because a query failed: %s", finding.checker, errors[0])
-        summary = _("checked only in part: {}").format(finding.summary)
-        return replace(finding, verdict=Outcome.NOT_CHECKED, summary=summary, details=(*errors, *finding.details))
+        summary = _("checked only in part, because a query of the lab failed: {}").format(finding.summary)
+        return could_not_check(finding.checker, summary, finding.figures, (*errors, *finding.details))
     return replace(finding, details=(*finding.details, *errors))
 
 
@@ -142,7 +146,7 @@ def group_findings_by_category(verdict: Verdict) -> dict[CheckerCategory, list[F
     Failed test assertions belong to the category PROCEDURE. Other results that come from no checker,
     such as an invalid signature, belong to VALIDITY.
     """
-    headings = {name: checker.heading for name, checker in CHECKERS.items()} | {"assertions": CheckerCategory.PROCEDURE}
+    headings = {name: checker.heading for name, checker in CHECKERS.items()} | {ASSERTIONS: CheckerCategory.PROCEDURE}
     groups: dict[CheckerCategory, list[Finding]] = {heading: [] for heading in CheckerCategory}
     for finding in verdict.findings:
         groups[headings.get(finding.checker, CheckerCategory.VALIDITY)].append(finding)
@@ -152,7 +156,7 @@ def group_findings_by_category(verdict: Verdict) -> dict[CheckerCategory, list[F
 def _findings_for_failed_assertion(run: RunMetadata) -> tuple[Finding, ...]:
     """Return one "fail" result if an assertion failed in the rehearsal's test, or else an empty tuple."""
     summary, *details = str(run.assertion or " ").splitlines()
-    return (Finding("assertions", Outcome.FAIL, summary, details=tuple(details)),) if run.assertion else ()
+    return (Finding(ASSERTIONS, Outcome.FAIL, summary, details=tuple(details)),) if run.assertion else ()
 
 
 def _explain_without_raising(run_data: RunData, findings: Sequence[Finding]) -> Finding | None:
@@ -180,12 +184,11 @@ def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> It
         yield run_data.run.control.summarise()
     for reason, clauses in run_data.run.unproved:
         yield _("no proof of {}: {}").format(", ".join(clauses), reason)
-    if any(finding.checker == "data-kept" and finding.verdict is Outcome.NOT_CHECKED for finding in findings):
-        yield _("judged without comparing the tables with their state before")
-    unchecked = (finding for finding in findings if finding.verdict is Outcome.NOT_CHECKED)
-    yield from dict.fromkeys(f.summary for f in unchecked if f.checker in ("lost-operations", "emergency-merged"))
-    yield from list_failed_queries(run_data.run)
-    yield from _describe_unanswered_requests(run_data, findings)
+    yield from dict.fromkeys(finding.remark for finding in findings if finding.remark)
+    unchecked = [finding.checker for finding in findings if finding.unchecked is Unchecked.COULD_NOT]
+    if unchecked and run_data.run.site:
+        yield ACCEPT_HINT.format(", ".join(unchecked))
+    yield from _describe_given_up_waits(run_data)
     yield from (wait.describe() for wait in find_locked_out(run_data))
     if run_data.state and run_data.state.servers:
         yield from describe_files_modified_before_run(run_data.state.servers.modified or {})
@@ -199,11 +202,8 @@ def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> It
         yield _("stored by an earlier version: the data and the servers were not compared with their state before")
 
 
-def _describe_unanswered_requests(run_data: RunData, findings: Sequence[Finding]) -> Iterator[str]:
-    """Describe the requests of a locustfile that are in doubt, and those that their users gave up."""
-    for finding in findings:
-        if finding.checker == "refused-stayed-out" and finding.figures.get("in_doubt"):
-            yield IN_DOUBT.format(**finding.figures)
+def _describe_given_up_waits(run_data: RunData) -> Iterator[str]:
+    """Describe the requests of a locustfile that their users gave up."""
     attempts = attempts_from_ledger(record for record in run_data.history if LOCUST_USER in record.desk)
     if waits := [attempt.seconds for attempt in attempts if attempt.error.startswith("timeout")]:
         text = _("the users' own time-out ended {} waits, after up to {:.0f} s; the application may have hung longer")
@@ -214,9 +214,7 @@ def _findings_for_incomplete_run(run: RunMetadata) -> tuple[Finding, ...]:
     """Return an "unknown" finding if the rehearsal did not complete, so that it cannot pass."""
     reason = run.crash or run.problem
     return (
-        (Finding("completed", Outcome.UNKNOWN, _("The rehearsal did not complete: {}").format(reason)),)
-        if reason
-        else ()
+        (Finding(COMPLETED, Outcome.UNKNOWN, _("The rehearsal did not complete: {}").format(reason)),) if reason else ()
     )
 
 
@@ -244,14 +242,9 @@ def _select_checkers(run_data: RunData, checkers: Sequence[str] | None) -> list[
 
 
 def _collect_verdict_metrics(run_data: RunData, findings: Sequence[Finding]) -> dict[str, Any]:
-    by_checker: Mapping[str, Finding] = {finding.checker: finding for finding in findings}
-    outage = by_checker.get("outage") or by_checker.get("departments-served")
-    lost = by_checker["lost-operations"].figures.get("lost") if "lost-operations" in by_checker else None
-    if (commits := by_checker.get(LOST_COMMITS)) and commits.verdict is Outcome.FAIL:
-        lost = (lost or 0) + commits.figures["lost"]  # "0 lost" must not stand beside such a failure
+    headlines = (pick(finding) for finding in findings if (pick := CHECKERS[finding.checker].headline))
     return {
-        **{name: outage.figures.get(name) if outage else None for name in (*OUTAGE_FIGURES, *PLANNED_FIGURES)},
-        "lost": lost,
+        **combine_headlines(headlines),
         "operations": len(first_success_per_operation(run_data.history)),
         "lasted_s": round(run_data.end, 1),
         "cpu_pressure": run_data.cpu_pressure,

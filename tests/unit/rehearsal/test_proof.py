@@ -83,5 +83,5 @@ def test_no_rehearsal_of_the_default_suite_loosens_a_limit() -> None:
 def test_a_checker_with_nothing_to_compare_does_not_pass(checker: str) -> None:
     run_data = replace(claiming(on="", takeover="allowed"), history=(), state=make_state(), final={"questions": ()})
     (finding,) = compute_run_verdict(run_data, checkers=[checker]).findings
-    assert finding.verdict is Outcome.NOT_CHECKED
+    assert finding.verdict is (Outcome.UNKNOWN if checker == "speed-restored" else Outcome.NOT_CHECKED)
     assert worst_outcome([finding.verdict]) is not Outcome.PASS

@@ -18,6 +18,7 @@ from lab.cli import main
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
+from lab.rehearsal.suites.reporter import ResultTableReporter
 from lab.replica import provision
 from tests.unit.rehearsal.test_suites import TWO, apart, findings, site
 
@@ -185,7 +186,7 @@ def test_after_a_failed_build_each_rehearsal_is_an_error(runs: Path, findings, m
 
 
 def test_an_error_outside_the_rehearsals_is_red(runs: Path, findings, monkeypatch) -> None:
-    monkeypatch.setattr("lab.rehearsal.suites.reporter.list_failed_queries", lambda _run: ["a query failed"])
+    monkeypatch.setattr(ResultTableReporter, "list_errors", lambda _self: ["the standby was not removed"])
     assert main(TWO) == 2
     assert results(runs) == ["pass", "pass", "error"]
 

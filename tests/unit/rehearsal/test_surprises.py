@@ -18,6 +18,7 @@ from lab.replica import provision
 from lab.replica.provision import LabStartReport
 from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.judge import compute_run_verdict
+from lab.results.report.table import failure_reasons
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
 from tests.stored_values import with_metadata
@@ -97,8 +98,8 @@ def test_a_standby_that_cannot_be_added_is_tried_once(suite, capsys) -> None:
 
 
 def test_a_missing_view_hides_no_difference(suite, capsys) -> None:
-    assert suite.verdict.finding_of_checker("as-before").verdict is Outcome.NOT_CHECKED
-    assert MISSING in str(suite.verdict.caveats)
+    assert suite.verdict.finding_of_checker("as-before").verdict is Outcome.UNKNOWN
+    assert MISSING in str(failure_reasons(suite.verdict))
     suite.verdict = compute_run_verdict(fact("dbserver-a", "time zone", "+0000")(surprised_run()))
     assert main(["rehearse", "-k", "daily and dr-"]) == 1
     assert "reset" in suite.done

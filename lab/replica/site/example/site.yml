@@ -51,11 +51,14 @@ limits:
 #     dbserver-b-vip: [rac2-vip.example.org, 192.0.2.14]
 
 # If locustfile.py describes the users of your application (docs/how-to/application.md): how many each server has, production's
-# names in that file, and a SELECT of the requests' keys. Without `kept`, only the outage is measured.
+# names in that file, and a SELECT of the requests' keys. Without `kept`, a verdict is "unknown".
 # workload:
 #   users: 3
 #   hosts: [his.example.org]
 #   kept: SELECT note FROM payments
+
+# What could not be checked makes a verdict "unknown", which says what to add. If you cannot add it, accept that for the checker.
+# accept_unchecked: [emergency-merged]
 
 # Rows to be made in each table that is empty when schema/ is done: for a schema that comes without its data.
 rows: 0

@@ -15,6 +15,7 @@ from lab.results.checkers.checker import (
 )
 from lab.results.checkers.data.copies import describe_copy_source_difference
 from lab.results.checkers.data.operations import NO_KEYS, NOT_MERGED, is_read_only_request, table_name_by_operation
+from lab.results.checkers.headline import pick_unmerged
 from lab.results.checkers.procedure import EMERGENCY_SERVER
 from lab.results.checkers.unchecked import could_not_check, does_not_apply
 from lab.results.history import LOCUST_USER, UNKEYED, LedgerRecord, first_success_per_operation
@@ -37,6 +38,7 @@ UNCLEAR_TABLE_TEXTS = {
     _("Did the merge bring the emergency server's work into the main database?"),
     "3.2.1-P",
     uses_the_emergency_system,
+    headline=pick_unmerged,
 )
 def check_emergency_merged(run_data: RunData) -> Finding:
     """Check that each operation that the emergency server acknowledged is in the main database after the merge.

@@ -22,9 +22,10 @@ from lab.results.checkers.checker import (
     uses_the_emergency_system,
 )
 from lab.results.checkers.exercise_timeline import TO_PAPER, ExerciseTimeline
+from lab.results.checkers.headline import pick_lost_operations
 from lab.results.checkers.plugin import CheckersPlugin
 from lab.results.checkers.procedure import EMERGENCY_SERVER, EMERGENCY_SOURCE
-from lab.results.checkers.unchecked import could_not_check
+from lab.results.checkers.unchecked import BeyondTheLab, beyond_the_lab, could_not_check, does_not_apply
 from lab.results.failovers import SiteFailover, list_site_failovers
 from lab.results.history import (
     LOCUST_USER,
@@ -41,7 +42,7 @@ from lab.results.verdict import Finding, Outcome
 
 MIN_RUNS_WITHOUT_EFFECT = 20  # fewer runs of a conditional UPDATE may find no row by chance
 IN_DOUBT = _("{in_doubt} requests in doubt: {stored} are stored, {without_key} cannot be looked up")
-NO_KEYS = _("the application's data were not checked: site.yml has no `workload: kept`")
+NO_KEYS = _("the application's data were not checked. Add `workload: kept` to site.yml")
 NOT_MERGED = "not merged"  # the record with the keys on the emergency server, for a site without a merge script
 LOST_SECONDS = _("the failover lost the last {:.1f} s, limit {:g} s")
 
@@ -57,7 +58,7 @@ def table_name_by_operation(run_data: RunData) -> Mapping[str, str]:
     return load_plugin(CheckersPlugin).tables
 
 
-@checker(CheckerCategory.DATA, _("Is every acknowledged operation stored?"), drills=True)
+@checker(CheckerCategory.DATA, _("Is every acknowledged operation stored?"), drills=True, headline=pick_lost_operations)
 def check_lost_operations(run_data: RunData) -> Finding:
     """Check that every operation that was confirmed to a client has its row in the database.
 
@@ -89,7 +90,7 @@ def check_lost_operations(run_data: RunData) -> Finding:
         summary += SEMICOLON + LOST_SECONDS.format(figures["lost_s"], run_data.limits.rpo_s)
     figures |= {f"lost {kind}": count for kind, count in kinds.items()}
     if not problems and has_locustfile_without_keys(run_data):
-        return Finding("lost-operations", Outcome.NOT_CHECKED, NO_KEYS)
+        return could_not_check("lost-operations", NO_KEYS)
     if not problems and run_data.run.locustfile and not any(LOCUST_USER in r.desk for r in confirmed):
         raise RunDataIncomplete(_("site.yml has `kept`, but no request has a key"))
     outcome = Outcome.FAIL if problems or not confirmed else Outcome.PASS
@@ -121,7 +122,7 @@ def check_nothing_doubled(run_data: RunData) -> Finding:
     """
     doubled = [*_describe_duplicate_operation_rows(run_data), *_find_inconsistent_retry_responses(run_data)]
     if not doubled and has_locustfile_without_keys(run_data):
-        return Finding("nothing-doubled", Outcome.NOT_CHECKED, NO_KEYS)
+        return could_not_check("nothing-doubled", NO_KEYS)
     return Finding(
         "nothing-doubled",
         Outcome.FAIL if doubled else Outcome.PASS,
@@ -188,7 +189,7 @@ def check_refused_stayed_out(run_data: RunData) -> Finding:
         tuple(_("{} was refused and is stored").format(key) for key in problems[:50]),
     )
     if not problems and has_locustfile_without_keys(run_data):
-        finding = Finding("refused-stayed-out", Outcome.NOT_CHECKED, NO_KEYS)
+        finding = could_not_check("refused-stayed-out", NO_KEYS)
     return _add_requests_in_doubt(finding, run_data, stored) if run_data.run.locustfile is not None else finding
 
 
@@ -225,6 +226,7 @@ def _add_requests_in_doubt(finding: Finding, run_data: RunData, stored: set[str]
         summary=finding.summary + SEMICOLON + IN_DOUBT.format(**figures),
         figures={**finding.figures, **figures},
         details=(*finding.details, *details),
+        remark=IN_DOUBT.format(**figures) if in_doubt else "",
     )
 
 
@@ -243,7 +245,7 @@ ROW_CHANGE_TEXTS = {
 def check_data_kept(run_data: RunData) -> Finding:
     """Check that a user-defined site's tables changed only in ways that its workload's SQL can cause.
 
-    The result is "unknown" if the state before and after the run was not recorded. It is "not checked"
+    The result is "unknown" if the state before and after the run was not recorded. The check is beyond the lab
     if the lab cannot tell which tables the workload changes. See `lab/replica/site/reach.py`.
     """
     tables = run_data.states_before_and_after.tables_as(TableCounts)
@@ -256,9 +258,9 @@ def check_data_kept(run_data: RunData) -> Finding:
         if count and change not in table.explain
     ]
     if not tables:
-        return Finding(
-            "data-kept", Outcome.NOT_CHECKED, _("not compared: the statements do not show what the operations touch")
-        )
+        summary = _("not compared: the statements do not show what the operations touch")
+        finding = beyond_the_lab(BeyondTheLab.UNKNOWN_WRITES, summary)
+        return replace(finding, remark=_("judged without comparing the tables with their state before"))
     if not problems and (altered := [name for name, table in tables.items() if table.altered]):
         summary = _("not compared, because their columns changed during the run: {}. Change them before it")
         return could_not_check("data-kept", summary.format(COMMA.join(altered)))
@@ -291,9 +293,11 @@ def check_operations_wrote(run_data: RunData) -> Finding:
     summary = _("{} of {} kinds of operation changed rows").format(len(effects) - len(problems), len(effects))
     if lookups:
         summary = _("{}; not counted, because their code only reads: {}").format(summary, ", ".join(lookups))
+    if not effects:
+        return does_not_apply("operations-wrote", summary)
     is_certain = any(row["runs"] >= MIN_RUNS_WITHOUT_EFFECT and not row.get("used_up") for row in idle)
     outcome = Outcome.FAIL if is_certain else Outcome.UNKNOWN if problems else Outcome.PASS
-    return Finding("operations-wrote", outcome if effects else Outcome.NOT_CHECKED, summary, details=tuple(problems))
+    return Finding("operations-wrote", outcome, summary, details=tuple(problems))
 
 
 @checker(
@@ -308,6 +312,8 @@ def check_own_checks(run_data: RunData) -> Finding:
     The result is "unknown" if the database was not read at the end of the run.
     """
     results = run_data.final_rows("questions")
+    if not results:
+        return does_not_apply("own-checks", _("the site has no statements in checks/"))
     problems = [
         _("{} returned {}{}").format(row["check"], row["first"], _format_and_n_more_suffix(row["rows"] - 1))
         for row in results
@@ -315,7 +321,7 @@ def check_own_checks(run_data: RunData) -> Finding:
     ]
     return Finding(
         "own-checks",
-        Outcome.FAIL if problems else Outcome.PASS if results else Outcome.NOT_CHECKED,
+        Outcome.FAIL if problems else Outcome.PASS,
         _("{} statements, {} returned a row").format(len(results), len(problems)),
         {"statements": len(results), "returned": len(problems)},
         tuple(problems[:50]),
@@ -371,7 +377,7 @@ def check_main_untouched(run_data: RunData) -> Finding:
     """
     earlier_rows = (run_data.final or {}).get(MAIN_BEFORE_MERGE)
     if not earlier_rows and has_locustfile_without_keys(run_data):
-        return Finding("main-untouched", Outcome.NOT_CHECKED, NO_KEYS)
+        return could_not_check("main-untouched", NO_KEYS)
     if not earlier_rows:
         raise RunDataIncomplete(_("The main database was not read before the merge"))
     now = {name: {_row_key(row): row for row in rows} for name, rows in (run_data.final or {}).items()}

@@ -80,7 +80,7 @@ def test_without_keys_and_failures_nothing_is_proved() -> None:
     run = simulate(lambda user, age: (OK, 0.05), has_keys=False)
     assert judge("outage", run).verdict == "unknown"
     for name in ("lost-operations", "nothing-doubled", "refused-stayed-out"):
-        assert judge(name, run).verdict == "not checked"
+        assert judge(name, run).verdict == "unknown"
 
 
 def test_keys_reveal_lost_doubled_refused_and_doubtful_requests() -> None:
