@@ -197,7 +197,7 @@ def _judge_test_restore(backup: BackupFigures) -> Finding:
 CLOCK_SKEW_S = 10.0  # between the clocks of the lab and of the database
 OWNER_IN_CODE = _(
     "on Oracle, the copy of code that names its owner fails or uses the original schema; the stand-in hides that. "
-    "Remove the owner from the names in {} objects, such as {}"
+    "Remove the owner from these names"
 )
 NIGHTLY_COPY_STAGES = ("begin", "export", "copy", "import", "verify", "switch")
 
@@ -233,7 +233,7 @@ def check_nightly_copy(run_data: RunData) -> Finding:
     first = dict(good[0].detail.seconds or {}) if good else {}
     figures = {"nights": len(nights), "longest_s": round(longest, 1), **{f"{name}_s": s for name, s in first.items()}}
     if not problems and (code := sorted({name for mark in good for name in mark.detail.owner_in_code})):
-        return could_not_check("nightly-copy", OWNER_IN_CODE.format(len(code), code[0]), figures, tuple(code[:50]))
+        return could_not_check("nightly-copy", OWNER_IN_CODE, figures, tuple(code[:50]))
     return Finding(
         "nightly-copy",
         Outcome.FAIL if problems else Outcome.PASS,
