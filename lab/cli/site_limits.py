@@ -78,16 +78,12 @@ def _list_judging_limits(plan: EmergencyPlan, rehearsal: Rehearsal) -> dict[str,
     traits = [plan.traits(name) for name in subjects if name in plan.procedures or name == rehearsal.procedure]
     is_own_test = not (RESOURCES / rehearsal.test).is_relative_to(SUITES)
     may_lose = (rehearsal.plan_limits or Limits()).rpo_s or (rehearsal.standby and is_own_test)
-    has_fallback = any(name.startswith(("3.2.1-emergency-server", "3.3.1-")) for name in subjects)
     conditions = {
         ("rto_s",): True,
         ("rpo_s",): may_lose,
         ("planned_stop_s", "undisturbed_s"): any(each.planned_stops or each.starts_in_planned_stop for each in traits),
-        ("opening_s",): "3.2.1-emergency-server" in subjects,
-        ("wait_s",): has_fallback,
+        tuple(limit for name in sorted(subjects) for limit in plan.traits(name).own_limits): True,
         ("sustained_s", "sample_gap_s"): True,
-        ("move_s", "added_latency_s"): "3.1.2-appservers" in subjects,
-        LIMITS_BY_CHECKER["nightly-copy"]: any(name.startswith("3.2.1-") for name in subjects),
         LIMITS_BY_CHECKER["level-changes"]: rehearsal.limits.level_changes,
     }
     limits = rehearsal.limits.for_timing(rehearsal.timing)

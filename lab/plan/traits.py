@@ -28,6 +28,7 @@ class Traits(StrictYamlModel):
     inpatients_wait: Literal["", "emergency", "offline"] = Field("", description="The fallback that they may not use.")
     waits_for_backlog: bool = Field(False, description="Simulated staff confirm it when the clients have caught up.")
     states_limit: StatedLimit = Field("", description="The limit whose default value is in the clause's text.")
+    own_limits: tuple[str, ...] = Field((), description="The time limits that only its own checkers measure.")
 
 
 TraitsFile = dict[str, Traits]

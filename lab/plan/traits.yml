@@ -5,10 +5,12 @@
 3.1-both-nodes: {cluster_reacts: true, starts_in_planned_stop: 0, planned_stops: [application]}
 3.1.1-array: {planned_stops: [application, shutdown]}
 3.1.2-*: {application_fails: true}
-3.1.2-appservers: {starts_in_outage: 0, starts_in_planned_stop: 0, drill_needs: application, planned_stops: []}
-3.2.1-*: {engine_steps: [export, import]}
+3.1.2-appservers:
+  {starts_in_outage: 0, starts_in_planned_stop: 0, drill_needs: application, planned_stops: [], own_limits: [move_s, added_latency_s]}
+3.2.1-*: {engine_steps: [export, import], own_limits: [night_s, export_s, copy_s, import_s]}
 3.2.1-nightly-copy: {starts_in_outage: 0, starts_in_planned_stop: 0, planned_stops: []}
-3.2.1-emergency-server: {starts_in_planned_stop: 0, drill_needs: departments}
+3.2.1-emergency-server:
+  {starts_in_planned_stop: 0, drill_needs: departments, own_limits: [opening_s, wait_s, night_s, export_s, copy_s, import_s]}
 3.2.1-A-time: {states_limit: export_s}
 3.2.1-B-time: {states_limit: copy_s}
 3.2.1-C-time: {states_limit: import_s}
@@ -16,6 +18,7 @@
 3.2.1-G: {site_script: opening}
 3.2.1-P: {site_script: merge}
 3.2.1-R: {inpatients_wait: emergency}
+3.3.1-*: {own_limits: [wait_s]}
 3.3.1-desktop: {starts_in_planned_stop: 0, drill_needs: departments}
 4.2-departments: {drill_needs: departments}
 4.2.10-2: {inpatients_wait: offline}

@@ -20,7 +20,6 @@ NAME_THEIR_PROCEDURES = {
     *("training/exercises/programme.py", "training/exercises/role_cards.py"),
     "plan/paper/pack.py",  # the forms for the work on paper
     "replica/health/check.py",  # each check declares the procedures that need it
-    "verify/replica.py",  # the name under which its runs are stored
 }
 SECTIONS = "|".join(re.escape(clause.section) for clause in PLAN.clauses.values() if clause.section[0].isdigit())
 PLAN_ID = re.compile(
