@@ -134,5 +134,5 @@ def test_a_refused_change_is_explained_without_the_rows(pipeline: Pipeline) -> N
     change.write_text("sql: admit.sql\nback: {sql: back.sql}\n")
     change.with_name("admit.sql").write_text("INSERT INTO visits SELECT name, id_number, phone, 9, id FROM patients;")
     change.with_name("back.sql").write_text("DELETE FROM visits WHERE ward = 9;")
-    assert "ORA-20001" in pipeline.run("verify", str(change), "--trigger", "kill-database", status=2)
+    assert "ORA-20001" in pipeline.run("verify", str(change), status=2)
     assert any(pipeline.outgoing.glob("runs/verify/**/decision.html"))
