@@ -17,6 +17,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import load_lab_settings
+from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.results.failovers import REENTRY_CLIENT
@@ -123,7 +124,7 @@ def test_lost_work_is_entered_again_with_values_that_no_file_has(pipeline: Pipel
     pipeline.run("rehearse", "-k", "test_main_room_is_lost")
     answers = first_success_per_operation(read_ledger(pipeline.find_latest_run() / "history.jsonl"))
     keys = {answer.key for answer in answers if answer.desk == REENTRY_CLIENT and answer.operation == "visit"}
-    with SiteReplica(load_lab_settings(LAB)).database.connect() as connection:
+    with connect_as_schema_owner(SiteReplica(load_lab_settings(LAB))) as connection:
         visits = connection.cursor().execute("SELECT file_no, id_number, phone FROM visits").fetchall()
     assert {(number, str(phone)) for key, number, phone in visits if key in keys} == {MARKS[-2:]}
 

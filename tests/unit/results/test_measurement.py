@@ -48,10 +48,10 @@ def make_run(*parts, lost=lambda record: False, pause=None, end=60.0, **values) 
 
     If `#2` has no records, it is a mounted standby.
     """
-    parts = [list(part) for part in parts]
-    if "names" not in values and not any(record.server == "#2" for part in parts for record in part):
-        parts.append([LedgerRecord(0.1, FAIL, "", LOGON, "", 1, "#2", {"sent": 0.05}, None, "ORA-01033")])
-    records = sorted((record for part in parts for record in part), key=lambda record: record.time)
+    records = [record for part in parts for record in part]
+    if "names" not in values and not any(record.server == "#2" for record in records):
+        records.append(LedgerRecord(0.1, FAIL, "", LOGON, "", 1, "#2", {"sent": 0.05}, None, "ORA-01033"))
+    records.sort(key=lambda record: record.time)
     names = {"#1": "HIS_SCAN", "#2": "HIS_DR"}
     run = {"purpose": "measure", "trigger": "with writes", "target": "HIS_SCAN HIS_DR", "engine": "external"}
     run |= {"names": names, "connect_strings": names, "table": "P.T", "timeout_s": 5, "limits": {"rto_s": 15}}
