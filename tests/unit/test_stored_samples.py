@@ -213,6 +213,14 @@ def test_a_dossier_is_verified_by_its_sheet_and_an_edited_one_is_not(name: str, 
     assert "NOT VERIFIED" in output
 
 
+def test_a_digest_as_typed_from_paper_is_no_forgery(lab: Lab) -> None:
+    (option, digest), _key = unpack_dossier("dossiers/2.5-4595c01e")
+    assert lab("evidence", "verify", "dossier", option, digest.upper().replace("-", " "))[0] == 0
+    status, output = lab("evidence", "verify", "dossier", option, digest[:9])
+    assert status == 2
+    assert "NOT VERIFIED" not in output
+
+
 def test_a_dossier_that_is_judged_differently_needs_its_digest(lab: Lab) -> None:
     digest, key = unpack_dossier("dossiers/1.0-d52dc5f2")
     for witnessed, expected in ((key, 2), (digest + key, 0)):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+import textwrap
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
@@ -82,11 +84,12 @@ def verify_signatures_and_verdicts(
         expected_fingerprints: The expected key fingerprint or record hash, or both, from the paper sign-in sheet.
 
     Raises:
-        BadInput: The folder is not a dossier, and `expected_fingerprints` is empty.
+        BadInput: The folder is not a dossier, and `expected_fingerprints` is empty; or one of them is incomplete.
     """
     if not expected_fingerprints and not any((folder / name).exists() for name in ("run", MANIFEST)):
         todo = _("Name a folder that `lab evidence` wrote; for a single run, use `lab report --check`")
         raise BadInput(_("Not a dossier"), where=str(folder), todo=todo)
+    witnessed = [*map(_parse_value_of_sheet, expected_fingerprints)]
     runs, key = (
         sorted(path for path in folder.glob("run/*") if path.is_dir()),
         verified_signer_fingerprint(folder / MANIFEST),
@@ -97,8 +100,19 @@ def verify_signatures_and_verdicts(
         result.problems += [run.name + COLON + line for line in _find_run_problems(run, result)]
     result.problems += verify_folder_against_manifest(folder)
     result.problems += [] if runs else [_("it holds no run")]
-    _compare_with_sheet(result, [value.strip() for value in expected_fingerprints])
+    _compare_with_sheet(result, witnessed)
     return replace(result, problems=[*map(escaped, result.problems)])
+
+
+def _parse_value_of_sheet(typed: str) -> str:
+    """Return a digest or fingerprint as the lab prints it. A typing mistake must not look like a forgery."""
+    digits = re.sub(r"[-\s]", "", typed)
+    if re.fullmatch(r"[0-9a-fA-F]{32}", digits):
+        return "-".join(textwrap.wrap(digits.lower(), 4))
+    if re.fullmatch(r"(SHA256:)?[A-Za-z0-9+/]{43}", digits):
+        return digits
+    todo = _("A digest has 8 groups of 4 characters, and a fingerprint has 43 after SHA256:")
+    raise BadInput(_("{!r} is neither a whole digest nor a whole fingerprint").format(typed), todo=todo)
 
 
 def _compare_with_sheet(result: DossierVerificationResult, witnessed: Sequence[str]) -> None:
