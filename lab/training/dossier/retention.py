@@ -8,16 +8,20 @@ from datetime import timedelta
 from lab.core.ownership import open_folder
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.measurement import is_measurement
+from lab.results.seal.runs import SEAL, SEALED_FILES
 from lab.results.store import LATEST, StoredRun, stored_runs
 from lab.training.dossier.due import ValidRunCriteria
 from lab.training.dossier.selection import start_time
+
+# Until release 2.5, a site's run had the folder `application`.
+LABS_FILES = {*SEALED_FILES, SEAL, f"{SEAL}.sig", "report.html", "logs", "application"}
 
 
 def list_expired_runs(criteria: ValidRunCriteria, keep_days: int) -> list[StoredRun]:
     """List the rehearsals' runs that began more than `keep_days` days ago, and that `lab due` does not count."""
     oldest_kept = criteria.now - timedelta(keep_days)
     old = [run for run in stored_runs() if _is_rehearsal(run) and start_time(run) < oldest_kept]
-    return criteria.select_runs_not_counted(old)
+    return [run for run in criteria.select_runs_not_counted(old) if not _has_users_files(run)]
 
 
 def delete_run(run: StoredRun) -> None:
@@ -28,6 +32,10 @@ def delete_run(run: StoredRun) -> None:
                 link.unlink()
     with open_folder(run.path.parent) as opened:
         shutil.rmtree(opened / run.path.name)
+
+
+def _has_users_files(run: StoredRun) -> bool:
+    return any(path.name not in LABS_FILES for path in run.path.iterdir())
 
 
 def _is_rehearsal(run: StoredRun) -> bool:

@@ -100,3 +100,10 @@ def test_a_changed_damaged_or_archived_run_stays() -> None:
     prune()
     assert [run.exists() for run in (changed, damaged, archived, original)] == [True, True, True, False]
     assert not list(runs_root_folder().rglob("latest"))
+
+
+def test_a_run_with_a_users_note_stays() -> None:
+    noted, plain = rehearsed_ago(400), rehearsed_ago(401)
+    (noted / "notes.txt").write_text("The cable was loose.")
+    prune()
+    assert [noted.exists(), plain.exists()] == [True, False]
