@@ -102,7 +102,8 @@ def test_a_stopped_and_continued_command_reports_no_outage(lab: SiteReplica, com
 def test_ten_quiet_minutes_show_no_outage(lab: SiteReplica, command: Command) -> None:
     command.start(connect_string(lab, "main"), "or", connect_string(lab, "dr"), *OPTIONS, "--for=10m")
     deliberate_sleep(600)
-    assert command.wait() == 0
+    assert command.wait() == 2
+    assert "no switch was measured" in command.finding("outage")["summary"]
     assert command.finding("outage")["figures"]["outage_s"] == 0
 
 

@@ -102,7 +102,7 @@ def test_a_stopped_and_continued_command_reports_no_outage(command, main) -> Non
 
 def test_a_mistyped_second_string_does_not_rule_out_a_split_brain(command, main) -> None:
     command.measure(main.dsn, f"{main.dsn}x", *TABLE, "--for=2").wait()
-    assert "split-brain (not checked): no logon ever succeeded at #2" in command.output
+    assert "split-brain (unknown): no logon ever succeeded at #2" in command.output
     assert "does not serve now" in command.output.partition("Type a line")[0]
 
 

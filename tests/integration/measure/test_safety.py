@@ -96,9 +96,11 @@ def test_a_target_that_refuses_later_gets_one_logon_and_the_others_go_on(
     second_relay.port = other.port
     wait_until(lambda: "not tried again" in command.output, 30, "the refusal")
     command.wait_for_service()
-    assert command.interrupt() == 0
+    assert command.interrupt() == 2
+    assert command.finding("lost-rows")["verdict"] == "pass"
     assert f"{second_relay.dsn} was not measured after" in command.output
-    assert command.measure(relay.dsn, "or", second_relay.dsn, *TABLE, "--for=2").wait() == 0
+    assert command.measure(relay.dsn, "or", second_relay.dsn, *TABLE, "--for=2").wait() == 2
+    assert command.finding("lost-rows")["verdict"] == "pass"
     assert second_relay.sent.count(b"AUTH_PID") == 1
 
 
