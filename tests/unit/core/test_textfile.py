@@ -1,0 +1,62 @@
+"""Users' files are read in the encodings in which Windows saves them, or refused with the encoding as the cause."""
+
+import codecs
+from pathlib import Path
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from lab.core.errors import BadInput
+from lab.core.textfile import MAX_BYTES, TextFile, read_user_file
+
+TEXT = "# 门诊收费\nname: 第一人民医院\n"
+
+
+def read(folder: Path, content: bytes, **options) -> TextFile:
+    (folder / "file").write_bytes(content)
+    return read_user_file(folder / "file", **options)
+
+
+@pytest.mark.parametrize("allow_gbk", [False, True])
+@pytest.mark.parametrize("line_end", ["\n", "\r\n", "\r"])
+@pytest.mark.parametrize(
+    ("mark", "encoding"),
+    [
+        (b"", "utf-8"),
+        (codecs.BOM_UTF8, "utf-8"),
+        (codecs.BOM_UTF16_LE, "utf-16-le"),
+        (codecs.BOM_UTF16_BE, "utf-16-be"),
+    ],
+)
+def test_unicode_is_read_without_its_mark(tmp_path, mark, encoding, line_end, allow_gbk):
+    content = mark + TEXT.replace("\n", line_end).encode(encoding)
+    assert read(tmp_path, content, allow_gbk=allow_gbk) == TextFile(TEXT, is_gbk=False)
+
+
+def test_gbk_is_read_and_named_where_it_is_allowed(tmp_path):
+    assert read(tmp_path, TEXT.encode("gbk"), allow_gbk=True) == TextFile(TEXT, is_gbk=True)
+
+
+@pytest.mark.parametrize(
+    "content", [TEXT.encode("gbk"), "café\n".encode("cp1252"), "secret".encode("utf-16-le"), "secret".encode("utf-32")]
+)
+def test_another_encoding_is_named_as_the_cause(tmp_path, content):
+    with pytest.raises(BadInput, match="encoding is not UTF-8"):
+        read(tmp_path, content)
+
+
+@settings(derandomize=True, database=None, deadline=None, max_examples=100)
+@given(st.text(st.characters(codec="utf-8", exclude_characters="\0\r\ufeff")), st.sampled_from(["utf-8", "utf-16"]))
+def test_any_password_is_read_as_it_was_saved(tmp_path_factory, password, encoding):
+    assert read(tmp_path_factory.getbasetemp(), password.encode(encoding), allow_gbk=True).text == password
+
+
+def test_a_file_past_the_limit_is_refused(tmp_path):
+    with pytest.raises(BadInput, match="larger than 4 MB"):
+        read(tmp_path, b"#" * (MAX_BYTES + 1))
+
+
+def test_a_missing_file_is_named(tmp_path):
+    with pytest.raises(BadInput, match=r"cannot be read \(tnsnames.ora: No such file"):
+        read_user_file(tmp_path / "file", where="tnsnames.ora")
