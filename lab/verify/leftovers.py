@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
 from itertools import groupby
 from typing import NamedTuple
 
@@ -24,25 +25,34 @@ from lab.services.emergency.tables import list_transaction_tables
 ROWS = "ROWS"
 
 
-class ItemId(NamedTuple):
-    """The identifier of one database object or one server setting.
-
-    For a database object, `kind` is the object type in upper case, such as `TABLE`. For a server setting,
-    `kind` is the server's name, or `cluster` or `database`.
-    """
+@dataclass(frozen=True, order=True)
+class SchemaItem:
+    """An object of the application's schema, or the rows of a table. `kind` is the object's type, or ROWS."""
 
     kind: str
     name: str
 
     @property
     def display_name(self) -> str:
-        """The display name, such as `COLUMN PATIENTS.NAME` or `dbserver-a: /etc/motd`."""
-        if self.kind == ROWS:
-            return _("rows of {}").format(self.name)
-        return f"{self.kind}{'' if self.kind.isupper() else ':'} {self.name}"
+        """The name in a message, such as `COLUMN PATIENTS.NAME`."""
+        return _("rows of {}").format(self.name) if self.kind == ROWS else f"{self.kind} {self.name}"
 
 
-ConfigSnapshot = Mapping[ItemId, str]  # its content, or a checksum
+@dataclass(frozen=True, order=True)
+class Setting:
+    """A file, package or other setting. `part` is a server's name, or `cluster`, `array` or `database`."""
+
+    part: str
+    name: str
+
+    @property
+    def display_name(self) -> str:
+        """The name in a message, such as `dbserver-a: /etc/motd`."""
+        return f"{self.part}: {self.name}"
+
+
+ItemId = SchemaItem | Setting
+ConfigSnapshot = Mapping[SchemaItem, str]  # its content, or a checksum
 
 # A rollback need not restore the package manager's records, or the copies that `useradd` keeps.
 BOOKKEEPING = re.compile(r"/var/lib/(dpkg|apt|ucf|python)/|/etc/(ld\.so\.cache|(passwd|group|g?shadow|sub[ug]id)-)$")
@@ -110,14 +120,14 @@ def find_empty_tables(connection: oracledb.Connection, schema: ConfigSnapshot) -
     empty = set()
     with connection.cursor() as cursor:
         for table in (item.name for item in schema if item.kind == "TABLE"):
-            rows = schema.get(ItemId(ROWS, table))
+            rows = schema.get(SchemaItem(ROWS, table))
             query = f'SELECT 1 FROM "{table}" WHERE ROWNUM = 1'
             if rows.startswith("0 ") if rows else not cursor.execute(query).fetchall():
                 empty.add(table)
     return empty
 
 
-def diff_servers(before: Facts, after: Facts, site_version: str = "") -> dict[ItemId, Text]:
+def diff_servers(before: Facts, after: Facts, site_version: str = "") -> dict[Setting, Text]:
     """Map each file, package, setting and database object that differs to GONE, NEW or CHANGED. Packages come first.
 
     A release that is installed but not in use does not count. `site_version` is that of a site's own application.
@@ -130,17 +140,17 @@ def diff_servers(before: Facts, after: Facts, site_version: str = "") -> dict[It
         if not (item.harmless or BOOKKEEPING.match(name) or is_unused_release):
             is_new = item.before is None and not item.name.startswith("/")  # a file is listed once it differs
             how = GONE if item.after in (None, DELETED) else NEW if is_new else CHANGED
-            differences[ItemId(item.part, name)] = how
+            differences[Setting(item.part, name)] = how
     return dict(sorted(differences.items(), key=lambda entry: not entry[0].name.startswith("package ")))
 
 
-def diff_schemas(before: ConfigSnapshot, after: ConfigSnapshot) -> dict[ItemId, Text]:
+def diff_schemas(before: ConfigSnapshot, after: ConfigSnapshot) -> dict[SchemaItem, Text]:
     """Map each object and each table's rows that differ to GONE, NEW or CHANGED."""
     unequal = (thing for thing in {**before, **after} if before.get(thing) != after.get(thing))
     return {thing: GONE if thing not in after else CHANGED if thing in before else NEW for thing in unequal}
 
 
-def find_shrunk_tables(*snapshots: ConfigSnapshot) -> list[ItemId]:
+def find_shrunk_tables(*snapshots: ConfigSnapshot) -> list[SchemaItem]:
     """Find the tables that are smaller than at first, although the workload alone did not shrink them.
 
     The snapshots are those of the new replica, of the replica after some work, and of the present.
@@ -155,11 +165,11 @@ def snapshot_database_schema(connection: oracledb.Connection) -> ConfigSnapshot:
     For each reference data table, the snapshot holds the row count and a checksum. Raise oracledb.Error if
     a query fails.
     """
-    items: dict[ItemId, str] = defaultdict(str)
+    items: dict[SchemaItem, str] = defaultdict(str)
     with connection.cursor() as cursor:
         cursor.arraysize = 2_000
         for kind, query in STRUCTURE_QUERIES.items():
-            items |= {ItemId(kind, name): " ".join(map(str, values)) for name, *values in cursor.execute(query)}
+            items |= {SchemaItem(kind, name): " ".join(map(str, values)) for name, *values in cursor.execute(query)}
         for (kind, name), lines in groupby(cursor.execute(SOURCE).fetchall(), lambda row: row[:2]):
             for thing, text in _split_into_subprograms(kind, name, "".join(text or "" for *_unused, text in lines)):
                 items[thing] += f"{text.strip()}\n"
@@ -167,16 +177,16 @@ def snapshot_database_schema(connection: oracledb.Connection) -> ConfigSnapshot:
         columns = read_columns(cursor)
         for table in sorted(tables - set(list_transaction_tables(connection))):
             rows, checksum = read_group_sums(cursor, table, columns[table], 1)[0]
-            items[ItemId(ROWS, table)] = f"{rows} {checksum}"
+            items[SchemaItem(ROWS, table)] = f"{rows} {checksum}"
     return dict(items)
 
 
-def _split_into_subprograms(kind: str, name: str, source: str) -> Iterator[tuple[ItemId, str]]:
+def _split_into_subprograms(kind: str, name: str, source: str) -> Iterator[tuple[SchemaItem, str]]:
     """Yield (object, source text) for a PL/SQL unit and, if it is a package, for each of its subprograms.
 
     Packages are split because an application may call only some of their procedures and functions.
     """
     head, *rest = SUBPROGRAM.split(PACKAGE_END.sub("", source)) if kind.startswith("PACKAGE") else [source]
-    yield ItemId(kind.split()[0], name), head
+    yield SchemaItem(kind.split()[0], name), head
     for subprogram, text in zip(rest[::2], rest[1::2], strict=True):
-        yield ItemId("PROCEDURE", f"{name}.{subprogram.upper()}"), text
+        yield SchemaItem("PROCEDURE", f"{name}.{subprogram.upper()}"), text

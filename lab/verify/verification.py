@@ -56,6 +56,8 @@ from lab.verify.leftovers import (
     ConfigSnapshot,
     ItemId,
     ReplicaSnapshot,
+    SchemaItem,
+    Setting,
     diff_schemas,
     diff_servers,
     find_empty_tables,
@@ -250,7 +252,7 @@ class ChangeTrial:
     _tracker: ServerStateTracker = field(init=False)
     _schema_as_built: ConfigSnapshot = field(init=False)
     _original: ReplicaSnapshot = field(init=False)
-    _changed_by_workload: set[tuple[str, str]] = field(default_factory=set)
+    _changed_by_workload: set[tuple[str, str] | SchemaItem] = field(default_factory=set)
     _schema_after_work: ConfigSnapshot = field(default_factory=dict)
     _changed_at_once: set[ItemId] = field(default_factory=set)
 
@@ -331,13 +333,15 @@ class ChangeTrial:
             changed = self._compare_with_original(now)
             self._changed_at_once = set(changed)
             parts = {
-                i: how for i, how in changed.items() if i.kind != "database" or i.name.startswith(DATABASE_SETTINGS)
+                i: how
+                for i, how in changed.items()
+                if isinstance(i, SchemaItem) or i.part != "database" or i.name.startswith(DATABASE_SETTINGS)
             }
             report.unexercised += describe_untested_parts(
                 report.change, replica.site, parts, now.schema, replica.settings.engine
             )
             report.empty_tables = list_altered_empty_tables(changed, empty_tables, now.schema)
-            has_touched_database = any(item.kind == "database" or item.kind.isupper() for item in changed)
+            has_touched_database = any(isinstance(item, SchemaItem) or item.part == "database" for item in changed)
             may_repair = any(run.failures for run in report.latency.before)
             report.latency.is_skipped = report.change.is_only_playbook and not (has_touched_database or may_repair)
             if report.change.playbook and not (changed or report.change.programs or self._has_left_trace(starts, now)):
@@ -358,7 +362,7 @@ class ChangeTrial:
     def _list_removed_data(self, now: ConfigSnapshot) -> list[str]:
         removed = find_shrunk_tables(self._schema_as_built, self._schema_after_work, now)
         for item in sorted(self._original.schema.keys() - now.keys()):
-            table = ItemId("TABLE", item.name.partition(".")[0])
+            table = SchemaItem("TABLE", item.name.partition(".")[0])
             if item == table or (item.kind == "COLUMN" and table in now):
                 removed.append(item)
         return [item.display_name for item in removed]
@@ -403,7 +407,8 @@ class ChangeTrial:
         """Compare the replica with its original state. What came only with a reboot may also go only with one."""
         report, replica = self.report, self.replica
         leftovers = self._compare_with_original(snapshot_replica(replica, self._original.servers))
-        late = {item.kind for item in leftovers.keys() - self._changed_at_once} & set(report.rebooted[APPLYING])
+        late = {item.part for item in leftovers.keys() - self._changed_at_once if isinstance(item, Setting)}
+        late &= set(report.rebooted[APPLYING])
         if hosts := late | self._tracker.awaiting_boot:
             step, problems = self._reboot_after(ROLLING_BACK, hosts)
             step = COLON.join((ROLLING_BACK, step))
@@ -414,7 +419,7 @@ class ChangeTrial:
         # The dictionary has every object, but excuses new ones if the application creates its own schema.
         application = replica.site.application_settings
         objects = self._changed_at_once if application and application.creates_schema else set()
-        listed = (item for item in leftovers if item.kind == ROWS or item.kind.islower() or item in objects)
+        listed = (item for item in leftovers if isinstance(item, Setting) or item.kind == ROWS or item in objects)
         report.leftovers = {item.display_name: leftovers[item] for item in listed}
         report.compared_count = sum(map(len, self._original.servers.values()))
 
@@ -425,7 +430,7 @@ class ChangeTrial:
         if control := read_control_result(self.replica):
             servers = mark_noise_harmless(control.noise, *servers)
         application = self.replica.settings.variables.get("appservers", {}).get("app_server_own", {})
-        differences = diff_servers(*servers, application.get("version", ""))
+        differences: dict[ItemId, Text] = {**diff_servers(*servers, application.get("version", ""))}
         differences |= {item: how for item, how in schema.items() if item not in self._changed_by_workload}
         shrunk = find_shrunk_tables(self._schema_as_built, self._schema_after_work, now.schema)
         differences = dict.fromkeys(shrunk, GONE) | differences

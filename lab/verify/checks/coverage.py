@@ -18,7 +18,7 @@ from lab.services.dbclient.script import remove_comments
 from lab.verify.caveat import Caveat
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.impact import describe_untested_settings
-from lab.verify.leftovers import GONE, ConfigSnapshot, ItemId
+from lab.verify.leftovers import GONE, ConfigSnapshot, ItemId, SchemaItem, Setting
 
 WORD = re.compile(r"[\w$#]+")
 WRITTEN = re.compile(r'\b(?:INTO|UPDATE|DELETE(?:\s+FROM)?)\s+(?:[\w$#"]+\.)?"?([\w$#]+)')
@@ -71,7 +71,7 @@ def describe_untested_parts(
         yield UNUSED.format(
             thing.display_name, USES.get(thing.kind, "SELECT … FROM {1}").format(thing.name, table, part)
         )
-    names = {thing.name for thing in changed_items if change.playbook and not thing.kind.isupper()}
+    names = {thing.name for thing in changed_items if change.playbook and isinstance(thing, Setting)}
     if settings := sorted(names - set(unread)):
         yield UNKNOWN.format(COMMA.join(settings[:5] + ["…"] * (len(settings) > 5)))
     yield from describe_untested_settings(change)
@@ -86,19 +86,20 @@ def _list_oracle_files(changed_items: Iterable[ItemId]) -> Iterator[str]:
 
 def list_altered_empty_tables(changed_items: Iterable[ItemId], empty: Set[str], after: ConfigSnapshot) -> list[str]:
     """List the `empty` tables whose columns, constraints or indexes have changed. They accept any ALTER."""
-    tables = {item.name.partition(".")[0] for item in changed_items if item.kind in ("COLUMN", "CONSTRAINT", "INDEX")}
-    return sorted(table for table in tables & empty if ItemId("TABLE", table) in after)
+    objects = (item for item in changed_items if isinstance(item, SchemaItem))
+    tables = {item.name.partition(".")[0] for item in objects if item.kind in ("COLUMN", "CONSTRAINT", "INDEX")}
+    return sorted(table for table in tables & empty if SchemaItem("TABLE", table) in after)
 
 
 def find_unused_objects(
     changed_items: Mapping[ItemId, str], snapshot: ConfigSnapshot, application_source: str
-) -> list[ItemId]:
+) -> list[SchemaItem]:
     """Return the new or changed database objects that the application does not use, even indirectly.
 
     `application_source` is the application's source text. If a whole table, view or package is in the result,
     its parts (such as columns or procedures) are not listed separately.
     """
-    reached: set[ItemId] = set()
+    reached: set[SchemaItem] = set()
     words: set[str] = set()
     written: set[str] = set()
     text = application_source
@@ -110,12 +111,13 @@ def find_unused_objects(
         }
         reached |= newly_reached
         text = "\n".join(remove_comments(snapshot[thing]) for thing in newly_reached if thing.kind in CODE)
-    idle = [item for item, how in changed_items.items() if item.kind.isupper() and how != GONE and item not in reached]
+    present = (item for item, how in changed_items.items() if isinstance(item, SchemaItem) and how != GONE)
+    idle = [item for item in present if item not in reached]
     parents = {item.name: item for item in idle if item.kind in ("TABLE", "VIEW", "PACKAGE")}
     return [item for item in idle if parents.get(item.name.partition(".")[0], item) == item and "$$" not in item.name]
 
 
-def _is_db_object_referenced(db_object: ItemId, used_words: set[str], written_tables: set[str]) -> bool:
+def _is_db_object_referenced(db_object: SchemaItem, used_words: set[str], written_tables: set[str]) -> bool:
     whole, *parts = db_object.name.upper().split(".")
     if db_object.kind in ("TRIGGER", "CONSTRAINT"):
         return whole in written_tables or not whole  # a trigger on logon has no table

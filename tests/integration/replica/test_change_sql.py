@@ -19,7 +19,7 @@ from lab.verify.checks.schema_versions import (
     find_unmet_need,
     read_loaded_schema,
 )
-from lab.verify.leftovers import diff_schemas, find_empty_tables, snapshot_database_schema
+from lab.verify.leftovers import SchemaItem, diff_schemas, find_empty_tables, snapshot_database_schema
 
 from .test_exports import MakeSite, count, make_site
 
@@ -239,4 +239,7 @@ def test_the_snapshot_sees_one_changed_value_and_every_empty_table(make_site: Ma
             "REFUNDS",
         }
         apply(database, "UPDATE wards SET id = 2; UPDATE notes SET text = 'b';")
-        assert set(diff_schemas(before, snapshot_database_schema(connection))) == {("ROWS", "WARDS"), ("ROWS", "NOTES")}
+        assert set(diff_schemas(before, snapshot_database_schema(connection))) == {
+            SchemaItem("ROWS", "WARDS"),
+            SchemaItem("ROWS", "NOTES"),
+        }

@@ -37,7 +37,7 @@ from lab.results.checkers.data.operations import check_data_kept
 from lab.results.history import ClientRequestState, first_success_per_operation, load_write_request_records
 from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
-from lab.verify.leftovers import diff_schemas, snapshot_database_schema
+from lab.verify.leftovers import SchemaItem, diff_schemas, snapshot_database_schema
 from standin.tests.wire.server_thread import ServerThread
 from tests.stored_values import make_state
 
@@ -364,7 +364,7 @@ def test_a_comparison_sees_which_part_of_a_package_has_changed(database: SiteDat
         for parts in ("PROCEDURE a;", "PROCEDURE a; PROCEDURE b;"):
             connection.cursor().execute(f"CREATE OR REPLACE PACKAGE p IS {parts} END p;")
             looks.append(snapshot_database_schema(connection))
-    assert diff_schemas(*looks) == {("PROCEDURE", "P.B"): "new"}
+    assert diff_schemas(*looks) == {SchemaItem("PROCEDURE", "P.B"): "new"}
 
 
 def test_the_holder_of_a_lock_and_an_expiring_password_are_reported(

@@ -5,7 +5,7 @@ from unittest.mock import MagicMock, patch
 import pytest
 
 from lab.verify import verification
-from lab.verify.leftovers import ROWS, ItemId, ReplicaSnapshot, diff_servers, find_shrunk_tables
+from lab.verify.leftovers import ROWS, ReplicaSnapshot, SchemaItem, Setting, diff_servers, find_shrunk_tables
 from lab.verify.verification import ChangeTrial
 
 
@@ -28,17 +28,17 @@ from lab.verify.verification import ChangeTrial
 )
 def test_a_difference_is_a_leftover_unless_no_program_uses_it(name: str, left: str | None) -> None:
     differences = diff_servers({"a": {"release": "used"}}, {"a": {"release": "used", name: "x"}}, "v1")
-    assert list(differences) == ([("a", left)] if left else [])
+    assert list(differences) == ([Setting("a", left)] if left else [])
 
 
 @pytest.mark.parametrize(("rows", "lost"), [("100 110 30", 1), ("100 100 99", 1), ("100 110 105", 0), ("100 90 30", 0)])
 def test_rows_that_vanish_from_a_table_in_use_are_noticed(rows: str, lost: int) -> None:
-    snapshots = ({ItemId(ROWS, "VISITS"): f"{count} 4711"} for count in rows.split())
+    snapshots = ({SchemaItem(ROWS, "VISITS"): f"{count} 4711"} for count in rows.split())
     assert len(find_shrunk_tables(*snapshots)) == lost
 
 
 def test_rows_that_the_workload_writes_and_a_migrations_history_are_no_leftovers() -> None:
-    tables = [ItemId(ROWS, name) for name in ("PATIENTS", "PRICES", "flyway_schema_history")]
+    tables = [SchemaItem(ROWS, name) for name in ("PATIENTS", "PRICES", "flyway_schema_history")]
     report = MagicMock()
     report.change.migration.history_tables = [tables[2].name]
     replica = MagicMock(**{"settings.engine": "standin"})
@@ -48,7 +48,7 @@ def test_rows_that_the_workload_writes_and_a_migrations_history_are_no_leftovers
 
 
 def test_only_rows_that_a_later_rehearsal_writes_are_excused_and_named() -> None:
-    items = [ItemId(*item) for item in ((ROWS, "MERGED"), ("INDEX", "BY_DAY"), (ROWS, "PRICES"))]
+    items = [SchemaItem(*item) for item in ((ROWS, "MERGED"), ("INDEX", "BY_DAY"), (ROWS, "PRICES"))]
     first = dict.fromkeys(items, "1 a")
     snapshots = [first, first | dict.fromkeys(items[:2], "2 b")]
     trial = ChangeTrial(MagicMock(must_stop=False, compared=["first", "later"], unexercised=[]), MagicMock(), print)

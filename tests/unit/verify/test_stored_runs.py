@@ -22,7 +22,7 @@ from lab.results.verdict import Finding, Outcome
 from lab.verify import measurement, verification
 from lab.verify import replica as replicas
 from lab.verify.decision import APPLYING, ROLLING_BACK
-from lab.verify.leftovers import ItemId, ReplicaSnapshot
+from lab.verify.leftovers import ReplicaSnapshot, SchemaItem
 from tests.unit.results.checkers.recorded import unpack
 from tests.unit.verify.test_foreign_keys import BARE
 from tests.unit.verify.test_latency import stored
@@ -156,8 +156,8 @@ def test_without_a_way_back_all_is_rehearsed_and_nothing_is_rolled_back(verify, 
 
 def test_data_that_go_without_a_way_back_are_named(verify, tmp_path: Path, monkeypatch) -> None:
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
-    after = {ItemId("TABLE", "DRUGS"): "", ItemId("ROWS", "DRUGS"): "5 a"}
-    before = after | {ItemId("COLUMN", "DRUGS.FORM"): "", ItemId("ROWS", "DRUGS"): "9 b"}
+    after = {SchemaItem("TABLE", "DRUGS"): "", SchemaItem("ROWS", "DRUGS"): "5 a"}
+    before = after | {SchemaItem("COLUMN", "DRUGS.FORM"): "", SchemaItem("ROWS", "DRUGS"): "9 b"}
     snapshots = [ReplicaSnapshot({}, before), ReplicaSnapshot({}, after)]
     monkeypatch.setattr(verification, "read_schema", lambda lab: before)
     monkeypatch.setattr(verification, "snapshot_replica", MagicMock(side_effect=snapshots))

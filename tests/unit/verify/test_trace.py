@@ -7,7 +7,7 @@ from lab.results.state_diff import NOTE
 from lab.verify.change.deployment import list_ignored_failures
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
-from lab.verify.leftovers import CHANGED, ItemId
+from lab.verify.leftovers import CHANGED, SchemaItem, Setting
 from lab.verify.trace import find_harmless_files, find_restarts
 
 
@@ -40,7 +40,7 @@ def test_only_a_task_that_failed_everywhere_is_named() -> None:
 
 def test_a_file_that_only_oracle_reads_is_named_on_the_standin() -> None:
     files = {"dbserver-a": "/etc/oracle/sqlnet.ora", "appserver-1": "/etc/his/tnsnames.ora"}
-    changed = {ItemId(*item): CHANGED for item in files.items()}
+    changed = {Setting(*item): CHANGED for item in files.items()}
     change = PlannedProductionChange()
     (note,) = describe_untested_parts(change, read_site(None), changed, {}, "standin")
     assert note.startswith("only Oracle reads /etc/oracle/sqlnet.ora, and")
@@ -48,6 +48,6 @@ def test_a_file_that_only_oracle_reads_is_named_on_the_standin() -> None:
 
 
 def test_only_an_altered_table_without_rows_is_named() -> None:
-    after = {ItemId("TABLE", table): "" for table in ("EMPTY", "FULL", "UNTOUCHED", "NEW")}
-    changed = [ItemId("COLUMN", f"{table}.X") for table in ("EMPTY", "FULL", "DROPPED", "NEW")]
+    after = {SchemaItem("TABLE", table): "" for table in ("EMPTY", "FULL", "UNTOUCHED", "NEW")}
+    changed = [SchemaItem("COLUMN", f"{table}.X") for table in ("EMPTY", "FULL", "DROPPED", "NEW")]
     assert list_altered_empty_tables(changed, {"EMPTY", "UNTOUCHED", "DROPPED"}, after) == ["EMPTY"]
