@@ -153,7 +153,7 @@ def test_a_run_that_could_not_be_written_is_no_pass(command, main) -> None:
 @thorough
 def test_a_redirect_is_named_before_the_drill_and_the_other_targets_go_on(command, main, url) -> None:
     assert command.measure(main.dsn, f"{url}/private", "or", url, "--rto=60", "--for=3").wait() == 2
-    assert command.finding("outage")["figures"]["outage_s"] == 0
+    assert "outage (unknown): no outage was seen" in command.output
     assert "HTTP 302" in command.output.partition("Type a line")[0]
     assert "/private never answered" in command.output
     assert "targets (unknown)" in command.output

@@ -100,7 +100,7 @@ def test_a_target_that_refuses_later_gets_one_logon_and_the_others_go_on(
     assert command.finding("lost-rows")["verdict"] == "pass"
     assert f"{second_relay.dsn} was not measured after" in command.output
     assert command.measure(relay.dsn, "or", second_relay.dsn, *TABLE, "--for=2").wait() == 2
-    assert command.finding("lost-rows")["verdict"] == "pass"
+    assert "lost-rows (pass)" in command.output
     assert second_relay.sent.count(b"AUTH_PID") == 1
 
 
