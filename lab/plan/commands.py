@@ -149,8 +149,9 @@ class ProductionCommandFormatter(CommandFormatter):
         server = self.described
         terminal = "-t" if login_shell or command.run.startswith("sudo ") else ""  # for a password prompt
         port = f"-p {server.ansible_port}" if server.ansible_port else ""
-        target = f"{command.user}@{server.ansible_host}"
-        ssh = " ".join(filter(None, ["ssh", terminal, port, server.ansible_ssh_common_args, target]))
+        options = shlex.join(shlex.split(server.ansible_ssh_common_args))  # as Ansible passes them, without a shell
+        target = shlex.quote(f"{command.user}@{server.ansible_host}")
+        ssh = " ".join(filter(None, ["ssh", terminal, port, options, target]))
         # Only a login shell sets ORACLE_HOME and ORACLE_SID.
         run = f"bash -lc {shlex.quote(command.run)}" if login_shell else command.run
         return f"{ssh} {_double_quote(run)}"
@@ -247,7 +248,7 @@ def playbook_command(procedure: Procedure, lab_name: str) -> str:
         return ""
     text = procedure.playbook.read_text(encoding="utf-8")
     failed = " -e failed_server=dbserver-a" if "failed_server" in text else ""
-    plain = f"ansible-playbook -i .lab/hospital/inventory {display_path(procedure.playbook)}{failed}"
+    plain = f"ansible-playbook -i .lab/hospital/inventory {shlex.quote(display_path(procedure.playbook))}{failed}"
     command = header[1] if (header := HEADER.search(text)) else plain
     return adapt_playbook_command(command.replace(".lab/hospital/", f".lab/{lab_name}/"))
 
@@ -292,6 +293,9 @@ def _get_first_tag(play: Mapping[str, Any]) -> str:
 
 
 def _double_quote(text: str) -> str:
+    """Quote a command as one word. Commands often contain single quotes, which `shlex` would make hard to type."""
+    if "!" in text:  # in double quotes, a terminal's shell would put an earlier command in its place
+        return shlex.quote(text)
     return '"' + re.sub(r'(["$`\\])', r"\\\1", text) + '"'
 
 
@@ -299,4 +303,5 @@ def _format_bmc_power_command(redfish_url: str, user: str, ca_file: str, command
     reset = "GracefulShutdown" if command.graceful else RESET[command.power]
     trusted = f"--cacert {shlex.quote(ca_file)} " if ca_file else ""
     body = f"""-H 'Content-Type: application/json' -d '{{"ResetType": "{reset}"}}'"""
-    return f"curl -f -m 30 {trusted}-u {shlex.quote(user)} {body} {redfish_url}/Actions/ComputerSystem.Reset"
+    url = shlex.quote(f"{redfish_url}/Actions/ComputerSystem.Reset")
+    return f"curl -f -m 30 {trusted}-u {shlex.quote(user)} {body} {url}"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from importlib.metadata import version
@@ -25,6 +26,7 @@ from lab.plan.commands import (
 )
 from lab.plan.letterhead import read_letterhead
 from lab.plan.limits import Limits
+from lab.plan.markdown import escape_name, escape_paragraphs, escape_sentence
 from lab.plan.oracle_notes import HEADING, NOT_RUN, read_oracle_notes
 from lab.plan.paper.runbook_pdf import markdown_to_pdf
 from lab.plan.procedure import Procedure, display_path
@@ -61,7 +63,7 @@ class Runbook:
 
         `measured_times` is the English text for the last section, "Measured times". Without it, there is none.
         """
-        title = f"# {self.procedure.id}: {self._translate(self.procedure.title)}"
+        title = "# " + self._translate(escape_sentence(f"{self.procedure.id}: " + self.procedure.title))
         bodies = (
             self._render_triggers_section(),
             self._render_roles_section(),
@@ -93,27 +95,28 @@ class Runbook:
         return local(text, self.language).replace("{failover_s}", f"{failover_s:g}").replace("{schema}", self.schema)
 
     def _render_letterhead(self) -> str:
-        values = {name: value or BLANK for name, value in read_letterhead()}
+        values = {name: escape_sentence(str(value or "")) or BLANK for name, value in read_letterhead()}
         return self._translate(words.HEAD.format(**values) + "\n" + words.DRAFT.format(version(DISTRIBUTION), BLANK))
 
     def _render_clause_bullets(self, kinds: Iterable[ClauseKind]) -> list[str]:
         clauses = [clause for clause in self.procedure.clauses if clause.kind in kinds and not clause.struck]
-        return [f"- {clause.id}: {self._translate(clause.text)}" for clause in clauses]
+        return ["- " + self._translate(escape_sentence(f"{clause.id}: " + clause.text)) for clause in clauses]
 
     def _render_triggers_section(self) -> str:
         return "\n".join(self._render_clause_bullets((ClauseKind.TRIGGER, ClauseKind.LIMIT))) or self._translate(
-            self.procedure.occasion or words.NO_TRIGGER
+            escape_paragraphs(self.procedure.occasion) or words.NO_TRIGGER
         )
 
     def _render_roles_section(self) -> str:
         roles = dict.fromkeys(clause.who for clause in self.procedure.clauses if clause.who != "automatic")
-        return self._translate(COMMA.join(self.catalogue.roles[role] for role in roles) or words.UNATTENDED)
+        names = escape_sentence(COMMA.join(self.catalogue.roles[role] for role in roles))
+        return self._translate(names or words.UNATTENDED)
 
     def _render_steps_section(self) -> str:
         playbook = playbook_command(self.procedure, self.lab.name) if self.on == "replica" else ""
         kinds = (ClauseKind.STEP, ClauseKind.DUTY)
         clauses = [clause for clause in self.procedure.clauses if clause.kind in kinds or clause.hand]
-        blocks: list[str] = [self.procedure.first, self._explain_commands()]
+        blocks: list[str] = [escape_paragraphs(self.procedure.first), self._explain_commands()]
         if playbook:
             blocks += [
                 words.RUN_PLAYBOOK_NOTE,
@@ -122,7 +125,8 @@ class Runbook:
             ]
         servers = list(self._command_formatters_by_server().values())
         for clause in clauses:
-            blocks.append(words.STEP.format(clause.id, clause.text, self.catalogue.roles[clause.who]))
+            heading = (clause.id, clause.text, self.catalogue.roles[clause.who])
+            blocks.append(words.STEP.format(*map(escape_sentence, heading)))
             blocks += self._list_blocks_of_step(clause, playbook, servers)
         return "\n\n".join(self._translate(block) for block in blocks if block)
 
@@ -151,23 +155,24 @@ class Runbook:
 
     def _list_blocks_of_step(self, clause: Clause, playbook: str, servers: list[CommandFormatter]) -> list[str]:
         if clause.struck:
-            return [words.EXCLUDED_NOTE.format(why=clause.struck)]
+            return [escape_paragraphs(words.EXCLUDED_NOTE.format(why=clause.struck))]
         blocks = list(RunbookStep(clause, self._page, servers).format_blocks())
         if self.on == "drill" and clause.person is ManualStepSimulation.REPAIR:
             blocks.append(format_code_block([words.CALL]))
         if not clause.hand and not all(map(is_manual_play, self.procedure.list_plays_of_step(clause))):
             blocks.append(words.NO_HAND)
         if playbook and (tags := list_playbook_tags_of_step(self.procedure, clause)):
-            blocks += [words.OR_PLAYBOOK, format_code_block([f"{playbook} --tags {','.join(tags)}"])]
+            blocks += [words.OR_PLAYBOOK, format_code_block([f"{playbook} --tags {shlex.quote(','.join(tags))}"])]
         return blocks
 
     def _render_verification_section(self) -> str:
         return "\n".join([*self._render_clause_bullets((ClauseKind.AUTOMATIC,)), f"- {self._translate(words.CONFIRM)}"])
 
     def _render_rollback_section(self) -> str:
-        return self._translate(self.procedure.back_out) or self._translate(words.NO_BACK_OUT)
+        return self._translate(escape_paragraphs(self.procedure.back_out) or words.NO_BACK_OUT)
 
     def _translate_times(self, times: str) -> str:
         for name, title in self.fault_titles.items() if self.language is Language.ZH else ():
-            times = re.sub(rf"(?<= ){name}(?= [|]| then )", title, times)
+            parts = re.split(rf"(?<= ){re.escape(escape_name(name))}(?= [|]| then )", times)
+            times = escape_name(title).zh.join(parts)
         return words.translate_measured_times_section(times, self.language)

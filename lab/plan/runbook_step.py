@@ -11,6 +11,7 @@ from lab.plan import runbook_words as words
 from lab.plan.clause import STANDBY_SECTION, Clause, Instruction, ManualCommand
 from lab.plan.commands import CommandFormatter, CommandLine, describe_power_action
 from lab.plan.guarantees import find_guarantee
+from lab.plan.markdown import escape_name, escape_paragraphs
 from lab.plan.servers import select_servers
 
 
@@ -52,6 +53,7 @@ class RunbookStep:
             text = words.OTHERWISE.format(text, instruction.otherwise or words.READ_BACK_OUT)
         if instruction.kind in words.INSTRUCTIONS:
             text = words.INSTRUCTIONS[instruction.kind].format(text)
+        text = escape_paragraphs(text)
         if self.clause.has_own_hand or self.clause.section == STANDBY_SECTION:  # whose headings have the mark
             return text
         return text + " " + words.ADDED
@@ -64,7 +66,7 @@ class RunbookStep:
             lines_by_heading: dict[str, list[str]] = {}
             for command in neighbours:
                 for host, line in self._list_lines(command):
-                    heading = words.CONDITIONS[condition].format(host=host) if condition else ""
+                    heading = words.CONDITIONS[condition].format(host=escape_name(host)) if condition else ""
                     lines_by_heading.setdefault(heading, []).append(self._add_comment(line, command))
             if lines_by_heading and warnings != previous_warnings:
                 yield from warnings

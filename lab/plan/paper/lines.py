@@ -11,13 +11,14 @@ from reportlab.pdfbase.pdfmetrics import stringWidth
 from reportlab.platypus import Flowable
 
 from lab.core.fonts import register_chinese_pdf_font
+from lab.plan.markdown import CODE
 from lab.plan.paper.shell_lines import split_commands
 
 CODE_FONT = "Courier-Bold"
 INDENT = 18  # points; the boxes to tick are left of it
 TEXT_WIDTH = 173 * mm
 # What stays on one line: code, a Latin word or a Chinese character, with the punctuation around it.
-WORD = re.compile(r"[(（［“]*(?:`[^`]+`|[^\s`“\u2e80-\uffff]+|\S)[.,;:)，。；：、？！）］”]*\s*")
+WORD = re.compile(rf"[(（［“]*(?:{CODE}|[^\s`“\u2e80-\uffff]+|\S)[.,;:)，。；：、？！）］”]*\s*")
 SQL_WORD = re.compile(r"""(?:'[^']*'|"[^"]*"|\S)+\s*""")
 Span = tuple[str, str]  # a text and its font
 

@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field, replace
 from itertools import takewhile
 
 from lab.core.text import Language, _, local
 from lab.plan import runbook_words as words
 from lab.plan.clause import CLAUSE_ID
+from lab.plan.markdown import split_blocks, unescape
 from lab.plan.paper.lines import CODE_FONT, Line, Style, choose_fonts, fits_as_code, wrap_text
 from lab.plan.paper.sheet import GREY, PdfBuilder
 from lab.plan.paper.shell_lines import split_commands
 
 BOLD = "Helvetica-Bold"
+CELL = re.compile(r"((?:\\.|[^|])+)\|")
 BODY = Style()
 HEADINGS = {"#": Style(BOLD, 17), "##": Style(BOLD, 14, 10), "###": Style(BOLD, 12, 12)}
 WARNING = Style(BOLD, colour="white", background="black")  # it must stand out in black and white too
@@ -28,9 +31,10 @@ FROM_COMMAND = _("{}, from command {}")
 
 def markdown_to_pdf(text: str, language: Language) -> bytes:
     """Render a runbook's Markdown as a PDF. Blocks must be separated by empty lines."""
-    sheet = PdfBuilder(text.partition("\n")[0].lstrip("# "), language, footer_size=BODY.size, table_size=BODY.size)
+    title = unescape(text.partition("\n")[0].removeprefix("# "))
+    sheet = PdfBuilder(title, language, footer_size=BODY.size, table_size=BODY.size)
     layout = _RunbookLayout(sheet)
-    blocks = text.strip().split("\n\n")
+    blocks = split_blocks(text)
     first_section = f"## {words.HEADINGS[0].in_(language)}"
     for number, block in enumerate(blocks, 1):
         if block == first_section and "```" in text:
@@ -59,10 +63,10 @@ class _RunbookLayout:
             place = FROM_COMMAND.format(self.step, self.next_command) if has_command else self.step
             self.guarantees.append((place, block.removeprefix(guarantee)))
         elif block.startswith("**"):
-            self.add_text(block.replace("**", ""), WARNING, keep_with_next=True)
+            self.add_text(block.removeprefix("**").removesuffix("**"), WARNING, keep_with_next=True)
         elif marks == "|":
-            rows = [line.strip("|").split("|") for line in block.splitlines() if not line.startswith("|-")]
-            self.sheet.add_table(rows)
+            rows = [CELL.findall(line) for line in block.splitlines() if not line.startswith("|-")]
+            self.sheet.add_table([[*map(unescape, row)] for row in rows])
         elif marks in HEADINGS:
             self.step = title.replace("：", ":").partition(":")[0]
             is_step = marks == "###" and bool(CLAUSE_ID.match(self.step))
@@ -77,8 +81,8 @@ class _RunbookLayout:
 
     def add_text(self, text: str, style: Style, *, has_box: bool = False, keep_with_next: bool = False) -> None:
         lines = []
-        for line in local(text, self.sheet.language).replace("\\_", "_").splitlines():
-            lines += wrap_text(line.removeprefix("\\"), style)  # Markdown escapes the asterisk of a footnote
+        for line in local(text, self.sheet.language).splitlines():
+            lines += wrap_text(unescape(line).expandtabs(), style)
         self._add_lines(lines, has_box=has_box, keep_with_next=keep_with_next)
 
     def add_guarantees(self) -> None:

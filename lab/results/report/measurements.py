@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Iterable, Sequence
 from statistics import median
 
@@ -9,6 +10,7 @@ from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.plan.catalogue import EmergencyPlan
 from lab.plan.engine_note import NO_RAC, describe_engine_limitations
+from lab.plan.markdown import escape_name
 from lab.plan.procedure import Procedure
 from lab.results.database_clients import describe_database_clients
 from lab.results.report.steps import RunbookStepReportRow, build_runbook_step_report_rows
@@ -39,7 +41,7 @@ def format_measured_times(plan: EmergencyPlan, procedure: Procedure, runs: Itera
         raise BadInput(
             _("No passed run to take times from"),
             where=procedure.id,
-            todo=_("Run `lab rehearse {}`").format(procedure.id),
+            todo=_("Run `lab rehearse {}`").format(shlex.quote(procedure.id)),
         )
     engines = sorted({verdict.engine for _, verdict in newest})
     if len(engines) > 1:
@@ -72,7 +74,8 @@ def _find_newest_passed_runs(procedure: str, runs: Iterable[StoredRun]) -> list[
 
 def _format_rehearsal_table(runs_with_verdicts: Sequence[tuple[StoredRun, Verdict]]) -> str:
     rows = [
-        f"| {verdict.trigger} | {verdict.target or '-'} | {' | '.join(format_outage_times(verdict.figures))} "
+        f"| {escape_name(verdict.trigger)} | {escape_name(verdict.target) or '-'} "
+        f"| {' | '.join(format_outage_times(verdict.figures))} "
         f"| {_format_number(verdict.figures.get('lost'))} | {verdict.figures.get('operations', 0)} "
         f"| {run.run.started[:10]} |"
         for run, verdict in runs_with_verdicts
@@ -106,9 +109,9 @@ def _format_step_times_table(plan: EmergencyPlan, runs_data: Sequence[RunData]) 
     for clause, timed in rows.items():
         seconds = [row.seconds for row in timed if row.seconds is not None]
         if clause in human or not seconds:
-            lines.append(f"| {clause} | {UNTIMED} | | {len(timed)} |")
+            lines.append(f"| {escape_name(clause)} | {UNTIMED} | | {len(timed)} |")
         else:
-            lines.append(f"| {clause} | {median(seconds):.1f} | {max(seconds):.1f} | {len(seconds)} |")
+            lines.append(f"| {escape_name(clause)} | {median(seconds):.1f} | {max(seconds):.1f} | {len(seconds)} |")
     return "\n".join(lines)
 
 
