@@ -6,7 +6,7 @@ Only one replica works at a time, because two overload a machine with two cores.
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import AbstractContextManager, suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
@@ -34,13 +34,7 @@ from lab.replica.site.loader import read_site
 from lab.results.control import mark_noise_harmless
 from lab.results.state_diff import Facts
 from lab.results.store import create_dated_folder, ensure_private_runs_folder
-from lab.verify.change.deployment import (
-    apply_change,
-    install_emergency_release,
-    offer_packages_of_change,
-    prepare_change,
-    roll_back,
-)
+from lab.verify.caveat import Caveat
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
 from lab.verify.checks.engine_differences import describe_engine_differences
@@ -49,6 +43,15 @@ from lab.verify.checks.schema_versions import COLUMN_TOO_NARROW_ERRORS, find_unm
 from lab.verify.checks.timeouts import describe_long_timeouts
 from lab.verify.comparison import ALSO_WITHOUT_CHANGE, CAUSE_AND_PLACE, OVERLOADED, SERIES_NAMES, Series, StepComparison
 from lab.verify.decision import APPLYING, ROLLING_BACK, ChangeVerificationReport, RehearsalPlan
+from lab.verify.deployment import (
+    apply_change,
+    install_emergency_release,
+    offer_packages_of_change,
+    prepare_change,
+    roll_back,
+)
+from lab.verify.findings import Finding
+from lab.verify.impact import describe_untested_settings
 from lab.verify.leftovers import (
     DATABASE_SETTINGS,
     GONE,
@@ -319,7 +322,7 @@ class ChangeTrial:
         def apply(variables: Mapping[str, str]) -> None:
             """Look for servers that did not come back now, because the end of the run repairs them."""
             try:
-                report.unexercised += apply_change(replica, report.change, variables)
+                report.unexercised += _as_texts(apply_change(replica, report.change, variables))
             except StepFailed:
                 down.extend(self._tracker.describe_servers_left_down(check_units=True))
                 raise
@@ -337,9 +340,10 @@ class ChangeTrial:
                 for i, how in changed.items()
                 if isinstance(i, SchemaItem) or i.part != "database" or i.name.startswith(DATABASE_SETTINGS)
             }
-            report.unexercised += describe_untested_parts(
-                report.change, replica.site, parts, now.schema, replica.settings.engine
+            report.unexercised += _as_texts(
+                describe_untested_parts(report.change, replica.site, parts, now.schema, replica.settings.engine)
             )
+            report.unexercised += describe_untested_settings(report.change)
             report.empty_tables = list_altered_empty_tables(changed, empty_tables, now.schema)
             has_touched_database = any(isinstance(item, SchemaItem) or item.part == "database" for item in changed)
             may_repair = any(run.failures for run in report.latency.before)
@@ -467,7 +471,9 @@ def _roll_back_checked(
     report: ChangeVerificationReport, tracker: ServerStateTracker, playbook_variables: Mapping[str, str]
 ) -> None:
     """Roll the change back. Raise StepFailed if a server is then off, because the end of the run would hide that."""
-    report.unexercised += roll_back(tracker.replica, report.change, report.settings.variables, playbook_variables)
+    report.unexercised += _as_texts(
+        roll_back(tracker.replica, report.change, report.settings.variables, playbook_variables)
+    )
     for problem in tracker.describe_servers_left_down(check_units=False):
         raise StepFailed(problem)
 
@@ -482,6 +488,10 @@ def _abort_if_hopeless(hospital: Hospital, action_error: str) -> None:
     if error := action_error or _catch_failure(log_on):
         hospital.context.health.skip_final_wait()
         raise StepFailed(error)
+
+
+def _as_texts(findings: Iterable[Finding]) -> list[str]:
+    return [Caveat.of(item.brief, item.message) if item.brief else item.message for item in findings]
 
 
 def _catch_failure(action: Callable[[], None]) -> str:

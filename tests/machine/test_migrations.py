@@ -18,9 +18,9 @@ from lab.replica.docker.networks import ensure_networks
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.left_out import SchemaLoad
 from lab.replica.site.loader import read_site
-from lab.verify.change.deployment import apply_change, roll_back
 from lab.verify.change.migrations import Migration, apply_migration
 from lab.verify.change.planned import read_planned_change_file
+from lab.verify.deployment import apply_change, roll_back
 from standin.config import Settings
 from standin.pg import open_database
 from standin.tests.wire.conftest import postgres_dsn

@@ -14,9 +14,9 @@ from lab.replica.images.base import ensure_base_image
 from lab.replica.images.builder import temporary_booted_container
 from lab.replica.playbook import run_playbook
 from lab.replica.site.hospital import SiteReplica
-from lab.verify.change.deployment import usual_ansible_settings
 from lab.verify.change.packages import copy_repository_into_container, fetch_package_repository, read_package_lists
 from lab.verify.checks.tasks import MISSING_PROGRAMS
+from lab.verify.deployment import usual_ansible_settings
 from tests.conftest import say
 
 pytestmark = [pytest.mark.thorough, pytest.mark.timeout(1200)]

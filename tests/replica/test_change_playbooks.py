@@ -6,8 +6,8 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.replica.site.hospital import SiteReplica
-from lab.verify.change.deployment import apply_change
 from lab.verify.change.planned import read_planned_change_file
+from lab.verify.deployment import apply_change
 from lab.verify.trace import find_restarts, read_starts
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
@@ -31,7 +31,7 @@ STRANGER = """
 def apply_plays(lab: SiteReplica, folder: Path, plays: str) -> list[str]:
     (folder / "play.yml").write_text(plays)
     (folder / "change.yml").write_text(CHANGE)
-    return apply_change(lab, read_planned_change_file(folder / "change.yml"))
+    return [finding.message for finding in apply_change(lab, read_planned_change_file(folder / "change.yml"))]
 
 
 def test_mapped_names_work_and_what_ran_nowhere_is_named(steady_lab: SiteReplica, tmp_path: Path) -> None:

@@ -7,10 +7,11 @@ import re
 import shlex
 import tarfile
 import time
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from pathlib import Path
+from typing import NamedTuple
 
 import docker
 from docker.models.containers import Container
@@ -27,12 +28,30 @@ from lab.replica.handle import Replica, convert_docker_errors
 from lab.replica.images.apt import SUITE, temporary_apt_config
 from lab.replica.images.base import ensure_base_image, run_in_temp_container
 from lab.replica.images.content import hash_values
-from lab.verify.checks.tasks import PackageLists
 
 FETCH_SCRIPT = Path(__file__).with_name("fetch_packages.sh")
 REPOSITORY = Path("/var/cache/lab-packages")  # on the servers
 CACHE_LIFETIME_S = 24 * 3600  # after that, the mirror may have newer versions
 USE_REPOSITORY = ShellScript(__file__, "use_repository.sh")
+KERNEL = (
+    _("`{}` changes the kernel, but the replica's servers share this machine's kernel"),
+    _("Try that on a virtual machine, and verify the rest here, with ansible.builtin.reboot"),
+)
+KERNEL_PACKAGE = re.compile(r"linux-(image|modules|generic).*|kernel(-(core|uek|modules|\d).*)?(=.*)?|.*-dkms(=.*)?")
+
+
+class PackageLists(NamedTuple):
+    """Debian packages, each as `name` and as `name=version`, and the virtual packages that they provide.
+
+    Attributes:
+        offered: Those of the change's repository.
+        installed: Those that the servers have.
+        newer: The offered ones that have a higher version than the installed one.
+    """
+
+    offered: Set[str] = frozenset()
+    installed: Set[str] = frozenset()
+    newer: Set[str] = frozenset()
 
 
 def fetch_package_repository(packages: Sequence[str | Path], say: Say) -> Path:

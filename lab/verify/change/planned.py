@@ -28,9 +28,9 @@ from lab.replica.site.loader import read_site
 from lab.replica.site.site import Site
 from lab.replica.site.values import ClusterTimings
 from lab.verify.change.migrations import Migration
+from lab.verify.change.packages import KERNEL, KERNEL_PACKAGE
 from lab.verify.change.sql import read_change_script
 from lab.verify.change.values import REST, AnsibleProject, find_project_root, list_value_folders
-from lab.verify.checks.tasks import KERNEL, KERNEL_PACKAGE
 
 SITE = ANSIBLE / "site.yml"
 NO_WAY_BACK = _("the change has no way back")
@@ -55,6 +55,7 @@ class PlannedProductionChange:
         project: Where the playbooks' roles and values lie in production. None without a playbook.
         is_site_version: Whether this only describes a new version of a site, which is built and not applied.
         site_parts: For such a version, the files and folders at the top of the site that differ.
+        accepted: The names of the untried things that the file accepts.
     """
 
     title: str = "no change"
@@ -73,6 +74,7 @@ class PlannedProductionChange:
     site_parts: tuple[str, ...] = ()
     is_irreversible: bool = False
     project: AnsibleProject | None = None
+    accepted: tuple[str, ...] = ()
 
     @property
     def can_break_fallbacks(self) -> bool:
@@ -262,6 +264,9 @@ class ChangeFile(PlaybookAndSqlPaths):
         default_factory=lambda: PlaybookAndSqlPaths.model_validate({}),
         description="What takes the change back, or `none` if it has no way back.",
     )
+    accept_untried: list[Annotated[str, Field(coerce_numbers_to_str=True)]] = Field(
+        [], description="What the replica cannot try and you accept, by the names that the answer gives."
+    )
 
 
 def _require_rollback_or_none(file: ChangeFile, where: str) -> None:
@@ -340,6 +345,7 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
         programs=file.release,
         groups=file.groups,
         hosts=file.hosts,
+        accepted=tuple(file.accept_untried),
         project=_read_project(file, path),
         packages=tuple(Path(package) if package.startswith("/") else package for package in file.packages),
     )

@@ -15,9 +15,8 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.text import COMMA, _
 from lab.replica.site.site import Site
 from lab.services.dbclient.script import remove_comments
-from lab.verify.caveat import Caveat
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.impact import describe_untested_settings
+from lab.verify.findings import Finding
 from lab.verify.leftovers import GONE, ConfigSnapshot, ItemId, SchemaItem, Setting
 
 WORD = re.compile(r"[\w$#]+")
@@ -46,18 +45,18 @@ def describe_untested_parts(
     changed_items: Mapping[ItemId, str],
     snapshot: ConfigSnapshot,
     engine: str,
-) -> Iterator[str]:
-    """Yield a message for each part of a change that the test workload does not use.
+) -> Iterator[Finding]:
+    """Yield a finding for each part of a change that the test workload does not use.
 
     `changed_items` maps each affected database object or setting to "new", "changed" or "gone". `snapshot` is the
     replica's configuration after the change.
     """
     if not (changed_items or change.programs or change.playbook):  # for a playbook, see trace.py
-        yield NO_TRACE
+        yield Finding.not_tried(NO_TRACE)
     unread = [] if CAPABILITIES[engine].reads_oracle_files else sorted(set(_list_oracle_files(changed_items)))
     if unread:
         brief = _("only Oracle reads {}").format(COMMA.join(PurePath(name).name for name in unread))
-        yield Caveat.of(brief, ONLY_ORACLE_READS.format(COMMA.join(unread)))
+        yield Finding.not_tried(ONLY_ORACLE_READS.format(COMMA.join(unread)), brief)
     statements = [text for operation in site.operations for text, _ in operation.statements]
     programs = (
         read_text_of_files_and_archives(site.list_release_files(change.programs)).values()
@@ -68,13 +67,11 @@ def describe_untested_parts(
         changed_items, snapshot, "\n".join([*map(remove_comments, statements), *programs])
     ):
         table, _dot, part = thing.name.partition(".")
-        yield UNUSED.format(
-            thing.display_name, USES.get(thing.kind, "SELECT … FROM {1}").format(thing.name, table, part)
-        )
+        use = USES.get(thing.kind, "SELECT … FROM {1}").format(thing.name, table, part)
+        yield Finding.not_tried(UNUSED.format(thing.display_name, use))
     names = {thing.name for thing in changed_items if change.playbook and isinstance(thing, Setting)}
     if settings := sorted(names - set(unread)):
-        yield UNKNOWN.format(COMMA.join(settings[:5] + ["…"] * (len(settings) > 5)))
-    yield from describe_untested_settings(change)
+        yield Finding.not_tried(UNKNOWN.format(COMMA.join(settings[:5] + ["…"] * (len(settings) > 5))))
 
 
 def _list_oracle_files(changed_items: Iterable[ItemId]) -> Iterator[str]:

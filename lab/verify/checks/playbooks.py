@@ -16,9 +16,9 @@ from lab.core.topology import Topology, read_topology
 from lab.replica.guard import MISSING_ROLE
 from lab.replica.playbook import PlannedTask, inspect_playbook
 from lab.verify.change.inventory import list_inventory_names, temporary_inventory
+from lab.verify.change.packages import PackageLists
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.tasks import (
-    PackageLists,
     find_impossible_tasks,
     find_missing_programs,
     find_undeclared_packages,

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from lab.core.errors import StepFailed
+from lab.core.text import _
 from lab.replica.site.export_reader import HEAD, ExportedStatement
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut
@@ -14,7 +15,6 @@ from lab.services.dbclient.script import remove_comments
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.hidden_effects import open_session
-from lab.verify.comparison import WITH_CHANGE
 
 
 def list_repairs(change: PlannedProductionChange, database: HospitalDatabase) -> list[LeftOut]:
@@ -42,7 +42,7 @@ def require_repairs_compile(repairs: Sequence[LeftOut], database: HospitalDataba
         errors = find_invalid_objects(connection)
     for item in repairs:
         if error := errors.get((item.kind, item.name)):
-            raise StepFailed(error, where=DOES_NOT_COMPILE.format(WITH_CHANGE, item.kind, item.name))
+            raise StepFailed(error, where=DOES_NOT_COMPILE.format(_("with the change"), item.kind, item.name))
 
 
 def leave_out_old_triggers(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Iterable, Iterator, Sequence, Set
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from fnmatch import fnmatchcase
 from itertools import dropwhile, groupby
@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 from lab.core.errors import StepFailed
 from lab.core.text import COMMA, SEMICOLON, _
 from lab.replica.playbook import PlannedTask
+from lab.verify.change.packages import KERNEL, KERNEL_PACKAGE, PackageLists
 
 # Each is what is wrong, and what to do instead.
 NOT_DEBIAN = (
@@ -23,10 +24,6 @@ NOT_DEBIAN = (
 WINDOWS = (
     _("`{}` is for Windows, but the replica's servers run Debian"),
     _("Use the module for Linux, such as ansible.builtin.service or ansible.builtin.reboot"),
-)
-KERNEL = (
-    _("`{}` changes the kernel, but the replica's servers share this machine's kernel"),
-    _("Try that on a virtual machine, and verify the rest here, with ansible.builtin.reboot"),
 )
 CLOCK = (
     _("`{}` is a time service, which cannot be tried here: the replica's servers share this machine's clock"),
@@ -68,7 +65,6 @@ KERNEL_COMMAND = re.compile(
     r"(modprobe|insmod|rmmod|kexec|grubby|grub2?-\w+|update-grub2?|update-initramfs|dracut|setenforce)( |$)"
     r"|sysctl .*--system|sysctl (.* )?(?!net[./])\w+[./]\S+="  # each server has its own net.* settings
 )
-KERNEL_PACKAGE = re.compile(r"linux-(image|modules|generic).*|kernel(-(core|uek|modules|\d).*)?(=.*)?|.*-dkms(=.*)?")
 TIME_SERVICE = re.compile(r"(ntpd?|ntpsec|openntpd|chronyd?|systemd-timesyncd)(\.service|=.*)?")
 REPOSITORY_MODULES = ("apt_repository", "deb822_repository", "snap")
 OUTSIDE_URL = re.compile(r"(https?|ftp|git|ssh)://([^/@]*@)?[\w.-]+\.[a-zA-Z]{2,}([:/]|$)")
@@ -80,20 +76,6 @@ SEPARATORS = "();|&\n"
 APT_PROGRAMS, UPGRADES = ("apt", "apt-get", "aptitude"), ("upgrade", "dist-upgrade", "full-upgrade", "safe-upgrade")
 ALL_PACKAGES = "*"
 MAX_PLACES_SHOWN = 3  # of one obstacle
-
-
-class PackageLists(NamedTuple):
-    """Debian packages, each as `name` and as `name=version`, and the virtual packages that they provide.
-
-    Attributes:
-        offered: Those of the change's repository.
-        installed: Those that the servers have.
-        newer: The offered ones that have a higher version than the installed one.
-    """
-
-    offered: Set[str] = frozenset()
-    installed: Set[str] = frozenset()
-    newer: Set[str] = frozenset()
 
 
 class PackageRequest(NamedTuple):

@@ -9,7 +9,6 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
 from lab.replica.site.database import SiteDatabase
-from lab.verify.change.deployment import apply_change, roll_back, validate_change
 from lab.verify.change.grantees import temporary_grantees
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.hidden_effects import read_names
@@ -19,6 +18,7 @@ from lab.verify.checks.schema_versions import (
     find_unmet_need,
     read_loaded_schema,
 )
+from lab.verify.deployment import apply_change, roll_back, validate_change
 from lab.verify.leftovers import SchemaItem, diff_schemas, find_empty_tables, snapshot_database_schema
 
 from .test_exports import MakeSite, count, make_site
@@ -119,7 +119,7 @@ def apply(database: SiteDatabase, sql: str, back: str = "COMMIT") -> tuple[Plann
     validate_change(change, LabSettings(site=str(database.site.folder)))
     if refused := find_unmet_need(change, database):
         raise StepFailed(refused)
-    return change, "\n".join(apply_change(Mock(database=database, site=database.site), change))
+    return change, "\n".join(item.message for item in apply_change(Mock(database=database, site=database.site), change))
 
 
 def test_one_change_with_the_usual_habits_is_made_and_rolled_back(make_site: MakeSite) -> None:

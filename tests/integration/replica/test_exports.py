@@ -22,7 +22,6 @@ from lab.replica.site.scaffold import create_site_folder_from_example
 from lab.results.checkers.data.operations import check_operations_wrote
 from lab.results.verdict import Outcome
 from lab.services.dbclient.script import split_statements
-from lab.verify.change.deployment import apply_change
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.schema_versions import (
@@ -30,6 +29,7 @@ from lab.verify.checks.schema_versions import (
     find_unmet_need,
     read_loaded_schema,
 )
+from lab.verify.deployment import apply_change
 from standin.tests.wire.server_thread import ServerThread
 
 MakeSite = Callable[..., SiteDatabase]
@@ -286,7 +286,7 @@ def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSit
     }.items():
         script.write_text(sql)
         with (
-            patch("lab.verify.change.deployment.connect_as_schema_owner", lambda lab: database.connect()),
+            patch("lab.verify.deployment.connect_as_schema_owner", lambda lab: database.connect()),
             pytest.raises(StepFailed, match=error) if error else nullcontext(),
         ):
             apply_change(lab, PlannedProductionChange(sql=script))

@@ -7,8 +7,8 @@ import pytest
 from lab.cli import main
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings
-from lab.verify.change.deployment import validate_change
 from lab.verify.change.planned import read_planned_change_file
+from lab.verify.deployment import validate_change
 from lab.verify.impact import change_affects_standby
 
 pytestmark = pytest.mark.slow

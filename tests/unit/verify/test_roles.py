@@ -13,8 +13,8 @@ from lab.core.settings import LabSettings
 from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import PlannedTask, run_playbook
-from lab.verify.change.deployment import validate_change
 from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.deployment import validate_change
 from lab.verify.reboots import ServerStateTracker
 
 COLLECTION = "collections/ansible_collections/clinic/base"

@@ -7,16 +7,16 @@ import pytest
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import LabSettings
 from lab.replica.playbook import PlannedTask
-from lab.verify.change.deployment import validate_change
+from lab.verify.change.packages import PackageLists
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.checks.tasks import (
-    PackageLists,
     find_impossible_tasks,
     find_missing_programs,
     find_undeclared_packages,
     find_upgrades_without_effect,
     require_no_obstacles,
 )
+from lab.verify.deployment import validate_change
 
 
 def make_task(module: str, arguments: dict | str) -> PlannedTask:

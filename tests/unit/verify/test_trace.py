@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from lab.replica.site.loader import read_site
 from lab.results.state_diff import NOTE
-from lab.verify.change.deployment import list_ignored_failures
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
+from lab.verify.deployment import list_ignored_failures
 from lab.verify.leftovers import CHANGED, SchemaItem, Setting
 from lab.verify.trace import find_harmless_files, find_restarts
 
@@ -43,7 +43,7 @@ def test_a_file_that_only_oracle_reads_is_named_on_the_standin() -> None:
     changed = {Setting(*item): CHANGED for item in files.items()}
     change = PlannedProductionChange()
     (note,) = describe_untested_parts(change, read_site(None), changed, {}, "standin")
-    assert note.startswith("only Oracle reads /etc/oracle/sqlnet.ora, and")
+    assert note.message.startswith("only Oracle reads /etc/oracle/sqlnet.ora, and")
     assert list(describe_untested_parts(change, read_site(None), changed, {}, "oracle-xe")) == []
 
 

@@ -22,10 +22,10 @@ from lab.verify import replica as replicas
 from lab.verify import verification
 from lab.verify.against import versions
 from lab.verify.caveat import Caveat
-from lab.verify.change.deployment import ansible_task_error_message
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.comparison import Series
 from lab.verify.decision import ChangeVerificationReport, RehearsalPlan
+from lab.verify.deployment import ansible_task_error_message
 from lab.verify.replica import NICENESS, run_at_low_priority
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
 from tests.unit.verify.test_comparison import PLAN, POWER, SERVED, decide, make_run, parse

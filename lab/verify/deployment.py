@@ -26,7 +26,6 @@ from lab.replica.site.export_runner import predict_error, run_statements_strictl
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.replica.statements import require_nothing_newly_invalid
-from lab.verify.caveat import Caveat
 from lab.verify.change.inventory import list_inventory_names, temporary_inventory
 from lab.verify.change.migrations import apply_migration, roll_back_liquibase
 from lab.verify.change.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
@@ -37,6 +36,7 @@ from lab.verify.checks.hidden_effects import find_altered_incomplete_tables, fin
 from lab.verify.checks.playbooks import PackageReader, check_playbooks
 from lab.verify.checks.repairs import leave_out_old_triggers, list_repairs, require_repairs_compile
 from lab.verify.checks.tasks import MISSING_PROGRAM, require_no_obstacles
+from lab.verify.findings import Finding
 
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
 ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")
@@ -82,7 +82,7 @@ def validate_change(
 
 def apply_change(
     replica: SiteReplica, change: PlannedProductionChange, playbook_variables: Mapping[str, str] | None = None
-) -> list[str]:
+) -> list[Finding]:
     """Apply a planned change to a running replica, and describe its parts that were not run as written.
 
     Set the Ansible variables, run the playbook, the SQL script and the migrations, and install the application release,
@@ -95,11 +95,13 @@ def apply_change(
         _apply_variables(replica, merge_ansible_group_variables(replica.settings.variables, change.variables), change)
     not_applied = _run_playbook(replica, change, change.playbook, playbook_variables) if change.playbook else []
     if change.project:
-        not_applied += change.project.describe_declined(list_inventory_names(replica.topology, change))
+        not_applied += map(
+            Finding.not_tried, change.project.describe_declined(list_inventory_names(replica.topology, change))
+        )
     if change.sql:
         not_applied += _run_sql(replica, change.sql)
     if change.migration:
-        not_applied += apply_migration(replica, change.migration)
+        not_applied += map(Finding.not_tried, apply_migration(replica, change.migration))
     if left_out:
         require_repairs_compile(repairs, replica.database)
         left_out = [item for item in left_out if item not in repairs]
@@ -117,11 +119,11 @@ def roll_back(
     change: PlannedProductionChange,
     original_variables: Variables,
     playbook_variables: Mapping[str, str] | None = None,
-) -> list[str]:
+) -> list[Finding]:
     """Undo a change in reverse order: release, migrations, SQL, playbook, then Ansible variables.
 
     `original_variables` holds the original variables.
-    Return messages for the parts that were not run as written. Raise StepFailed if a step fails.
+    Return findings for the parts that were not run as written. Raise StepFailed if a step fails.
     """
     if change.release:
         _install_release(replica, PROJECT)
@@ -176,7 +178,7 @@ def usual_ansible_settings(playbook: Path) -> dict[str, str]:
 
 def _run_playbook(
     replica: SiteReplica, change: PlannedProductionChange, playbook: Path, variables: Mapping[str, str] | None
-) -> list[str]:
+) -> list[Finding]:
     events, settings = list[Event](), usual_ansible_settings(playbook) | change.ansible_environment
     with temporary_inventory(replica.topology, change) as file:
         options: dict[str, Any] = {"environment": settings, "inventory": file, "limit": ""}
@@ -193,11 +195,11 @@ def _run_playbook(
         raise StepFailed(_("No task ran on any server"), where=playbook.name, todo=todo)
     idle = _list_unrun_parts(events)
     message = _("a part of {} ran on no server: {}")
-    notes: list[str] = [message.format(playbook.name, SEMICOLON.join(idle))] if idle else []
+    notes = [Finding.not_tried(message.format(playbook.name, SEMICOLON.join(idle)))] if idle else []
     if ignored := list_ignored_failures(events):
         message = _("a part of {} failed on every server, and that was ignored: {}")
         brief = _("the task `{}` failed on every server").format(ignored[0])
-        notes.insert(0, Caveat.of(brief, message.format(playbook.name, SEMICOLON.join(ignored))))
+        notes.insert(0, Finding.not_tried(message.format(playbook.name, SEMICOLON.join(ignored)), brief))
     return notes
 
 
@@ -269,7 +271,7 @@ def _install_release(replica: SiteReplica, release: Path) -> None:
     )
 
 
-def _run_sql(replica: SiteReplica, script: Path, *, is_rollback: bool = False) -> list[str]:
+def _run_sql(replica: SiteReplica, script: Path, *, is_rollback: bool = False) -> list[Finding]:
     """Run an SQL script as the schema owner, then recompile and check the schema's objects. Return notes.
 
     Raise StepFailed if a statement or a compilation fails. Earlier statements are not undone.
@@ -283,6 +285,6 @@ def _run_sql(replica: SiteReplica, script: Path, *, is_rollback: bool = False) -
             connect_as_schema_owner(replica) as connection,
             require_nothing_newly_invalid(connection, script.name, missing),
         ):
-            return run_statements_strictly(connection, statements)
+            return list(map(Finding.not_tried, run_statements_strictly(connection, statements)))
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=script.name) from None
