@@ -42,7 +42,9 @@ def require_repairs_compile(repairs: Sequence[LeftOut], database: HospitalDataba
         errors = find_invalid_objects(connection)
     for item in repairs:
         if error := errors.get((item.kind, item.name)):
-            raise StepFailed(error, where=DOES_NOT_COMPILE.format(_("with the change"), item.kind, item.name))
+            raise StepFailed(
+                error, where=DOES_NOT_COMPILE.format(_("the replica with the change"), item.kind, item.name)
+            )
 
 
 def leave_out_old_triggers(
