@@ -7,7 +7,9 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from lab.core.capabilities import DEFAULT_CHARACTER_SET
 from lab.core.errors import BadInput, suggest_names
+from lab.core.suffixes import list_by_suffix
 from lab.core.text import _, labelled
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.letterhead import read_letterhead
@@ -19,7 +21,7 @@ from lab.results.checkers.judge import CHECKERS
 from lab.training.drills.drill import SITE_DRILLS_FOLDER, load_drills_from_folder
 
 
-def find_plan_drill_and_form_errors(folder: Path) -> Iterator[str]:
+def find_plan_drill_and_form_errors(folder: Path, character_set: str = DEFAULT_CHARACTER_SET) -> Iterator[str]:
     """Validate a hospital's emergency plan and related files, and yield a message for each error.
 
     `folder` is the hospital's configuration folder. The check covers the plan's procedures, the runbook
@@ -33,7 +35,7 @@ def find_plan_drill_and_form_errors(folder: Path) -> Iterator[str]:
         yield from _find_unknown_servers(plan, folder / "production")
         read_letterhead(folder)
         deque(load_drills_from_folder(folder / SITE_DRILLS_FOLDER, plan), maxlen=0)
-        for name, role in _read_paper_form_role_per_operation(folder / "operations"):
+        for name, role in _read_paper_form_role_per_operation(folder / "operations", character_set):
             if role not in plan.roles:
                 yield _("operations/{}: paper: unknown role {!r}. Use one of {}").format(
                     name, role, ", ".join(plan.roles)
@@ -64,15 +66,15 @@ def _find_unknown_servers(plan: EmergencyPlan, inventory: Path) -> Iterator[str]
                     )
 
 
-def _read_paper_form_role_per_operation(operations_folder: Path) -> Iterator[tuple[str, str]]:
+def _read_paper_form_role_per_operation(operations_folder: Path, character_set: str) -> Iterator[tuple[str, str]]:
     """Yield (file name, staff role) for each file in the folder `operations_folder` that has a `paper` setting.
 
     Each file defines a business operation, such as registering a patient. The setting names the staff
     who write that operation on a paper form during an outage.
     """
-    for path in sorted(operations_folder.glob("*")):
+    for path in list_by_suffix(operations_folder, ".sql"):
         with suppress(BadInput):  # reported by the other site checks
-            if role := read_client_operation_file(path).paper:
+            if role := read_client_operation_file(path, character_set).paper:
                 yield path.name, role
 
 

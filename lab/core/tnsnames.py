@@ -1,23 +1,35 @@
-"""The reader of tnsnames.ora files, in the encodings that hospitals' machines write."""
+"""The reader of tnsnames.ora files, and of the files that they include."""
 
 from __future__ import annotations
 
-import codecs
 import os
 from collections.abc import Callable
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from lab.core.connect_string import parse_tnsnames
 from lab.core.errors import BadInput
 from lab.core.text import _, labelled
+from lab.core.textfile import read_user_file
 
 TNSNAMES = "tnsnames.ora"
 
 
-def read_tnsnames(
-    path: Path, locate: Callable[[str], str] = str, including: tuple[Path, ...] = ()
-) -> dict[str, str | BadInput]:
-    """Return the entries by upper-case alias; none if the file is missing. A malformed entry's value is its error.
+@dataclass
+class TnsNames:
+    """What a tnsnames.ora and its IFILEs contain.
+
+    Attributes:
+        entries: By upper-case alias. A malformed entry's value is its error.
+        files: Each file that was read, and whether it is in GBK.
+    """
+
+    entries: dict[str, str | BadInput] = field(default_factory=dict)
+    files: dict[Path, bool] = field(default_factory=dict)
+
+
+def read_tnsnames(path: Path, locate: Callable[[str], str] = str, including: tuple[Path, ...] = ()) -> TnsNames:
+    """Read a tnsnames.ora. The result is empty if the file is missing.
 
     Args:
         locate: Converts the value of an IFILE to a path, which may be relative to the file's folder.
@@ -28,29 +40,23 @@ def read_tnsnames(
     """
     if not os.path.isfile(path) or any(map(path.samefile, including)):
         if not including:
-            return {}
+            return TnsNames()
         raise BadInput(
             _("{}: IFILE {} is missing or includes itself").format(including[-1].name, path.name),
             todo=_("Put it into {}, under a name of its own").format(path.parent),
         )
     try:
-        text = _decode(path.read_bytes())
-    except OSError as error:
-        raise BadInput(_("The file cannot be read"), where=f"{path.name}: {error.strerror}") from None
-    entries: dict[str, str | BadInput] = {}
-    for alias, value in parse_tnsnames("\n".join(text.splitlines())):
+        file = read_user_file(path, allow_gbk=True)
+    except BadInput as error:
+        raise BadInput(labelled(path.name, error.what), where=error.where, todo=error.todo) from None
+    names = TnsNames(files={path: file.is_gbk})
+    for alias, value in parse_tnsnames(file.text):
         if isinstance(value, BadInput):
-            entries[alias] = BadInput(labelled(path.name, value.what), todo=value.todo)
+            names.entries[alias] = BadInput(labelled(path.name, value.what), todo=value.todo)
         elif alias == "IFILE":
-            entries |= read_tnsnames(path.parent / locate(value.strip("\"'")), locate, (*including, path))
+            included = read_tnsnames(path.parent / locate(value.strip("\"'")), locate, (*including, path))
+            names.entries |= included.entries
+            names.files |= included.files
         else:
-            entries[alias] = value
-    return entries
-
-
-def _decode(content: bytes) -> str:
-    is_utf16 = content.startswith(codecs.BOM_UTF16_LE)  # as Windows PowerShell writes it
-    try:
-        return content.decode("utf-16" if is_utf16 else "utf-8-sig")
-    except UnicodeDecodeError:
-        return content.removeprefix(codecs.BOM_UTF8).decode("gb18030", "replace")  # it includes GBK
+            names.entries[alias] = value
+    return names

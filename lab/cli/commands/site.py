@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from shlex import quote
 
@@ -12,7 +14,7 @@ from lab.cli.site_check import find_plan_drill_and_form_errors, find_unknown_acc
 from lab.cli.site_limits import describe_limits, warn_of_unused_limits
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
-from lab.core.text import COMMA, NEWLINE, _, escaped, local
+from lab.core.text import COMMA, NEWLINE, _, escaped, labelled, local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import list_commands_without_equivalent
 from lab.plan.production import list_notes_on_inventory
@@ -115,13 +117,16 @@ def validate_site_folder(folder: Path | None) -> int:
     """
     place = folder or selected_site_folder() or Path()
     site, left_out, problems = check_site(place)
-    problems += find_plan_drill_and_form_errors(place.resolve())
+    problems += find_plan_drill_and_form_errors(place.resolve(), site.character_set)
     problems += find_unknown_accepted_checkers(site.accept_unchecked)
     warnings = [*format_warnings(left_out), *_warn_of_private_values(site), *_warn_of_owner_in_code(site)]
+    warnings += _warn_of_guessed_encodings(site)
     warnings += warn_of_outdated_job_script(place)
     for warning in warnings:
         echo(warning)
     if errors := dict.fromkeys([*problems, *find_private_files_open_to_git(place.resolve())]):
+        with suppress(BadInput):  # the plan's own error is among the errors
+            _print_unused_files(site, problems)  # such a file may be the cause, as sqlnet.ora for an unknown alias
         echo(NEWLINE.join(errors))
         return 2
     site.validate_playbooks()
@@ -165,6 +170,14 @@ def _warn_of_private_values(site: Site) -> list[str]:
     return [message.format(escaped(file), "exclude=STATISTICS,USER,DB_LINK") for file in files]
 
 
+def _warn_of_guessed_encodings(site: Site) -> list[str]:
+    remark = _("read as {}, which is a guess (if it is wrong, save the file as UTF-8 with a BOM)")
+    return [
+        _("warning: {}").format(labelled(escaped(file), remark.format(encoding)))
+        for file, encoding in site.guessed_encodings.items()
+    ]
+
+
 def _warn_of_owner_in_code(site: Site) -> list[str]:
     message = _(
         "warning: {}: {} {} names {}. Oracle's REMAP_SCHEMA does not change that, so a copy of this code fails "
@@ -198,6 +211,11 @@ def _print_what_is_not_used(site: Site) -> bool:
     skipped = (statement for statement in site.schema_statements if statement.reason_not_to_run)
     for note in format_notes((statement, PASSED_OVER.format(statement.reason_not_to_run)) for statement in skipped):
         echo(note)
-    for name in (unused := list_unused_files(site)):
+    return _print_unused_files(site)
+
+
+def _print_unused_files(site: Site, problems: Sequence[str] = ()) -> bool:
+    """Print the files that the lab does not read. Return whether there is one. Raises BadInput."""
+    for name in (unused := list_unused_files(site, problems)):
         echo(_("warning: {}: the lab does not read this. See docs/how-to/site.md for the names").format(escaped(name)))
     return bool(unused)

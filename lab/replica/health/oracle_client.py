@@ -44,7 +44,7 @@ def resolve_alias(dsn: str) -> str:
     folder = oracledb.defaults.config_dir
     if not (folder and oracledb.is_thin_mode() and re.fullmatch(ALIAS, dsn)):
         return dsn
-    entries = read_tnsnames(Path(folder, TNSNAMES))
+    entries = read_tnsnames(Path(folder, TNSNAMES)).entries
     if dsn.upper() not in entries:
         todo = format_valid_choices_hint(filter(None, entries)) if entries else _("Name its folder in TNS_ADMIN")
         raise BadInput(_("tnsnames.ora has no alias {}").format(dsn), where=folder, todo=todo)

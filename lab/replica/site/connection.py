@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -25,7 +26,7 @@ from lab.core.connect_string import DEFAULT_PORT, ConnectString, normalize_host,
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.settings import LabSettings, Variables
 from lab.core.text import _
-from lab.core.tnsnames import TNSNAMES, read_tnsnames
+from lab.core.tnsnames import TNSNAMES, TnsNames, read_tnsnames
 from lab.core.topology import read_topology
 
 LOCAL_DATABASE = "(DESCRIPTION=(ADDRESS=(PROTOCOL=TCP)(HOST=127.0.0.1)(PORT=1521))(CONNECT_DATA=(SERVICE_NAME=XEPDB1)))"
@@ -45,6 +46,7 @@ class SiteConnection:
         taken_names: The host names that already have a meaning on the replica's servers.
         rto_s: The seconds that a failover may take at this site.
         malformed_entries: A message for each malformed entry of tnsnames.ora. The string uses none of them.
+        gbk_files: The names of tnsnames.ora and its IFILEs, if they are in GBK.
     """
 
     string: ConnectString
@@ -53,6 +55,7 @@ class SiteConnection:
     taken_names: frozenset[str]
     rto_s: float
     malformed_entries: tuple[str, ...]
+    gbk_files: tuple[str, ...] = ()
 
     def get_replica_name(self, host: str) -> str:
         """Return the replica's name for a host of the string."""
@@ -80,6 +83,8 @@ class SiteConnection:
             yield _("connect string: {} is replaced with {}").format(folder, TNS_ADMIN)
         if self.string.had_credentials:
             yield _("connect string: its user and password are not used; remove them from site.yml")
+        for name in self.gbk_files:
+            yield _("note: {}: read as GBK").format(name)
         for entry in self.malformed_entries:
             yield _("warning: {}; the connect string does not use it, but a driver may refuse the file").format(entry)
         if weaknesses := self.list_weaknesses():
@@ -146,9 +151,8 @@ def load_site_connection(
     Raises:
         BadInput: The string is invalid, or has a host that `hosts` does not assign to the replica.
     """
-    # An IFILE is looked for in the site's folder, whatever its path says.
-    entries = read_tnsnames(folder / TNSNAMES, lambda path: PureWindowsPath(path).name)
-    parsed = parse_connect_string(string, entries)
+    tnsnames = read_site_tnsnames(folder)
+    parsed = parse_connect_string(string, tnsnames.entries)
     names = _map_production_hosts(hosts or {})
     if unknown := [host for host in parsed.list_values("HOST") if get_replica_name(host, names) not in REPLICA_NAMES]:
         raise BadInput(
@@ -159,8 +163,23 @@ def load_site_connection(
         if port in RESERVED_PORTS or not 1024 <= port < 1 << 16:
             raise BadInput(_("the replica cannot listen on port {}").format(port), todo=_("Write 1521 instead"))
     taken = frozenset({"localhost", *REPLICA_NAMES, *read_topology(LabSettings()).all_hosts})
-    malformed = dict.fromkeys(entry.what for entry in entries.values() if isinstance(entry, BadInput))
-    return SiteConnection(parsed, names, has_standby or STANDBY in names.values(), taken, rto_s, tuple(malformed))
+    malformed = tuple(dict.fromkeys(entry.what for entry in tnsnames.entries.values() if isinstance(entry, BadInput)))
+    gbk_files = tuple(path.name for path, is_gbk in tnsnames.files.items() if is_gbk)
+    return SiteConnection(parsed, names, has_standby or STANDBY in names.values(), taken, rto_s, malformed, gbk_files)
+
+
+def read_site_tnsnames(folder: Path) -> TnsNames:
+    """Read a site's tnsnames.ora. Raises BadInput.
+
+    An IFILE is looked for in the site's folder, whatever its path says. As on Windows, letter case does not matter.
+    """
+    names = {path.name.lower(): path.name for path in sorted(folder.glob("*"))}
+
+    def locate(path: str) -> str:
+        name = PureWindowsPath(path).name
+        return name if os.path.isfile(folder / name) else names.get(name.lower(), name)
+
+    return read_tnsnames(folder / locate(TNSNAMES), locate)
 
 
 def _map_production_hosts(hosts: Mapping[str, Sequence[str]]) -> dict[str, str]:

@@ -1,4 +1,4 @@
-"""Reading the SQL scripts in a site's `schema/` and in a change, as the usual tools write them."""
+"""Reading the SQL scripts of a site and of a change, as the usual tools write them."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from pathlib import Path
 from lab.core.errors import BadInput
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import COMMA, _
-from lab.replica.site.operation import read_text_file
+from lab.replica.site.changesets import split_changesets
 from lab.services.dbclient.script import (
     ACTION,
     BETWEEN,
@@ -44,6 +44,7 @@ HEAD = re.compile(
     rf"\b\s*(?:(?P<owner>{NAME})\s*\.\s*)?(?P<name>{NAME})",
     FLAGS,
 )
+HEADER = re.compile(r"\s*/\*(.*?)\*/", FLAGS)
 COLUMN_COMMENT = re.compile(rf"COMMENT\s+ON\s+COLUMN\b\s*(?:{NAME}\.)?({NAME})\.{NAME}", FLAGS)
 NAMED_CONSTRAINT = re.compile(rf"\s*(?P<verb>ADD|DROP)\b[\s(]*CONSTRAINT\b\s*(?P<name>{NAME})", FLAGS)
 PARENTHESIS = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|[()]', FLAGS)
@@ -150,7 +151,7 @@ class ExportedStatement:
     @property
     def place_and_start(self) -> str:
         """The place and the first words, without passwords or texts, for an error message."""
-        masked = re.sub(r"'(?:[^']|'')*'", "'***'", mask_data_in_error(self.sql))
+        masked = re.sub(r"(?:'[^']*')+", "'***'", mask_data_in_error(self.sql))
         return f"{self.place}: {' '.join(masked.split())[:60]}"
 
     @cached_property
@@ -239,15 +240,35 @@ class ExportedStatement:
         return next((reason for reason, pattern in NEVER_RUN.items() if pattern.match(self.code)), "")
 
 
-def read_export(path: Path, character_set: str) -> list[ExportedStatement]:
-    """Read a script in UTF-8, UTF-16 or the site's character set, or else in a guessed encoding. Raises BadInput."""
-    encoding, is_guess = choose_encoding(path, character_set)
-    codec = {"UTF-8": "utf-8-sig", "GBK": "gb18030"}.get(encoding, encoding)
+def read_export(path: Path, character_set: str, *, has_header: bool = False) -> list[ExportedStatement]:
+    """Read a script in UTF-8, UTF-16 or the site's character set, or else in a guessed encoding. Raises BadInput.
+
+    With `has_header`, the first comment holds values, as in an operation. It then counts for the encoding.
+    """
+    encoding, is_guess = choose_encoding(path, character_set, has_header=has_header)
     statements = []
-    for statement in _read_statements(path, read_text_file(path, codec, "replace")):
+    for statement in _read_statements(path, _read_text(path, encoding)):
         matters = is_guess and not (statement.sql.isascii() or COMMAND.match(statement.sql))
         statements.append(replace(statement, guessed_encoding=encoding) if matters else statement)
     return statements
+
+
+def read_sql_text(path: Path, character_set: str, *, has_header: bool = False) -> str:
+    """Return the whole text of an SQL file, decoded as by `read_export`. Raises BadInput."""
+    return _read_text(path, choose_encoding(path, character_set, has_header=has_header)[0])
+
+
+def find_header(text: str) -> str:
+    """Return the inside of the `/* … */` with which a script begins, or ""."""
+    header = HEADER.match(text)
+    return header[1] if header else ""
+
+
+def _read_text(path: Path, encoding: str = "UTF-8", errors: str = "replace") -> str:
+    try:
+        return path.read_text({"UTF-8": "utf-8-sig", "GBK": "gb18030"}.get(encoding, encoding), errors)
+    except OSError as error:
+        raise BadInput(str(error)) from None
 
 
 def is_script(path: Path) -> bool:
@@ -257,13 +278,13 @@ def is_script(path: Path) -> bool:
     is_renamed = any(map(SCRIPT_SUFFIX.fullmatch, path.suffixes))  # as in tables.sql.20240101
     if is_renamed or BACKUP_SUFFIX.fullmatch(path.suffix) or path.stat().st_size > MAX_UNKNOWN_FILE_BYTES:
         return False
-    return bool(HEAD.match(next(split_statements(read_text_file(path, errors="replace")), "")))
+    return bool(HEAD.match(next(split_statements(_read_text(path)), "")))
 
 
 def _guess_encoding(path: Path) -> str:
     """Return the encoding in which nearly all characters are valid. Tools cut long texts in the middle of one."""
     for encoding, usual_part in (("UTF-8", "UTF-8"), ("GBK", "GB2312")):  # Western text is often valid in all of GBK
-        characters = re.findall(r"[^\x00-\x7f]", read_text_file(path, usual_part, "replace"))
+        characters = re.findall(r"[^\x00-\x7f]", _read_text(path, usual_part))
         if characters.count("\N{REPLACEMENT CHARACTER}") <= MAX_DAMAGED_SHARE * len(characters):
             return encoding
     content = path.read_bytes()
@@ -293,7 +314,13 @@ def _can_decode(content: bytes, encoding: str) -> bool:
 @lru_cache(maxsize=10_000)  # a command reads its site several times
 def _read_statements(path: Path, text: str) -> list[ExportedStatement]:
     statements = []
-    line = 1
+    for line, part in split_changesets(text):
+        statements += _read_part(path, part, line)
+    return statements
+
+
+def _read_part(path: Path, text: str, line: int) -> list[ExportedStatement]:
+    statements = []
     previous = 0
     tail = TAIL.match(text)
     for sql in _split_export(text):
@@ -340,13 +367,13 @@ def _adapt_statement(sql: str) -> list[str]:
     return [sql]
 
 
-def choose_encoding(path: Path, character_set: str) -> tuple[str, bool]:
-    """Return a script's encoding, and whether that is a guess. Raises BadInput."""
-    text = read_text_file(path, errors="surrogateescape")
+def choose_encoding(path: Path, character_set: str, *, has_header: bool = False) -> tuple[str, bool]:
+    """Return a script's encoding, and whether that is a guess. See `read_export`. Raises BadInput."""
+    text = _read_text(path, errors="surrogateescape")
     if text.startswith(UTF16_MARKS):
         return "UTF-16", False
     if UNDECODED_BYTE.search(text):  # tools write their headings in the PC's encoding, also above statements in UTF-8
-        text = "\n".join(_split_export(text))
+        text = "\n".join([find_header(text) if has_header else "", *_split_export(text)])
     if text.isascii():
         return "UTF-8", False
     content = path.read_bytes()

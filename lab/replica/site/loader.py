@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
@@ -14,6 +15,7 @@ from lab.core.connect_review import DEFAULT_RTO_S
 from lab.core.errors import BadInput, suggest_names
 from lab.core.plugins import load_plugin
 from lab.core.settings import LabSettings, load_lab_settings, select_site_from_stored_settings, selected_site_folder
+from lab.core.suffixes import list_by_suffix
 from lab.core.text import COLON, _
 from lab.core.yamlfile import load_yaml_unvalidated, validate_as_type, validation_errors
 from lab.plan.catalogue import read_emergency_plan
@@ -35,7 +37,6 @@ from lab.replica.site.operation import (
     read_sql_statements,
 )
 from lab.replica.site.site import Site, SitePlugin
-from lab.replica.site.unused_files import NOT_INPUT
 from lab.replica.site.values import SiteFile, SiteWorkloadSettings, validate_site_value
 from lab.replica.workload.locust_users import LOCUSTFILE, list_locust_files
 from lab.results.history import LOCUST
@@ -43,6 +44,8 @@ from lab.services.emergency.merge_script import MERGE_SCRIPT, UNSUPPORTED_LINK, 
 from standin.api import mistake
 
 SITE = "site.yml"
+# Names of files and folders that are not meant as input: hidden ones, documents and caches.
+NOT_INPUT = re.compile(r"\..*|.*\.(md|rst|pdf|docx)|(README|LICENSE)(\.txt)?|__pycache__", re.IGNORECASE)
 OTHER_LOAD_SCRIPTS = (".http", ".jmx", ".saz", ".side", ".scala", ".js")
 
 
@@ -125,13 +128,14 @@ class _SiteLoader:
     folder: Path
     problems: list[str] = field(default_factory=list)
     engine: str = "standin"
+    character_set: str = DEFAULT_CHARACTER_SET
     _names_application: bool = False
     _creates_schema: bool = False
 
     def load_site(self) -> Site:
         values = self._read_site_yml()
         self.engine = values.get("engine", self.engine)
-        character_set = values.get("character_set", DEFAULT_CHARACTER_SET)
+        self.character_set = character_set = values.get("character_set", self.character_set)
         if character_set != DEFAULT_CHARACTER_SET and not get_engine(self.engine).capabilities.changes_character_set:
             problem = _("{}: the database of {} is always AL32UTF8. Remove `character_set`, or set engine: standin")
             self.problems.append(problem.format(SITE, self.engine))
@@ -148,7 +152,6 @@ class _SiteLoader:
                 rto_s = values.get("procedure_limits", {}).get("3.1-one-node", {}).get("rto_s", rto_s)
                 connection = load_site_connection(self.folder, **section, has_standby=standby, rto_s=rto_s)
         workload = self._load_workload(values.pop("workload", None))
-        self._refuse_ambiguous_sql_files(character_set)
         schema = tuple(self._list_schema_files())
         statements = self._load_schema(schema, character_set, values.get("owner", ""), values.get("exported", ""))
         return Site(
@@ -163,6 +166,7 @@ class _SiteLoader:
             tests=tuple(self._validate_python_checks()),
             opening=tuple(self._load_emergency_sql(for_merge=False)),
             merge=tuple(self._load_emergency_sql(for_merge=True)),
+            guessed_encodings=dict(self._find_guessed_encodings(statements)),
         )
 
     @contextmanager
@@ -211,7 +215,7 @@ class _SiteLoader:
 
     def _list_required_files(self, folder: str, suffixes: Sequence[str], what_to_add: str) -> list[Path]:
         """List a folder's files with these suffixes; record a problem if there are none."""
-        files = sorted(path for path in (self.folder / folder).glob("[!.]*") if path.suffix in suffixes)
+        files = list_by_suffix(self.folder / folder, *suffixes)
         if not files:
             self.problems.append(
                 _("{}/: there is no {} file. Add {}").format(folder, _(" or ").join(suffixes), what_to_add)
@@ -275,13 +279,17 @@ class _SiteLoader:
         message = _("{}: the lab has no value for {}. Replace it with its value in all files of schema/")
         self.problems += [message.format(place, name) for name, place in places.items()]
 
-    def _refuse_ambiguous_sql_files(self, character_set: str) -> None:
-        """Record a problem for each file that must be UTF-8, and is probably GBK although it can be read."""
-        for folder in ("operations", "checks", "emergency") if character_set == "ZHS16GBK" else ():
-            for path in sorted(self.folder.glob(f"{folder}/*.[sS][qQ][lL]")):
-                with self._record_errors_for_file(f"{folder}/{path.name}"):
-                    if choose_encoding(path, character_set) == ("GBK", True):
-                        raise BadInput(_("it may be GBK or UTF-8"), todo=_("Save it as UTF-8 with a BOM"))
+    def _find_guessed_encodings(self, schema: Iterable[ExportedStatement]) -> Iterator[tuple[str, str]]:
+        """Yield the name and the encoding of each SQL file whose encoding is not certain."""
+        for statement in schema:
+            if statement.guessed_encoding:
+                yield replace(statement, line=0).place, statement.guessed_encoding
+        for folder in ("operations", "checks", "emergency"):
+            for path in list_by_suffix(self.folder / folder, ".sql"):
+                with suppress(BadInput):  # recorded when the file is loaded
+                    encoding, is_guess = choose_encoding(path, self.character_set, has_header=folder == "operations")
+                    if is_guess:
+                        yield f"{folder}/{path.name}", encoding
 
     def _mark_other_accounts(
         self, statements: Sequence[ExportedStatement], owner: str, exported: str
@@ -332,10 +340,11 @@ class _SiteLoader:
 
     def _refuse_unknown_workload_files(self) -> None:
         """Record a problem for each file that looks like a workload, but that the lab would not run."""
-        unknown = [path for path in self.folder.glob("operations/[!.]*") if path.suffix not in (".sql", ".md")]
-        unknown += [path for path in self.folder.glob("*") if path.suffix.lower() in OTHER_LOAD_SCRIPTS]
+        unknown = [path for path in self.folder.glob("operations/[!.]*") if path.suffix.lower() not in (".sql", ".md")]
+        unknown += list_by_suffix(self.folder, *OTHER_LOAD_SCRIPTS)
         if not (self.folder / LOCUSTFILE).exists():
-            unknown += [path for name in ("*.har", "*[Ll]ocust*", "workload/*") for path in self.folder.glob(name)]
+            unknown += list_by_suffix(self.folder, ".har")
+            unknown += [path for name in ("*[Ll]ocust*", "workload/*") for path in self.folder.glob(name)]
         message = _("{}: the lab cannot run this file. Write requests as locustfile.py; har2locust converts a .har")
         self.problems += [message.format(path.relative_to(self.folder)) for path in sorted(unknown)]
 
@@ -344,40 +353,45 @@ class _SiteLoader:
             yield ClientOperation(LOCUST, MAX_INTERVAL_S, {})
         elif not any(problem.startswith(LOCUSTFILE) for problem in self.problems):
             self._list_required_files("operations", [".sql"], _("your application's transactions, one per file"))
-        for path in sorted(self.folder.glob("operations/*.sql")):
+        first_paths: dict[str, Path] = {}
+        for path in list_by_suffix(self.folder / "operations", ".sql"):
             with self._record_errors_for_file(f"operations/{path.name}"):
-                operation = read_client_operation_file(path)
+                if (first := first_paths.setdefault(path.stem, path)) != path:
+                    raise BadInput(_("{} has the same name. Keep only one of them").format(first.name))
+                operation = read_client_operation_file(path, self.character_set)
                 self._record_sql_syntax_errors(f"operations/{path.name}", (text for text, _ in operation.statements))
                 yield operation
 
     def _load_sql_checks(self) -> Iterator[Path]:
-        for path in sorted((self.folder / "checks").glob("*.[sS][qQ][lL]")):
+        for path in list_by_suffix(self.folder / "checks", ".sql"):
             with self._record_errors_for_file(f"checks/{path.name}"):
-                if other := next((text for text in read_sql_statements(path) if not QUERY.match(text)), None):
+                queries = read_sql_statements(path, self.character_set)
+                if other := next((text for text in queries if not QUERY.match(text)), None):
                     raise BadInput(
                         _("{} is not a SELECT").format(other.split()[0]),
                         todo=_("A check selects the rows that must not exist"),
                     )
-                self._record_sql_syntax_errors(f"checks/{path.name}", read_sql_statements(path))
+                self._record_sql_syntax_errors(f"checks/{path.name}", queries)
                 yield path
 
     def _load_emergency_sql(self, *, for_merge: bool) -> Iterator[str]:
         """Yield the statements of emergency/merge.sql, or those of the other scripts there, which prepare the copy."""
-        for path in sorted((self.folder / "emergency").glob("*.[sS][qQ][lL]")):
+        for path in list_by_suffix(self.folder / "emergency", ".sql"):
             if ((name := f"emergency/{path.name}").lower() == MERGE_SCRIPT) != for_merge:
                 continue
             with self._record_errors_for_file(name):
-                statements, linked = replace_links_with_staging_tables(read_sql_statements(path))
+                written = read_sql_statements(path, self.character_set)
+                statements, linked = replace_links_with_staging_tables(written)
                 if for_merge and not linked:
                     what = _("it reads no table of the emergency server")
                     raise BadInput(what, todo=_("Write such a table as charges@emergency"))
                 if linked and not for_merge:
                     raise BadInput(_("only {} may use a database link").format(MERGE_SCRIPT), todo=_("Move it there"))
-                if use := UNSUPPORTED_LINK.search(" ".join(read_sql_statements(path))):
+                if use := UNSUPPORTED_LINK.search(" ".join(written)):
                     what = _("the lab cannot run `{}`").format(" ".join(use[0].split()))
                     raise BadInput(what, todo=_("Use the link only to read tables and views, in static SQL"))
                 self._record_sql_syntax_errors(name, statements)
-                yield from read_sql_statements(path)
+                yield from written
 
     def _validate_python_checks(self) -> Iterator[Path]:
         for path in sorted((self.folder / "checks").glob("*.py")):

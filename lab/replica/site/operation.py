@@ -13,9 +13,9 @@ from pydantic import Field
 from lab.core.errors import BadInput
 from lab.core.text import SEMICOLON, _
 from lab.core.yamlfile import Seconds, StrictYamlModel, parse_yaml, validate_as_type
-from lab.services.dbclient.script import COMMAND, remove_comments_and_strings, split_statements
+from lab.replica.site.export_reader import find_header, read_export, read_sql_text
+from lab.services.dbclient.script import COMMAND, remove_comments_and_strings
 
-HEAD = re.compile(r"\s*/\*(.*?)\*/", re.DOTALL)
 BIND = re.compile(r'"[^"]*"|(?<!:):([^\W\d_]\w*)')
 QUERY = re.compile(r"(SELECT|WITH)\b", re.IGNORECASE)
 DML = re.compile(r"\s*(INSERT|UPDATE|DELETE|MERGE)\b", re.IGNORECASE)
@@ -70,7 +70,7 @@ class SqlFileHeader(StrictYamlModel):
         return {name.lower(): value for name, value in (self.binds or {}).items()}
 
 
-def read_client_operation_file(path: Path) -> ClientOperation:
+def read_client_operation_file(path: Path, character_set: str) -> ClientOperation:
     """Read the definition of one client transaction from a .sql file.
 
     The file name without its suffix becomes the operation's name.
@@ -78,16 +78,15 @@ def read_client_operation_file(path: Path) -> ClientOperation:
     Raises:
         BadInput: The file is unreadable or invalid.
     """
-    operation = _read_sql_operation(path)
+    operation = _read_sql_operation(path, character_set)
     if problems := list(_find_operation_problems(operation)):
         raise BadInput(SEMICOLON.join(problems))
     return operation
 
 
-def _read_sql_operation(path: Path) -> ClientOperation:
-    statements = tuple((sql, list_bind_names(sql)) for sql in read_sql_statements(path))
-    head = HEAD.match(read_text_file(path))
-    values = _parse_yaml_header(head.group(1) if head else "")
+def _read_sql_operation(path: Path, character_set: str) -> ClientOperation:
+    statements = tuple((sql, list_bind_names(sql)) for sql in read_sql_statements(path, character_set, has_header=True))
+    values = _parse_yaml_header(find_header(read_sql_text(path, character_set, has_header=True)))
     return ClientOperation(
         path.stem,
         values.every,
@@ -99,9 +98,9 @@ def _read_sql_operation(path: Path) -> ClientOperation:
     )
 
 
-def read_sql_statements(path: Path) -> list[str]:
+def read_sql_statements(path: Path, character_set: str, *, has_header: bool = False) -> list[str]:
     """Read an SQL file's statements. Raises BadInput if it is empty, unreadable or needs SQL*Plus."""
-    statements = list(split_statements(read_text_file(path)))
+    statements = [statement.sql for statement in read_export(path, character_set, has_header=has_header)]
     if not statements:
         raise BadInput(_("the file has no statement"))
     refuse_sqlplus_commands(statements)
@@ -113,16 +112,6 @@ def refuse_sqlplus_commands(statements: Sequence[str]) -> None:
     for command in filter(COMMAND.match, statements):
         what = _("only SQL*Plus can run `{}`").format(command.split()[0])
         raise BadInput(what, todo=_("Remove the line, or write out what it stands for"))
-
-
-def read_text_file(path: Path, encoding: str = "utf-8-sig", errors: str = "strict") -> str:
-    """Read a site's text file. Raises BadInput."""
-    try:
-        return path.read_text(encoding, errors)
-    except UnicodeDecodeError:
-        raise BadInput(_("the file is not UTF-8"), todo=_("Convert it, e.g. with `iconv -f gb18030`")) from None
-    except OSError as error:
-        raise BadInput(str(error)) from None
 
 
 def list_bind_names(statement: str) -> tuple[str, ...]:

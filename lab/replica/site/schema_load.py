@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable
-from dataclasses import asdict, replace
+from dataclasses import asdict
 from itertools import groupby
 from pathlib import Path
 
@@ -52,9 +52,6 @@ def load_schema(connection: oracledb.Connection, site: Site, import_dump: DumpIm
         inserted, still_empty = fill_empty_tables(connection, site.rows)
         messages.append(_("{} rows made for its empty tables").format(inserted))
         load.left_out += still_empty
-    for statement in site.schema_statements:
-        if statement.guessed_encoding:
-            load.guessed_encodings[replace(statement, line=0).place] = statement.guessed_encoding
     ((load.tables,),) = connection.cursor().execute(COUNT_TABLES)
     return load, [load.describe_tables(), *messages, *format_warnings(load.left_out)]
 

@@ -25,9 +25,9 @@ from lab.replica.playbook import find_playbook_problem
 from lab.replica.site.application import SiteApplicationSettings
 from lab.replica.site.connection import SiteConnection
 from lab.replica.site.dump import is_data_pump_file_name
-from lab.replica.site.export_reader import ExportedStatement
+from lab.replica.site.export_reader import ExportedStatement, read_sql_text
 from lab.replica.site.left_out import LeftOut, find_unmet_needs
-from lab.replica.site.operation import LEDGER, ClientOperation, read_text_file
+from lab.replica.site.operation import LEDGER, ClientOperation
 from lab.replica.site.references import SchemaReferences
 from lab.replica.site.values import SiteWorkloadSettings
 from lab.results.history import LOCUST
@@ -105,6 +105,7 @@ class Site:
         tests: The testinfra files that check the servers.
         opening: The SQL statements that prepare the emergency database for use.
         merge: The SQL statements that bring the emergency database's new rows into the main database.
+        guessed_encodings: For each SQL file whose encoding is not certain, the one that was used.
         application: The `application` section of site.yml; empty if the site has no application.
         workload: The settings of the locustfile, if the site has one. It counts as one of the `operations`.
         connection: The connect string of the site's clients, if site.yml has one.
@@ -139,6 +140,7 @@ class Site:
     tests: tuple[Path, ...] = ()
     opening: tuple[str, ...] = ()
     merge: tuple[str, ...] = ()
+    guessed_encodings: Mapping[str, str] = field(default_factory=dict)
     application: Mapping[str, Any] = field(default_factory=dict)
     workload: SiteWorkloadSettings | None = None
     connection: SiteConnection | None = None
@@ -219,7 +221,7 @@ class Site:
             statements = [sql for sql, _binds in operation.statements]
             texts[f"operations/{operation.name}.sql"] = "\n;".join([*queries, *statements])
         for path in self.questions:
-            texts[f"checks/{path.name}"] = read_text_file(path)
+            texts[f"checks/{path.name}"] = read_sql_text(path, self.character_set)
         if self.opening or self.merge:
             texts["emergency/"] = "\n;".join([*self.opening, *self.merge])
         if self.workload:

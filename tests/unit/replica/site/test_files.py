@@ -171,7 +171,7 @@ def test_files_that_the_lab_does_not_read_are_listed(tmp_path: Path) -> None:
 def test_the_check_prints_what_is_not_used(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     make_site(tmp_path, {"tables.sql": "", "schema/a.sql": "CREATE USER lis IDENTIFIED BY tiger;"})
     assert main(["site", "check", str(tmp_path)]) == 0
-    _password, note, warning, summary, _next_step = capsys.readouterr().out.splitlines()
+    _password, note, warning, *_limits, summary, _next_step = capsys.readouterr().out.splitlines()
     assert note.endswith("CREATE USER lis")
     assert "tables.sql" in warning
     assert "see the warnings" in summary

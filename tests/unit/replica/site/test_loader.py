@@ -110,9 +110,11 @@ WRONG = {
         written("checks/half-done.sql", "SELECT id WHERE id > 1;"),
         "checks/half-done.sql: SELECT id WHERE …: ORA-00923: FROM keyword not found where expected, at 'WHERE id >'",
     ),
-    "another encoding": (
-        lambda folder: (folder / "checks" / "a.sql").write_bytes("SELECT '门诊';".encode("gb18030")),
-        "checks/a.sql: the file is not UTF-8",
+    "two encodings": (
+        lambda folder: (folder / "checks" / "a.sql").write_bytes(
+            "SELECT '门诊',\n".encode("gb18030") + "'收费处' FROM dual;".encode()
+        ),
+        "checks/a.sql: a.sql is neither all UTF-8 nor all GBK",
     ),
     "nobody says how often": (written(HIRE, "DELETE FROM employees;"), f"{HIRE}: `every` is missing"),
     "too seldom": (said(HIRE, "0.4", "3600"), f"{HIRE}: `every` must be 0.05 to 10 seconds"),
