@@ -9,7 +9,9 @@ from standin.auth.verifiers import hash_of, speedy_key
 from standin.identity import SessionIdentity
 from standin.interface import Database, OraError, Session
 
-_LOGON = re.compile(r'\s*("[^"]+"|[^/@\s]*)\s*(?:/\s*("[^"]*"|[^@\s]*))?(?:@(\S+))?(\s+as\s+sys(?:dba|oper))?\s*', re.I)
+_LOGON = re.compile(
+    r'\s*("[^"]+"|[^/@\s]*)\s*(?:/\s*("[^"]*"|[^@\s]*))?(?:@(\S+))?((?:\s+|(?<=/))as\s+sys(?:dba|oper))?\s*', re.I
+)
 SERVICE = "XEPDB1"
 
 

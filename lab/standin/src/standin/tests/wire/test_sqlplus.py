@@ -162,6 +162,20 @@ def test_settings_are_shown_and_what_is_missing_is_refused_by_name(sqlplus: Run)
 
 
 @pytest.mark.thorough
+def test_the_usual_start_of_a_script_is_understood(sqlplus: Run) -> None:
+    done = sqlplus(
+        "WHENEVER SQLERROR EXIT FAILURE ROLLBACK;\nWHENEVER OSERROR EXIT 9\nconn /as sysdba\n"
+        "set line 200 pagesiz 0 sqlbl on longc 9999 trimspool on time on\n"
+        "set serveroutput on size unlimited format wrapped feed off\n"
+        "show user\nshow linesize\nshow feedback\nEXIT 3;\n",
+        "-L",
+        "/nolog",
+    )
+    assert done.stdout.splitlines() == ["Connected.", 'USER is "SYS"', "linesize 200", "feedback OFF"]
+    assert done.returncode == 3
+
+
+@pytest.mark.thorough
 def test_chinese_text_keeps_its_columns(sqlplus: Run) -> None:
     said = sqlplus("column a format a6\nselect '张伟' a, 'x' b from dual;\n").stdout
     assert "张伟   x" in said.split("\n")

@@ -13,7 +13,7 @@ from standin.tools.sqlplus.commands import Interpreter
 from standin.tools.sqlplus.console import Terminal
 from standin.tools.sqlplus.settings import SetOptions
 
-SILENT, ONE_TRY = ("-s", "-silent"), "-l"
+SILENT, ONE_TRY = ("-s", "-silent"), ("-l", "-logon")
 
 
 async def run(who: str, script: list[str], *, silent: bool) -> int:
@@ -31,7 +31,7 @@ async def run(who: str, script: list[str], *, silent: bool) -> int:
 
 def main(arguments: list[str]) -> int:
     """Exit status: that of EXIT or WHENEVER, 1 where nothing could be done, 2 bad usage."""
-    words = [word for word in arguments if word.lower() not in (*SILENT, ONE_TRY)]
+    words = [word for word in arguments if word.lower() not in (*SILENT, *ONE_TRY)]
     begin = next((at for at, word in enumerate(words) if word.startswith("@")), len(words))
     who, script = " ".join(words[:begin]), words[begin:]
     if who.startswith("-"):

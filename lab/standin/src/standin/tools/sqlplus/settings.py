@@ -8,14 +8,16 @@ from dataclasses import dataclass, field
 # Taken, and without meaning here: the output has no tabs, trailing blanks or pages on a terminal.
 WITHOUT_MEANING = {
     "appinfo", "arraysize", "concat", "copycommit", "errorlogging", "exitcommit", "flush", "history", "newpage",
-    "recsep", "shiftinout", "showmode", "sqlblanklines", "sqlcase", "sqlnumber", "sqlterminator", "suffix",
-    "tab", "time", "trimout", "trimspool", "underline", "wrap",
+    "longchunksize", "recsep", "shiftinout", "showmode", "sqlblanklines", "sqlcase", "sqlnumber", "sqlterminator",
+    "suffix", "tab", "time", "trimout", "trimspool", "underline", "wrap",
 }  # fmt: skip
+# The shortest form of each name. Every longer beginning of the name is understood too.
 SHORT = {
-    "auto": "autocommit", "def": "define", "feed": "feedback", "hea": "heading", "head": "heading", "lin": "linesize",
-    "lines": "linesize", "numf": "numformat", "num": "numwidth", "pages": "pagesize", "serverout": "serveroutput",
+    "auto": "autocommit", "def": "define", "feed": "feedback", "hea": "heading", "lin": "linesize",
+    "numf": "numformat", "num": "numwidth", "pages": "pagesize", "serverout": "serveroutput", "sqlbl": "sqlblanklines",
     "sqlp": "sqlprompt", "term": "termout", "timi": "timing", "ver": "verify", "ti": "time", "trim": "trimout",
     "trims": "trimspool", "arr": "arraysize", "newp": "newpage", "wra": "wrap", "und": "underline", "esc": "escape",
+    "longc": "longchunksize",
 }  # fmt: skip
 NUMBERS = {"linesize": (1, 32767), "long": (1, 2_000_000_000), "numwidth": (1, 50), "pagesize": (0, 50_000)}
 SWITCHES = ("autocommit", "echo", "heading", "serveroutput", "termout", "timing", "verify")
@@ -45,8 +47,8 @@ class SetOptions:
             value = words.pop(0) if words else ""
             if name in WITHOUT_MEANING:
                 continue
-            if name == "serveroutput":  # SIZE UNLIMITED FORMAT WRAPPED may follow
-                words = []
+            while name == "serveroutput" and words and words[0].lower().startswith(("siz", "for")):
+                del words[:2]  # SIZE UNLIMITED, FORMAT WRAPPED
             if problem := self._one(name, value.strip("'\"") if value[:1] in "'\"" else value):
                 return problem
         return ""
@@ -86,4 +88,4 @@ class SetOptions:
 
 
 def _whole(name: str) -> str:
-    return SHORT.get(name, name)
+    return next((whole for short, whole in SHORT.items() if name.startswith(short) and whole.startswith(name)), name)
