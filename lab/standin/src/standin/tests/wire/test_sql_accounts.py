@@ -389,6 +389,17 @@ def test_a_password_too_old_has_days_of_grace(standin: ServerThread, system: ora
         assert after.warning is None
 
 
+@pytest.mark.thorough
+def test_the_default_life_time_is_shown_and_counts_once_it_is_set(system: oracledb.Connection) -> None:
+    limit = "select limit from dba_profiles where profile = 'DEFAULT' and resource_name = 'PASSWORD_LIFE_TIME'"
+    days = "select round(expiry_date - sysdate) from dba_users where username = 'BERT'"
+    assert (rows(system, limit), rows(system, days)) == ([("180",)], [(None,)])
+    run(system, "alter profile default limit password_life_time 180")
+    assert (rows(system, limit), rows(system, days)) == ([("180",)], [(180,)])
+    run(system, "alter profile default limit password_life_time unlimited")
+    assert (rows(system, limit), rows(system, days)) == ([("UNLIMITED",)], [(None,)])
+
+
 def test_everybody_may_change_its_own_password(standin: ServerThread, bert: oracledb.Connection) -> None:
     run(bert, 'alter user bert identified by "Second" replace first')
     session(standin, "bert", "Second").close()
