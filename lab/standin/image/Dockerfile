@@ -17,6 +17,14 @@ RUN chmod 0755 /opt/oracle/bin/* /opt/oracle/standin/lib/standin/tools/probe.py 
  && chown -R oracle:oinstall /opt/oracle/standin/etc \
  && chown oracle:oinstall /opt/oracle /opt/oracle/oradata /opt/oracle/admin /opt/oracle/admin/dpdump \
  && /opt/oracle/bin/dbtemplate && install -d -o oracle -g oinstall -m 0755 /run/standin /var/log/standin
+# What a DBA's scripts expect. ORACLE_HOME is that of Oracle's XE image; only a login shell and oraenv set it, as on a real server.
+COPY files/environment/oraenv files/environment/dbhome /usr/local/bin/
+COPY --chown=oracle:oinstall files/environment/oratab /etc/oratab
+COPY --chown=oracle:oinstall files/environment/bash_profile /opt/oracle/.bash_profile
+RUN chmod 0755 /usr/local/bin/oraenv /usr/local/bin/dbhome \
+ && . /opt/oracle/.bash_profile && mkdir -p $ORACLE_HOME/bin $ORACLE_HOME/network/admin \
+ && ln -s /opt/oracle/bin/sqlplus /opt/oracle/bin/expdp /opt/oracle/bin/impdp /usr/local/bin/oraenv /usr/local/bin/dbhome $ORACLE_HOME/bin \
+ && chown -hR oracle:oinstall /opt/oracle/product && ln -s /opt/oracle /home/oracle
 ENV PATH=/opt/oracle/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin ORACLE_SID=XE
 EXPOSE 1521
 HEALTHCHECK --interval=10s --timeout=3s --start-period=30s CMD ["/opt/oracle/bin/healthcheck.sh"]
