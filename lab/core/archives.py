@@ -23,14 +23,14 @@ def read_text_of_files_and_archives(files: Mapping[str, Path], suffixes: tuple[s
 
 def _read_file_or_archive(name: str, content: bytes, suffixes: tuple[str, ...]) -> Iterator[tuple[str, str]]:
     with suppress(zipfile.BadZipFile, tarfile.TarError):
-        if name.endswith((".jar", ".war", ".zip")):
+        if name.lower().endswith((".jar", ".war", ".zip")):
             with zipfile.ZipFile(io.BytesIO(content)) as jar:
                 for member in jar.namelist():
-                    yield member, jar.read(member).decode(errors="replace") if member.endswith(suffixes) else ""
-        elif name.endswith(".tgz") or ".tar" in Path(name).suffixes:
+                    yield member, jar.read(member).decode(errors="replace") if member.lower().endswith(suffixes) else ""
+        elif name.lower().endswith(".tgz") or ".tar" in Path(name.lower()).suffixes:
             with tarfile.open(fileobj=io.BytesIO(content)) as tar:
                 for entry in tar:
                     if entry.isfile() and (file := tar.extractfile(entry)):
                         yield from _read_file_or_archive(entry.name, file.read(), suffixes)
         else:
-            yield name, content.decode(errors="replace") if name.endswith(suffixes) else ""
+            yield name, content.decode(errors="replace") if name.lower().endswith(suffixes) else ""

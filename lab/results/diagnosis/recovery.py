@@ -67,7 +67,13 @@ class ApplicationPool:
             for pool in self.names or read_recommended_settings()
             if (settings := list_recommended_settings(pool, purpose))
         ]
-        own = COMMA.join([setting.text for setting in self.settings if setting.purpose == purpose][:5])
+        unread = _("{}, whose value the lab cannot read")
+        texts = [
+            unread.format(item.text) if item.is_unread else item.text
+            for item in self.settings
+            if item.purpose == purpose
+        ]
+        own = COMMA.join(texts[:5])
         advice = PURPOSES[purpose] + (_(" (measured with {})").format(SEMICOLON.join(examples)) if examples else "")
         missing = _("no such setting was found, but compiled code and images are not read")
         return SEMICOLON.join((advice, _("your application has {}").format(own) if own else missing))

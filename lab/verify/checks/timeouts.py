@@ -9,7 +9,6 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import replace
 from math import inf
 
 from lab.core.archives import read_text_of_files_and_archives
@@ -18,16 +17,20 @@ from lab.core.timing import TimingProfile
 from lab.plan.limits import Limits
 from lab.replica.health.check import ONE_NODE
 from lab.replica.site.site import Site
-from lab.results.diagnosis.settings import SEARCHED_SUFFIXES, PoolSetting, find_pool_settings
+from lab.results.diagnosis.settings import PoolSetting, find_pool_settings
 from lab.verify.change.planned import PlannedProductionChange
 
 HANGS = _("a request may hang for {:g} s ({}), the plan allows {:g} s")
 HANGS_FOREVER = _("a request may hang without a limit ({}), the plan allows {:g} s")
 
 
-def describe_long_timeouts(change: PlannedProductionChange, site: Site) -> list[str]:
-    """Return a message for each timeout that the change sets above the recovery time objective (RTO)."""
-    limit = site.limits_with_site_overrides(Limits(), ONE_NODE).rto_s
+def describe_long_timeouts(change: PlannedProductionChange, site: Site, new: Site | None = None) -> list[str]:
+    """Return a message for each timeout that the change sets above the recovery time objective (RTO).
+
+    `new` is the site after the change, if its site.yml may differ.
+    """
+    new = new or site
+    limit = new.limits_with_site_overrides(Limits(), ONE_NODE).rto_s
     messages: list[str] = [
         HANGS.format(value, name, limit)
         for values in change.variables.values()
@@ -35,20 +38,19 @@ def describe_long_timeouts(change: PlannedProductionChange, site: Site) -> list[
         if re.fullmatch("app_server_(call|request|answer|connect)_timeout", name)
         if isinstance(value, int | float) and value > limit
     ]
-    if change.programs:
-        old, new = (read_text_of_files_and_archives(site.list_release_files(at)) for at in (None, change.programs))
-        messages += describe_raised_timeouts(old, new, limit)
+    if change.programs or new.application != site.application:
+        old_files, files = (
+            read_text_of_files_and_archives(site.list_release_files(at)) for at in (None, change.programs)
+        )
+        old_files["site.yml"], files["site.yml"] = (json.dumps(dict(at.application), indent=1) for at in (site, new))
+        messages += describe_raised_timeouts(old_files, files, limit)
     return messages
 
 
 def describe_site_timeouts(difference: PlannedProductionChange, old: Site, new: Site) -> list[str]:
     """Return a message for each timeout that the new version of a site raises above its own RTO."""
     limits = new.limits_with_site_overrides(Limits(), ONE_NODE)
-    messages = describe_long_timeouts(
-        difference, replace(old, limits=new.limits, procedure_limits=new.procedure_limits)
-    )
-    old_text, new_text = ({"site.yml": json.dumps(dict(site.application), indent=1)} for site in (old, new))
-    messages += describe_raised_timeouts(old_text, new_text, limits.rto_s)
+    messages = describe_long_timeouts(difference, old, new)
     old_s, new_s = (site.cluster.get("token", 0) / 1000 for site in (old, new))
     limit = limits.rto_s if new.timing == TimingProfile.DEFAULT else limits.rac_rto_s
     if new_s > max(old_s, limit):
@@ -65,18 +67,17 @@ def describe_raised_timeouts(old_files: Mapping[str, str], files: Mapping[str, s
     """
     gone = {name: text for name, text in old_files.items() if name not in files}
     for name, text in files.items():
-        if name.endswith(SEARCHED_SUFFIXES) and text != old_files.get(name):
-            for setting in find_pool_settings({name: text}):
-                earlier = find_pool_settings({name: old_files[name]} if name in old_files else gone)
-                allowed = max([limit_s, *(_longest_wait_s(old) for old in earlier if old.purpose == setting.purpose)])
-                if allowed < (seconds := _longest_wait_s(setting)) < inf:
-                    yield HANGS.format(seconds, setting.text, limit_s)
-                elif allowed < seconds:
-                    yield HANGS_FOREVER.format(setting.text, limit_s)
+        for setting in find_pool_settings({name: text}, files):
+            earlier = find_pool_settings({name: old_files[name]} if name in old_files else gone, old_files)
+            allowed = max([limit_s, *(_longest_wait_s(old) for old in earlier if old.purpose == setting.purpose)])
+            if allowed < (seconds := _longest_wait_s(setting)) < inf:
+                yield HANGS.format(seconds, setting.text, limit_s)
+            elif allowed < seconds:
+                yield HANGS_FOREVER.format(setting.text, limit_s)
 
 
 def _longest_wait_s(setting: PoolSetting) -> float:
     """Return how long the setting lets a request wait. Only for reading does 0 mean "no limit" in every driver."""
-    if setting.purpose == "read" and setting.seconds <= 0:
+    if setting.purpose == "read" and setting.seconds <= 0 and not setting.is_unread:
         return inf
-    return setting.seconds if re.match(r"[^=]*(timeout|wait)=", setting.text, re.IGNORECASE) else 0
+    return setting.seconds if re.match(r"[^=]*(timeout|wait(.?millis)?)=", setting.text, re.IGNORECASE) else 0

@@ -12,7 +12,7 @@ from lab.plan.limits import Limits
 from lab.rehearsal.systems.application_recovery import count_connections
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.diagnosis.pools import list_recommended_settings, read_pool_measurements, read_recommended_settings
-from lab.results.diagnosis.recovery import MEASURED_FAULTS, diagnose_recovery
+from lab.results.diagnosis.recovery import MEASURED_FAULTS, ApplicationPool, diagnose_recovery
 from lab.results.diagnosis.settings import SEARCHED_SUFFIXES, find_pool_names, find_pool_settings
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.metadata import parse_metadata
@@ -130,6 +130,47 @@ def test_connections_are_counted_by_kind(line: str, kinds: list[str]) -> None:
 )
 def test_only_settings_of_the_database_are_read(text: str, expected: list[tuple[str, float]]) -> None:
     assert [(setting.purpose, setting.seconds) for setting in find_pool_settings({"a.yml": text})] == expected
+
+
+@pytest.mark.parametrize(
+    "xml, seconds",
+    [
+        ('<Resource\nmaxWaitMillis="6000"\nname="jdbc/his"/>', [6]),
+        ('<bean id="dataSource"><property value="6000" name="maxWait"/></bean>', [6]),
+        ('<bean id="dataSource"><property name="maxWait"><value>\n6000\n</value></property></bean>', [6]),
+        ('<bean xmlns:p="urn:p" id="dataSource" p:maxWait="6000"/>', [6]),
+        ('<prop key="oracle.jdbc.ReadTimeout">6000</prop>', [6]),
+        ('<property xmlns="urn:w"><name>oracle.jdbc.ReadTimeout</name><value>6000</value></property>', [6]),
+        ('<Resource connectionProperties="a=b;oracle.jdbc.ReadTimeout=6000"/>', [6]),
+        ('<Resource name="jdbc/his"/><Connector connectionTimeout="6000"/><!-- <jdbc maxWait="1"/> -->', []),
+        ('<b xmlns:x="http://www.w3.org/2001/XMLSchema-instance" x:schemaLocation="jdbc"><redis maxWait="1"/></b>', []),
+        ('&other; <Resource name="jdbc/his" maxWait="6000"/>', [6]),
+    ],
+)
+def test_xml_is_read_by_its_elements_not_its_lines(xml: str, seconds: list[float]) -> None:
+    text = f'\ufeff<?xml version="1.0" encoding="GBK"?><Server>{xml}</Server>'
+    assert [setting.seconds for setting in find_pool_settings({"a.xml": text})] == seconds
+
+
+@pytest.mark.parametrize(
+    "placeholder, others, seconds",
+    [
+        ("${WAIT:6000}", {}, [6]),
+        ('"${WAIT:-6000}"', {"b.sh": "NO_WAIT=1\n# WAIT=2"}, [6]),
+        ("${WAIT:6000}", {"b.sh": "WAIT=1000", "site.yml": "java -DWAIT=2000"}, [2]),
+        ("${his.wait:6000}", {"b.yml": "his:\n  wait: 1000\nlis:\n  wait: 9", "c.properties": "his.wait=2000"}, [1, 2]),
+    ],
+)
+def test_a_placeholder_is_resolved(placeholder: str, others: dict[str, str], seconds: list[float]) -> None:
+    assert [
+        item.seconds for item in find_pool_settings({"a.yml": f"druid.maxWait: {placeholder}", **others})
+    ] == seconds
+
+
+@pytest.mark.parametrize("placeholder", ["${WAIT}", "$WAIT", "@WAIT@", "{{ WAIT }}", "${WAIT:tiger}"])
+def test_a_placeholder_without_a_value_is_named_as_unread(placeholder: str) -> None:
+    pool = ApplicationPool([], [*find_pool_settings({"a.yml": f"druid.maxWait: {placeholder}"})])
+    assert pool.format_advice("borrow").endswith("has maxWait=${WAIT} (a.yml), whose value the lab cannot read")
 
 
 def test_the_configured_pool_in_a_jar_is_preferred_to_an_unused_library(tmp_path: Path) -> None:

@@ -1,14 +1,19 @@
 """A long timeout is noticed however the change sets it."""
 
 import zipfile
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
 from lab.core.archives import read_text_of_files_and_archives
+from lab.replica.site.site import Site
 from lab.sample.site import SAMPLE
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.checks.timeouts import describe_long_timeouts, describe_raised_timeouts
+from lab.verify.checks.timeouts import describe_long_timeouts, describe_raised_timeouts, describe_site_timeouts
+
+RESOURCE = '<Context>\n<Resource\n name="jdbc/his"\n maxWait="{}"/>\n</Context>'
+READ = "oracle.jdbc.ReadTimeout: {}"
 
 
 @pytest.mark.parametrize(
@@ -23,6 +28,9 @@ from lab.verify.checks.timeouts import describe_long_timeouts, describe_raised_t
         ("a.yml", "", "hikari:\n  connection-timeout: 45000", "for 45 s"),
         ("a.yml", "", "redis:\n  connection-timeout: 45000", ""),
         ("a.xml", "", '<dataSource connectionWaitTimeout="600"/>', "for 600 s"),
+        ("a.XML", RESOURCE.format(3000), RESOURCE.format(60000), "for 60 s"),
+        ("a.yml", READ.format("${T:3000}"), READ.format("${T:60000}"), "for 60 s"),
+        ("a.yml", READ.format(3000), READ.format("${T}"), ""),
         ("a.py", "", "import oracledb\nc.call_timeout = 90_000", "for 90 s"),
         ("a.py", "", "oracledb.create_pool(dsn, ping_interval=60)", ""),
         ("a.py", "", "import oracledb\nTOAST_TIMEOUT = 300", ""),
@@ -46,6 +54,19 @@ def test_variables_and_releases_get_the_same_objection(tmp_path: Path) -> None:
         f"a request may hang for 90 s ({where}), the plan allows 10 s"
         for where in ("app_server_call_timeout", "call_timeout=90000 (lab/sample/his/new.py)")
     ]
+
+
+def test_a_placeholder_is_raised_by_whatever_defines_it(tmp_path: Path) -> None:
+    old, new = ({"a.yml": READ.format("${T:3000}"), "b.properties": f"T={ms}"} for ms in (3000, 60000))
+    assert len([*describe_raised_timeouts(old, new, 10)]) == 1
+    (tmp_path / "application").mkdir()
+    (tmp_path / "application/a.yml").write_text(old["a.yml"])
+    site = Site(tmp_path, "his", "HIS", application={"start": "run"})
+    raised = replace(site, application={"start": "run", "environment": {"T": "60000"}})
+    assert describe_site_timeouts(PlannedProductionChange(), site, raised) == [
+        "a request may hang for 60 s (oracle.jdbc.ReadTimeout=60000 (a.yml, ${T})), the plan allows 10 s"
+    ]
+    assert describe_site_timeouts(PlannedProductionChange(), raised, site) == []
 
 
 def test_timeouts_inside_a_jar_are_detected(tmp_path: Path) -> None:
