@@ -1,17 +1,18 @@
-"""Which rehearsals a change can touch: `impact.yml` says it for each group of servers."""
+"""The rehearsals that a change's text predicts, which must be known before the replica is built.
+
+Only the first one is certain to run. `steps/choose.py` replaces the others when it is known what has changed.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from pathlib import Path
 
 from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import LabSettings
 from lab.core.text import _
 from lab.core.timing import TimingProfile
 from lab.core.topology import read_topology
-from lab.core.yamlfile import read_and_validate_yaml
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals, first_rehearsal_of_procedure
@@ -20,9 +21,9 @@ from lab.replica.site.site import Site
 from lab.verify.change.inventory import temporary_inventory
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.decision import RehearsalPlan
+from lab.verify.impact_table import DATABASE, STANDBY, KnownSetting, find_rehearsals, read_impact_table
 
-TABLE = Path(__file__).with_name("impact.yml")
-DATABASE, STANDBY = "dbservers", "standby"
+UNTESTED = _("no rehearsal here depends on {}; a site can add one in rehearsals/")
 USUAL_GROUPS = (DATABASE, "appservers")  # if it is not known which servers a change reaches
 
 
@@ -69,7 +70,7 @@ def _find_fallback_rehearsals(change: PlannedProductionChange) -> dict[str, Rehe
         return {}
     offered = collect_rehearsals()
     rehearsals = {}
-    for procedure, *label in _read_impacts()["fallbacks"]:
+    for procedure, *label in read_impact_table().fallbacks:
         rehearsals[procedure] = next((item for item in offered if item.matches_filters([procedure], *label)), None)
     return rehearsals
 
@@ -100,15 +101,12 @@ def select_rehearsals_for_change(
     procedure is not in the selection, its first rehearsal is added. Raise BadInput if nothing matches.
     """
     possible = collect_rehearsals()
-    table = _read_impacts()
-    groups = _list_changed_groups(change, standby)
-    keys = [*(name for name in _changed_setting_names(change) if name in table), *groups]
-    if change_affects_standby(change):
-        keys.insert(0, STANDBY)
-    labels = dict.fromkeys(tuple(entry) for key in keys for entry in table.get(key, table[DATABASE]))
-    scenarios = [
-        entry for procedure, *label in labels for entry in possible if entry.matches_filters([procedure], *label)
-    ]
+    groups = read_impact_table().groups
+    labels = [*groups[STANDBY].usual] if change_affects_standby(change) else []
+    labels += [label for setting in _find_known_settings(change) for label in setting.rehearsals]
+    for group in _list_changed_groups(change, standby):
+        labels += groups.get(group, groups[DATABASE]).usual
+    scenarios = find_rehearsals(labels, possible)
     if procedures:
         scenarios = [scenario for scenario in scenarios if scenario.procedure in procedures]
         others = set(procedures) - {scenario.procedure for scenario in scenarios}
@@ -125,7 +123,7 @@ def select_rehearsals_for_change(
         what = _("No rehearsal affected by this change matches")
         todo = suggest_names(trigger, triggers) if triggers else _("Name one with --rehearse")
         raise BadInput(what, where=trigger or "", todo=todo)
-    return _choose_timing(change, chosen)
+    return choose_timing(change, chosen)
 
 
 def _list_changed_groups(change: PlannedProductionChange, standby: bool) -> list[str]:
@@ -158,7 +156,7 @@ def _list_reached_groups(change: PlannedProductionChange, standby: bool) -> list
     return groups
 
 
-def _choose_timing(change: PlannedProductionChange, rehearsals: list[Rehearsal]) -> list[Rehearsal]:
+def choose_timing(change: PlannedProductionChange, rehearsals: list[Rehearsal]) -> list[Rehearsal]:
     """Return the rehearsals with the default timing if the change may set the token, which a profile overrides."""
     names = [name for values in change.variables.values() for name in values]
     if change.playbook or any(name.startswith("db_cluster_timing") for name in names):
@@ -187,16 +185,12 @@ def with_needed_standby(
 
 
 def describe_untested_settings(change: PlannedProductionChange) -> list[str]:
-    """Return a warning for each changed Ansible variable that no rehearsal tests, according to impact.yml."""
-    message = _("no rehearsal here depends on {}; a site can add one in rehearsals/")
-    return [message.format(name) for name in _changed_setting_names(change) if _read_impacts().get(name) == []]
+    """Return a message for each variable that no rehearsal tests. It is for `--against`, which has no snapshots."""
+    return [UNTESTED.format(setting.variables[0]) for setting in _find_known_settings(change) if setting.is_untested]
 
 
-def _changed_setting_names(change: PlannedProductionChange) -> list[str]:
-    """Return the names of the variables that the change sets. For a dict variable, return its keys instead."""
+def _find_known_settings(change: PlannedProductionChange) -> list[KnownSetting]:
+    """Return the table's entries for the variables that the change sets, or for the keys of a dict variable."""
     values = (item for group in change.variables.values() for item in group.items())
-    return [key for name, value in values for key in (value if isinstance(value, dict) else [name])]
-
-
-def _read_impacts() -> dict[str, list[list[str]]]:
-    return read_and_validate_yaml(TABLE, dict[str, list[list[str]]])
+    names = [key for name, value in values for key in (value if isinstance(value, dict) else [name])]
+    return [setting for name in names for setting in read_impact_table().settings if name in setting.variables]

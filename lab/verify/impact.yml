@@ -1,56 +1,124 @@
-# Which rehearsals show what a change of these servers may do, the most telling first: [procedure, trigger, target].
-# SQL gets those of dbservers; SQL alone only the first.
-dbservers:
-  - [3.1-one-node, power-loss, active]
-  - [3.1-one-node, freeze, active]
-  - [3.1-one-node, hang-database, active]
-controllers: &array
-  - [3.1.1-array, power-loss, array-owner]
-  - [3.1.1-array, power-loss, array-disk]
-  - [3.1-one-node, power-loss, active]
-disks: *array
-appservers: &application
-  - [3.1.2-appservers, hang-ce00, appserver-2]
-  - [3.1.2-appservers, kill-ce00, appserver-1]
-  - [3.1-one-node, freeze, active]
-spares: *application
-emergency:
-  - [3.2.1-nightly-copy, cut-lan, emergency-server]
-  - [3.1-one-node, power-loss, active]  # it has the quorum device
-bmcs:
-  - [3.1-one-node, power-loss, active]
-# Also for a db_standby_* variable of any group. The replica then gets the second site.
-standby: &second_site
-  - [dr-switchover, switchover and back]
-  - [dr-failover, power-loss, main-room]
-standby_appservers: *second_site
+# Which rehearsals show what a change may do. Each is [procedure, trigger, target], and the most telling comes first.
+# In `names`, `*` stands for any text. A name is that of the replica's snapshot (lab/replica/docker/facts.py),
+# or a file and one of its keys (config_keys.py).
 
-# For SQL, a migration or a release, before all others: the nightly copy, the opening, work and the merge; the cashiers' import.
+# For each group of servers: `usual` after any change there, and `suite` too after that of an unknown setting.
+# `suite` names procedures, and stands for their rehearsals in the default suite.
+groups:
+  dbservers:
+    usual:
+      - [3.1-one-node, power-loss, active]  # a change of the schema or its rows gets only this one
+      - [3.1-one-node, freeze, active]
+      - [3.1-one-node, hang-database, active]
+    suite: [3.1-one-node, 3.1-both-nodes]
+  controllers: &array
+    usual:
+      - [3.1.1-array, power-loss, array-owner]
+      - [3.1.1-array, power-loss, array-disk]
+      - [3.1-one-node, power-loss, active]
+    suite: [3.1.1-array]
+  disks: *array
+  appservers: &application
+    usual:
+      - [3.1.2-appservers, hang-ce00, appserver-2]
+      - [3.1.2-appservers, kill-ce00, appserver-1]
+      - [3.1-one-node, freeze, active]
+    suite: [3.1.2-appservers]
+  spares: *application
+  emergency:
+    usual:
+      - [3.2.1-nightly-copy, cut-lan, emergency-server]
+      - [3.1-one-node, power-loss, active]  # it has the quorum device
+    suite: [3.2.1-nightly-copy, 3.1-one-node]
+  bmcs:
+    usual:
+      - [3.1-one-node, power-loss, active]
+    suite: [3.1-one-node]
+  standby: &second_site
+    usual: &both_sites
+      - [dr-switchover, switchover and back]
+      - [dr-failover, power-loss, main-room]
+    suite: [dr-switchover, dr-failover]
+  standby_appservers: *second_site
+
+# For a change of the schema, its rows or the release: the nightly copy, the opening, work and the merge; the cashiers' import.
 fallbacks:
   - [3.2.1-emergency-server, power-loss, everything]
   - [3.3.1-desktop, power-loss, everything]
 
-# Settings that only another rehearsal brings into play, which then comes first.
-probe_interval: &hung
-  - [3.1-one-node, hang-database, active]
-db_engine_probe_timeout: *hung
-db_engine_probe_looks: *hung
-reach_interval: &unplugged
-  - [3.1-one-node, cut-lan, active]
-db_cluster_reach: *unplugged
-db_cluster_fence_by_storage:
-  - [3.1-one-node, power-supply, active]
-db_engine_stop_timeout:
-  - [3.1-one-node, switchover, active]
-app_server_memory:
-  - [3.1.2-appservers, leak-ce00]
+# Not taken from the default suite: they end on a fallback system, so that the rollback could not be compared afterwards.
+escalations:
+  - [3.1-both-nodes, both nodes down, fall back to paper]
+  - [3.1-both-nodes, storage-lost, pair]
+  - [3.1.1-array, power-loss, array-standby]
+  - [3.1.1-array, full escalation]
 
-# Settings that no comparison brings into play; the answer says so.
-partner_patience: []
-dc_deadtime: []
-failure_timeout: []
-fence_monitor: []
-db_cluster_standby_check: []
-app_server_names: []
-app_server_enabled: []
-app_server_stands_by: []
+# What counts as a setting, besides Pacemaker's configuration and a running unit's own files and properties.
+other_settings:
+  - corosync *
+  - haproxy *
+  - /usr/lib/ocf/*
+  - /usr/*/fence_*
+  - /etc/scan[-.]*
+  - /etc/lab-engine.env*
+  - /etc/his/ce.env*
+  - /etc/systemd/system/lab-array-host.*
+  - /etc/systemd/system/lab-storage.*
+
+# The known settings, each with the variables that set it. `rehearsals` come before the usual ones of its servers.
+settings:
+  - variables: [probe_interval, db_engine_probe_timeout, db_engine_probe_looks]
+    names: [op database-monitor*, /etc/lab-engine.env PROBE_*]
+    rehearsals:
+      - [3.1-one-node, hang-database, active]
+  - variables: [reach_interval, db_cluster_reach]
+    names: [nvpair service-check*-delay, nvpair service-check*-reach, op service-check-monitor*, "* database-in-reach*"]
+    rehearsals:
+      - [3.1-one-node, cut-lan, active]
+  - variables: [db_cluster_fence_by_storage]
+    names: [fencing-level *, "* fence-storage", nvpair fence-storage-*, nvpair fence-*-pcmk_off_retries]
+    rehearsals:
+      - [3.1-one-node, power-supply, active]
+  - variables: [db_engine_stop_timeout]
+    names: [op database-stop*, /etc/lab-engine.env STOP_TIMEOUT]
+    rehearsals:
+      - [3.1-one-node, switchover, active]
+  - variables: [app_server_memory]
+    names: ["*ce@* MemoryMax"]
+    rehearsals:
+      - [3.1.2-appservers, leak-ce00]
+  - names: [/etc/lab-standby/*, "*lab-standby.service*"]  # a db_standby_* variable gives the replica the second site
+    rehearsals: *both_sites
+
+  # The usual rehearsals are enough for these.
+  - variables: [token, consensus]
+    names:
+      - /etc/corosync/corosync.conf token
+      - /etc/corosync/corosync.conf consensus
+      - corosync *totem.token
+      - corosync *totem.consensus
+      - corosync runtime.*.token_retransmit  # Corosync derives these two from the token
+      - corosync runtime.*.knet_ping_*
+  - variables: [db_cluster_fencing]
+    names: [nvpair *-stonith-enabled, nvpair *-priority-fencing-delay]
+  - variables: [db_engine_start_timeout, db_engine_kill_timeout]
+    names: [op database-start*, /etc/lab-engine.env START_TIMEOUT, /etc/lab-engine.env KILL_TIMEOUT]
+  - variables: [app_server_check_interval, app_server_check_timeout, app_server_answer_timeout]
+    names: ["*/haproxy.cfg check", "*/haproxy.cfg timeout check", "*/haproxy.cfg timeout server", haproxy * check_*]
+  - variables:
+      [app_server_pool_size, app_server_connect_timeout, app_server_call_timeout, app_server_request_timeout, app_server_reconnect_every]
+    names: ["*/ce.env HIS_POOL_SIZE", "*/ce.env HIS_*_TIMEOUT", "*/ce.env HIS_RECONNECT_EVERY"]
+  - names: [ce@*.service command, ce@*.service environment *]  # they follow from a release, or from a file
+  - names: ["*.service DropInPaths"]  # the drop-in's own keys count
+  - names: ["*/haproxy.cfg log*", "*/haproxy.cfg *option *log*"]
+  - names: [PARAMETER *, SPFILE *, PROFILE *, DATABASE *, setting *, mount options]  # of the database
+
+  # No comparison brings these into play; the answer says so.
+  - {variables: [partner_patience], names: ["*/partner.conf TimeoutStartSec", "*/partner.conf ExecStartPre"], is_untested: true}
+  - {variables: [dc_deadtime], names: [nvpair *-dc-deadtime], is_untested: true}
+  - {variables: [failure_timeout], names: [nvpair *-failure-timeout], is_untested: true}
+  - {variables: [fence_monitor], names: [op fence-*-monitor*], is_untested: true}
+  - {variables: [db_cluster_standby_check], names: ["*/standby-check.timer*"], is_untested: true}
+  - {variables: [app_server_names], names: ["*/haproxy.cfg acl its_name"], is_untested: true}
+  - {variables: [app_server_enabled], names: ["*.wants/ce@*", "*.wants/haproxy.service"], is_untested: true}
+  - {variables: [app_server_stands_by], names: [/opt/his/programs], is_untested: true}
