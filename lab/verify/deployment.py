@@ -24,13 +24,12 @@ from lab.replica.images.payload import pack_code_for_ansible_role
 from lab.replica.playbook import Event, PlannedTask
 from lab.replica.site.export_runner import predict_error, run_statements_strictly
 from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
 from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.change.inventory import list_inventory_names, temporary_inventory
 from lab.verify.change.migrations import apply_migration, roll_back_liquibase
 from lab.verify.change.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
 from lab.verify.change.planned import SITE, PlannedProductionChange
-from lab.verify.change.sql import read_change_script
+from lab.verify.change.sql import SqlScript
 from lab.verify.change.tool_container import ensure_java_image
 from lab.verify.checks.hidden_effects import find_altered_incomplete_tables, find_hidden_effects, read_names
 from lab.verify.checks.playbooks import PackageReader, check_playbooks
@@ -72,7 +71,7 @@ def validate_change(
     """
     errors = []
     for script in filter(None, (change.sql, change.back_sql) if CAPABILITIES[settings.engine].own_grammar else ()):
-        for statement in read_change_script(script, read_site(settings.site)):
+        for statement in script.statements:
             if error := predict_error(statement):
                 errors.append(StepFailed(error, where=statement.place_and_start))
     tasks, obstacles = check_playbooks(change, settings, read_packages)
@@ -271,14 +270,12 @@ def _install_release(replica: SiteReplica, release: Path) -> None:
     )
 
 
-def _run_sql(replica: SiteReplica, script: Path, *, is_rollback: bool = False) -> list[Finding]:
+def _run_sql(replica: SiteReplica, script: SqlScript, *, is_rollback: bool = False) -> list[Finding]:
     """Run an SQL script as the schema owner, then recompile and check the schema's objects. Return notes.
 
     Raise StepFailed if a statement or a compilation fails. Earlier statements are not undone.
     """
-    statements = read_change_script(script, replica.site)
-    if is_rollback:
-        statements = leave_out_old_triggers(statements, replica.database)
+    statements = leave_out_old_triggers(script.statements, replica.database) if is_rollback else script.statements
     missing = replica.database.read_schema_load().missing_objects
     try:
         with (

@@ -19,7 +19,6 @@ from lab.core.privacy import mask_secrets
 from lab.core.text import COLON, COMMA, SEMICOLON, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.systems.emergency.day import INCLUDED_PROCEDURES
-from lab.replica.site.loader import read_site
 from lab.results.history import ClientRequestState
 from lab.results.report.table import wide_console
 from lab.results.run_data import load_run_data
@@ -69,7 +68,6 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
     tried = (step for step in report.compared if step.after)
     shown = max(tried, key=lambda step: (bool(step.reason_to_reject), bool(step.without_change)), default=None)
     span = math.ceil(max(4, *(seconds or 0 for seconds in shown.medians_s)) + 2) if shown else 0
-    scripts = report.change.read_scripts(read_site(report.settings.site)) if report.change.script_paths else {}
     page = pages.get_template("decision.html.j2").render(
         _=_,
         report=report,
@@ -81,7 +79,7 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
         latency_head=LATENCY_HEAD,
         latency_rows=list(_latency_table_rows(report.latency.operations)),
         sensitivity=list(_describe_sensitivity(report)),
-        scripts=[(path.name, mask_secrets(text)) for path, text in scripts.items()],
+        scripts=[(path.name, mask_secrets(text)) for path, text in report.change.script_texts.items()],
         not_tried=list(_list_untested_items(report)),
         conditions=_describe_test_conditions(report),
         shown=shown,

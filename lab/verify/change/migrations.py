@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
-from functools import partial
+from functools import cached_property, partial
 from pathlib import Path
 
 import oracledb
@@ -14,6 +14,7 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.privacy import mask_secrets
 from lab.core.shell import ShellScript
+from lab.core.temporary import temporary_locked_folder
 from lab.core.text import COMMA, _
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.execution import run_in_container
@@ -70,15 +71,22 @@ class Migration:
         """The names of the tables in which the tool records what it has run."""
         return HISTORY_TABLES[self.tool_name]
 
-    def list_scripts(self) -> list[Path]:
-        """Return the changelogs and SQL files in the folder, except the Flyway versions that production already has."""
-        scripts = []
-        for path in sorted(path for path in self.folder.rglob("*") if path.is_file() and not path.is_symlink()):
+    @cached_property
+    def files(self) -> Mapping[Path, bytes]:
+        """The content of each file in the folder. It is read once, so that the tool runs what was checked."""
+        paths = sorted(path for path in self.folder.rglob("*") if path.is_file() and not path.is_symlink())
+        return {path: path.read_bytes() for path in paths}
+
+    @property
+    def scripts(self) -> dict[Path, str]:
+        """The text of each changelog and SQL file, except the Flyway versions that production already has."""
+        scripts = {}
+        for path, content in self.files.items():
             version = re.match(r"V([\d._]+?)__", path.name)
             if version and not self.changelog and parse_version(version[1]) <= parse_version(self.applied):
                 continue
-            if path.suffix.lower() == ".sql" or b"databaseChangeLog" in path.read_bytes():
-                scripts.append(path)
+            if path.suffix.lower() == ".sql" or b"databaseChangeLog" in content:
+                scripts[path] = content.decode("utf-8-sig", "replace")
         return scripts
 
 
@@ -119,13 +127,14 @@ def _migration_tool(
 
     Afterwards, raise StepFailed for any new compilation error, because both tools report success in spite of one.
     """
-    files = {"tool": migration.tool, "migrations": migration.folder}
+    files = {"tool": migration.tool}
     files |= {f"config{migration.config.suffix}": migration.config} if migration.config else {}
-    text = "\n;".join(path.read_text("utf-8-sig", "replace") for path in migration.list_scripts())
+    text = "\n;".join(migration.scripts.values())
     missing = replica.database.read_schema_load().missing_objects
     try:
         with (
-            temporary_tool_container(replica, files) as container,
+            _write_files(migration) as folder,
+            temporary_tool_container(replica, files | {"migrations": folder}) as container,
             connect_as_schema_owner(replica) as connection,
             require_nothing_newly_invalid(connection, migration.folder.name, missing),
             temporary_grantees(replica, connection.cursor(), text) as grantees,
@@ -133,6 +142,18 @@ def _migration_tool(
             yield partial(_run_tool, replica, migration, container), connection.cursor(), grantees
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=migration.folder.name) from None
+
+
+@contextmanager
+def _write_files(migration: Migration) -> Iterator[Path]:
+    """Yield a temporary folder with the migration's files as they were read."""
+    with temporary_locked_folder("lab-migration-") as parent:
+        (folder := parent / "migrations").mkdir()
+        for path, content in migration.files.items():
+            copy = folder / path.relative_to(migration.folder)
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            copy.write_bytes(content)
+        yield folder
 
 
 def _table_exists(cursor: oracledb.Cursor, table: str) -> bool:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from itertools import chain
 from pathlib import Path
 from typing import Annotated, Any, Literal, cast
@@ -29,7 +30,7 @@ from lab.replica.site.site import Site
 from lab.replica.site.values import ClusterTimings
 from lab.verify.change.migrations import Migration
 from lab.verify.change.packages import KERNEL, KERNEL_PACKAGE
-from lab.verify.change.sql import read_change_script
+from lab.verify.change.sql import SqlScript, read_change_script
 from lab.verify.change.values import REST, AnsibleProject, find_project_root, list_value_folders
 
 SITE = ANSIBLE / "site.yml"
@@ -61,10 +62,10 @@ class PlannedProductionChange:
     title: str = "no change"
     variables: Variables = field(default_factory=dict)
     playbook: Path | None = None
-    sql: Path | None = None
+    sql: SqlScript | None = None
     release: Path | None = None
     back_playbook: Path | None = None
-    back_sql: Path | None = None
+    back_sql: SqlScript | None = None
     programs: Path | None = None
     packages: tuple[str | Path, ...] = ()
     is_site_version: bool = False
@@ -98,21 +99,17 @@ class PlannedProductionChange:
         """The environment variables with which Ansible finds the playbooks' roles."""
         return self.project.environment if self.project else {}
 
-    @property
-    def script_paths(self) -> list[Path]:
-        """The playbooks, SQL scripts and migration files of the change and of its rollback, each once."""
-        migrations = self.migration.list_scripts() if self.migration else []
-        paths = (self.playbook, self.sql, *migrations, self.back_sql, self.back_playbook)
-        return list(dict.fromkeys(filter(None, paths)))
-
-    def read_scripts(self, site: Site) -> dict[Path, str]:
-        """Return the text of each of `script_paths`. That of an SQL script includes those it calls. Raises BadInput."""
+    @cached_property
+    def script_texts(self) -> Mapping[Path, str]:
+        """The text of each playbook, SQL script and migration of the change and of its rollback."""
         texts = {}
-        for path in self.script_paths:
-            if path in (self.sql, self.back_sql):
-                texts[path] = "\n/\n".join(statement.sql for statement in read_change_script(path, site))
-            else:
-                texts[path] = path.read_text("utf-8-sig", "replace")
+        for part in (self.playbook, self.sql, self.migration, self.back_sql, self.back_playbook):
+            if isinstance(part, SqlScript):
+                texts[part.path] = "\n/\n".join(statement.sql for statement in part.statements)
+            elif isinstance(part, Migration):
+                texts |= part.scripts
+            elif part:
+                texts[part] = part.read_text("utf-8-sig", "replace")
         return texts
 
     @property
@@ -224,7 +221,7 @@ def _read_migration(section: MigrationSection) -> Migration:
     for path in section.folder.rglob("*"):  # Flyway would skip a link that leads nowhere in its container
         if path.is_symlink():
             raise BadInput(_("{} is a symbolic link").format(path.name), todo=_("Put a copy into `folder`"))
-    scripts = [path.relative_to(section.folder) for path in migration.list_scripts()]
+    scripts = [path.relative_to(section.folder) for path in migration.scripts]
     if not scripts or (section.changelog and Path(section.changelog) not in scripts):
         what = _("`folder` has no new migration {}").format(section.changelog or "V*__*.sql")
         raise BadInput(what, todo=_("Check the files' names and `applied`"))
@@ -314,7 +311,7 @@ def _read_project(file: ChangeFile, path: Path) -> AnsibleProject | None:
 
 
 def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedProductionChange:
-    """Read and validate the YAML file that describes a planned change.
+    """Read and validate the YAML file that describes a planned change, and the SQL and migrations that it names.
 
     If the site installs its application through Ansible variables, a new release is converted to these
     variables. Raise BadInput if the file is invalid or changes nothing.
@@ -331,16 +328,18 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
         )
     _require_valid_names(file, str(path))
     _require_rollback_or_none(file, str(path))
-    running = (site or read_site(None)).ansible_variables_for_release(file.release) if file.release else {}
-    change = PlannedProductionChange(
+    site = site or read_site(None)
+    back = PlaybookAndSqlPaths.model_validate({}) if file.back == "none" else file.back
+    running = site.ansible_variables_for_release(file.release) if file.release else {}
+    return PlannedProductionChange(
         title=mask_secrets(file.title or path.stem),
         variables=merge_ansible_group_variables(file.variables, {"appservers": running} if running else {}),
         playbook=file.playbook,
-        sql=file.sql,
+        sql=read_change_script(file.sql, site) if file.sql else None,
         migration=_read_migration(file.migration) if file.migration else None,
         release=None if running else file.release,
-        back_playbook=None if file.back == "none" else file.back.playbook,
-        back_sql=None if file.back == "none" else file.back.sql,
+        back_playbook=back.playbook,
+        back_sql=read_change_script(back.sql, site) if back.sql else None,
         is_irreversible=file.back == "none",
         programs=file.release,
         groups=file.groups,
@@ -349,5 +348,3 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
         project=_read_project(file, path),
         packages=tuple(Path(package) if package.startswith("/") else package for package in file.packages),
     )
-    change.read_scripts(site or read_site(None))  # refuses bad SQL before anything is built
-    return change

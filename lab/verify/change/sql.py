@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
@@ -21,8 +21,21 @@ USER = re.compile(rf"\w+\s+USER\s+({NAME})", FLAGS)
 DROP_TABLESPACE = re.compile(rf"DROP\s+TABLESPACE\s+({NAME})", FLAGS)
 
 
-def read_change_script(script: Path, site: Site) -> list[ExportedStatement]:
-    """Return the statements of a script and of those that it calls, for the site's `owner`.
+@dataclass(frozen=True)
+class SqlScript:
+    """An SQL script as it was read. `statements` includes those of the scripts that it calls."""
+
+    path: Path
+    statements: tuple[ExportedStatement, ...] = ()
+
+    @property
+    def name(self) -> str:
+        """The name of the file."""
+        return self.path.name
+
+
+def read_change_script(script: Path, site: Site) -> SqlScript:
+    """Read a script and those that it calls, for the site's `owner`.
 
     Raises:
         BadInput: It is empty or unreadable, needs SQL*Plus or another account, or its result depends on the tool.
@@ -40,7 +53,9 @@ def read_change_script(script: Path, site: Site) -> list[ExportedStatement]:
         statements.append(replace(statement, is_foreign=statement.owner not in {"", *accounts}, must_run=must_run))
     if not statements:
         raise BadInput(_("the file has no statement"), where=str(script))
-    return remap_owner(statements, site.exported, site.owner, site.schema_statements) if site.exported else statements
+    if site.exported:
+        statements = remap_owner(statements, site.exported, site.owner, site.schema_statements)
+    return SqlScript(script, tuple(statements))
 
 
 def find_called_script(folder: Path, call: ExportedStatement) -> Path | None:

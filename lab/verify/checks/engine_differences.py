@@ -32,7 +32,7 @@ def describe_engine_differences(change: PlannedProductionChange, site: Site, eng
     """Return a message for each difference that the change's scripts, or the new lines of its release, touch."""
     if not CAPABILITIES[engine].own_grammar:
         return []
-    texts = [(path.name, text) for path, text in change.read_scripts(site).items()]
+    texts = [(path.name, text) for path, text in change.script_texts.items()]
     if change.programs:
         old, new = (read_text_of_files_and_archives(site.list_release_files(path)) for path in (None, change.programs))
         texts += [(name, _remove_known_lines(text, old.get(name, "").splitlines())) for name, text in new.items()]

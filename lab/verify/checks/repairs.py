@@ -13,7 +13,6 @@ from lab.replica.site.left_out import LeftOut
 from lab.replica.statements import DOES_NOT_COMPILE, find_invalid_objects
 from lab.services.dbclient.script import remove_comments
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.change.sql import read_change_script
 from lab.verify.checks.hidden_effects import open_session
 
 
@@ -22,8 +21,8 @@ def list_repairs(change: PlannedProductionChange, database: HospitalDatabase) ->
     if not (left_out := database.read_schema_load().left_out):
         return []
     heads = []
-    for path, text in change.read_scripts(database.site).items():
-        if path not in (change.back_sql, change.playbook, change.back_playbook):
+    for path, text in change.script_texts.items():
+        if path not in (change.back_sql and change.back_sql.path, change.playbook, change.back_playbook):
             heads += [ExportedStatement(path, head[0]) for head in HEAD.finditer(remove_comments(text))]
     names = {head.subject[1] for head in heads if head.kind != "TABLE"}
     with open_session(database) as connection:
@@ -31,7 +30,7 @@ def list_repairs(change: PlannedProductionChange, database: HospitalDatabase) ->
     # The load has dropped an invalid trigger, so only a rollback's text can show that it restores the old one.
     triggers = {head.subject for head in heads if head.replaces and head.kind == "TRIGGER"}
     if change.back_sql or change.has_liquibase_rollback:
-        back = read_change_script(change.back_sql, database.site) if change.back_sql else []
+        back = change.back_sql.statements if change.back_sql else ()
         triggers &= {statement.subject for statement in back if _is_trigger_of_schema(statement, database)}
     return [item for item in left_out if (item.kind, item.name) in subjects | triggers]
 

@@ -12,7 +12,6 @@ from lab.replica.site.export_runner import REPLICAS_LIMITS
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut, SchemaLoad
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.change.sql import read_change_script
 from lab.verify.checks.foreign_keys import ForeignKey
 from lab.verify.checks.hidden_effects import Names, find_altered_incomplete_tables, find_hidden_effects, read_names
 from lab.verify.checks.repairs import list_repairs
@@ -43,11 +42,10 @@ def find_unmet_need(change: PlannedProductionChange, database: HospitalDatabase)
     load = database.read_schema_load()
     repairs = list_repairs(change, database)
     left_out = [item for item in load.left_out if item not in repairs]
-    scripts = change.read_scripts(database.site)
+    scripts = dict(change.script_texts)
     if back := change.back_sql:  # the old version of a repaired program may need what is left out
         repaired = {(item.kind, item.name) for item in repairs}
-        statements = read_change_script(back, database.site)
-        scripts[back] = "\n;".join(statement.sql for statement in statements if statement.subject not in repaired)
+        scripts[back.path] = "\n;".join(item.sql for item in back.statements if item.subject not in repaired)
     problems = []
     for path, text in scripts.items():
         problems += database.site.find_unmet_needs(left_out, {path.name: text})

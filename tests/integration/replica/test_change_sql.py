@@ -10,7 +10,7 @@ from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
 from lab.replica.site.database import SiteDatabase
 from lab.verify.change.grantees import temporary_grantees
-from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.checks.hidden_effects import read_names
 from lab.verify.checks.schema_versions import (
     LoadedSchema,
@@ -115,7 +115,8 @@ def apply(database: SiteDatabase, sql: str, back: str = "COMMIT") -> tuple[Plann
     folder.mkdir(exist_ok=True)
     for name, text in {"change": sql, "back": back, "columns": "ALTER TABLE wards ADD phone CHAR(9);"}.items():
         (folder / f"{name}.sql").write_text(text, "gbk")
-    change = PlannedProductionChange(sql=folder / "change.sql", back_sql=folder / "back.sql")
+    (folder / "change.yml").write_text("{sql: change.sql, back: {sql: back.sql}}")
+    change = read_planned_change_file(folder / "change.yml", database.site)
     validate_change(change, LabSettings(site=str(database.site.folder)))
     if refused := find_unmet_need(change, database):
         raise StepFailed(refused)

@@ -207,7 +207,7 @@ def test_the_usual_tools_exports_load_but_fail_as_a_change(make_site: MakeSite) 
     assert count(database, "user_tab_comments WHERE comments = '诊室'") == 1
     (change := database.site.folder / "change.sql").write_text("DROP TABLE missing;")
     with database.connect() as connection, pytest.raises(StepFailed, match="ORA-00942"):
-        run_statements_strictly(connection, read_change_script(change, database.site))
+        run_statements_strictly(connection, read_change_script(change, database.site).statements)
 
 
 @pytest.mark.thorough
@@ -273,7 +273,7 @@ def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSit
         "DROP VIEW totals": "",
     }.items():
         script.write_text(sql)
-        refused = find_unmet_need(PlannedProductionChange(sql=script), database)
+        refused = find_unmet_need(PlannedProductionChange(sql=read_change_script(script, database.site)), database)
         assert name in refused
         assert bool(name) == bool(refused)
     lab = Mock(database=database, site=database.site)
@@ -289,7 +289,7 @@ def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSit
             patch("lab.verify.deployment.connect_as_schema_owner", lambda lab: database.connect()),
             pytest.raises(StepFailed, match=error) if error else nullcontext(),
         ):
-            apply_change(lab, PlannedProductionChange(sql=script))
+            apply_change(lab, PlannedProductionChange(sql=read_change_script(script, database.site)))
 
 
 @pytest.mark.thorough

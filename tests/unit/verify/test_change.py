@@ -31,7 +31,8 @@ def written(folder: Path, text: str) -> Path:
 def test_a_change_names_its_files_from_its_own_folder(tmp_path: Path) -> None:
     (tmp_path / "new.sql").write_text("CREATE TABLE x (id NUMBER);")
     change = read_planned_change_file(written(tmp_path, "{sql: new.sql, back: none}"))
-    assert change.sql == tmp_path / "new.sql"
+    assert change.sql
+    assert change.sql.path == tmp_path / "new.sql"
     assert change.title == "change"
     assert change.is_irreversible
 

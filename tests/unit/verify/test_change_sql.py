@@ -39,7 +39,7 @@ def script(tmp_path: Path) -> Path:
 )
 def test_a_script_is_taken(script: Path, text: str, last: str) -> None:
     script.write_text(text)
-    assert read_change_script(script, SITE)[-1].sql == last
+    assert read_change_script(script, SITE).statements[-1].sql == last
 
 
 @pytest.mark.parametrize(
@@ -109,9 +109,9 @@ def test_a_call_is_refused_if_sqlplus_would_run_something_else(
 )
 def test_what_may_change_data_is_sent_and_a_link_is_not(script: Path, text: str, is_sent: bool) -> None:
     script.write_text(text)
-    assert bool(read_change_script(script, SITE)[0].reason_not_to_run) != is_sent
+    assert bool(read_change_script(script, SITE).statements[0].reason_not_to_run) != is_sent
 
 
 def test_a_new_password_of_the_owner_is_not_passed_over(script: Path) -> None:
     script.write_text("ALTER USER staff IDENTIFIED BY x; ALTER USER staff_2 ACCOUNT LOCK; CREATE DATABASE LINK l;")
-    assert [bool(item.reason_not_to_run) for item in read_change_script(script, SITE)] == [False, True, True]
+    assert [bool(item.reason_not_to_run) for item in read_change_script(script, SITE).statements] == [False, True, True]

@@ -6,6 +6,7 @@ import pytest
 
 from lab.replica.site.loader import read_site
 from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.change.sql import read_change_script
 from lab.verify.checks.engine_differences import (
     BLOCKING_DDL,
     GBK_ORDER,
@@ -38,6 +39,7 @@ def test_differences_are_found_in_sql(text: str, expected: list[str]) -> None:
 
 def test_the_file_is_named_only_on_the_standin(tmp_path: Path) -> None:
     (tmp_path / "back.sql").write_text("select rowid from t")
-    change, site = PlannedProductionChange(back_sql=tmp_path / "back.sql"), read_site(None)
+    site = read_site(None)
+    change = PlannedProductionChange(back_sql=read_change_script(tmp_path / "back.sql", site))
     assert describe_engine_differences(change, site, "standin") == [ROWID.format("back.sql")]
     assert describe_engine_differences(change, site, "oracle-xe") == []

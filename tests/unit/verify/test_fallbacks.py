@@ -9,12 +9,13 @@ from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import EXAMPLE
 from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.change.sql import SqlScript
 from lab.verify.decision import GO, NO_GO, UNDECIDED, RehearsalPlan
 from lab.verify.impact import describe_missing_fallbacks, plan_rehearsals
 from lab.verify.measurement import FailureKind, Measurement
 from tests.unit.verify.test_comparison import decide
 
-SQL = PlannedProductionChange(sql=Path("a.sql"))
+SQL = PlannedProductionChange(sql=SqlScript(Path("a.sql")))
 PASSED = Measurement(outage_s=20)
 REJECTED = Measurement(failures={"completed": (FailureKind.TIME, "ORA-02292: child")}, failed_step="3.2.1-G")
 TIMED_OUT = Measurement(failures={"completed": (FailureKind.TIME, "Waited 60 s")}, overloaded=True)

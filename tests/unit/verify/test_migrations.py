@@ -21,7 +21,16 @@ def read(folder: Path, keys: str, back: str = "back: none") -> PlannedProduction
 def test_applied_versions_are_compared_as_numbers(tmp_path: Path) -> None:
     migration = read(tmp_path, "tool: tool, applied: '1.9'").migration
     assert migration
-    assert [path.name for path in migration.list_scripts()] == ["V1.10__b.sql"]
+    assert [path.name for path in migration.scripts] == ["V1.10__b.sql"]
+
+
+def test_a_file_that_is_edited_later_does_not_count(tmp_path: Path) -> None:
+    (tmp_path / "undo.sql").write_text("DROP TABLE a;")
+    change = read(tmp_path, "tool: tool, applied: '1.9'", back="back: {sql: undo.sql}")
+    for name in ("undo.sql", "db/V1.10__b.sql", "db/V2__c.sql"):
+        (tmp_path / name).write_text("DROP TABLE b;")
+    texts = {path.name: text for path, text in change.script_texts.items()}
+    assert texts == {"V1.10__b.sql": "", "undo.sql": "DROP TABLE a"}
 
 
 def test_only_flyway_needs_a_rollback_script(tmp_path: Path) -> None:

@@ -17,12 +17,14 @@ from lab.cli.progress import progress
 from lab.core.settings import make_settings
 from lab.core.wait import wait_until
 from lab.plan.limits import FailoverExpectation
+from lab.replica.site.loader import read_site
 from lab.results.store import stored_runs
 from lab.verify import replica as replicas
 from lab.verify import verification
 from lab.verify.against import versions
 from lab.verify.caveat import Caveat
 from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.change.sql import read_change_script
 from lab.verify.comparison import Series
 from lab.verify.decision import ChangeVerificationReport, RehearsalPlan
 from lab.verify.deployment import ansible_task_error_message
@@ -107,7 +109,9 @@ def test_the_page_shows_the_changes_text_without_passwords(tmp_path: Path) -> No
     (playbook := tmp_path / "a.yml").write_text("- hosts: all\n  vars:\n    db_password: tiger\n")
     served = measured(tmp_path)
     report = decide(parse(PASSING), iter([*served.before, *served.after]), folder=tmp_path)
-    report = replace(report, change=PlannedProductionChange(sql=sql, playbook=playbook))
+    report = replace(
+        report, change=PlannedProductionChange(sql=read_change_script(sql, read_site(None)), playbook=playbook)
+    )
     page = write_decision_html(report, "").read_text()
     assert "WHERE n &lt; 3" in page
     assert "hosts: all" in page

@@ -12,9 +12,7 @@ from lab.core.errors import StepFailed
 from lab.core.privacy import mask_data_in_error
 from lab.core.settings import PROJECT, LabSettings
 from lab.replica.site.export_runner import run_statements_strictly
-from lab.replica.site.loader import read_site
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.change.sql import read_change_script
 from lab.verify.decision import NO_GO, UNDECIDED, ChangeVerificationReport, RehearsalPlan
 
 from .hospital import hospital_of_its_own
@@ -30,7 +28,7 @@ def test_eight_characters_hold_the_names_but_eight_bytes_are_no_go(tmp_path: Pat
     ):
         connection.cursor().execute("ALTER TABLE patients MODIFY (name VARCHAR2(8 CHAR))")
         with pytest.raises(StepFailed) as failure:
-            run_statements_strictly(connection, read_change_script(change.sql, read_site(None)))
+            run_statements_strictly(connection, change.sql.statements)
     error = mask_data_in_error(failure.value.format_one_line())
     report = ChangeVerificationReport(change, LabSettings(), RehearsalPlan([]), tmp_path, refused=error)
     assert report.decision == NO_GO
