@@ -32,6 +32,7 @@ from lab.verify.change.planned import SITE, PlannedProductionChange
 from lab.verify.change.sql import SqlScript
 from lab.verify.change.tool_container import ensure_java_image
 from lab.verify.checks.hidden_effects import find_altered_incomplete_tables, find_hidden_effects, read_names
+from lab.verify.checks.passed_over import describe_untried_sql
 from lab.verify.checks.playbooks import PackageReader, check_playbooks
 from lab.verify.checks.repairs import leave_out_old_triggers, list_repairs, require_repairs_compile
 from lab.verify.checks.tasks import MISSING_PROGRAM, require_no_obstacles
@@ -39,6 +40,7 @@ from lab.verify.findings import Finding
 
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
 ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")
+OBJECTS = "SELECT object_name FROM user_objects"
 GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 
 
@@ -98,9 +100,9 @@ def apply_change(
             Finding.not_tried, change.project.describe_declined(list_inventory_names(replica.topology, change))
         )
     if change.sql:
-        not_applied += _run_sql(replica, change.sql)
+        not_applied += _run_sql(replica, change, change.sql)
     if change.migration:
-        not_applied += map(Finding.not_tried, apply_migration(replica, change.migration))
+        not_applied += apply_migration(replica, change.migration)
     if left_out:
         require_repairs_compile(repairs, replica.database)
         left_out = [item for item in left_out if item not in repairs]
@@ -124,11 +126,13 @@ def roll_back(
     `original_variables` holds the original variables.
     Return findings for the parts that were not run as written. Raise StepFailed if a step fails.
     """
+    not_applied: list[Finding] = []
     if change.release:
         _install_release(replica, PROJECT)
     if change.migration and change.has_liquibase_rollback:
-        roll_back_liquibase(replica, change.migration)
-    not_applied = _run_sql(replica, change.back_sql, is_rollback=True) if change.back_sql else []
+        not_applied += roll_back_liquibase(replica, change.migration)
+    if change.back_sql:
+        not_applied += _run_sql(replica, change, change.back_sql, is_rollback=True)
     if change.back_playbook:
         not_applied += _run_playbook(replica, change, change.back_playbook, playbook_variables)
     if change.variables:
@@ -270,8 +274,10 @@ def _install_release(replica: SiteReplica, release: Path) -> None:
     )
 
 
-def _run_sql(replica: SiteReplica, script: SqlScript, *, is_rollback: bool = False) -> list[Finding]:
-    """Run an SQL script as the schema owner, then recompile and check the schema's objects. Return notes.
+def _run_sql(
+    replica: SiteReplica, change: PlannedProductionChange, script: SqlScript, *, is_rollback: bool = False
+) -> list[Finding]:
+    """Run an SQL script as the schema owner, then recompile and check the schema's objects.
 
     Raise StepFailed if a statement or a compilation fails. Earlier statements are not undone.
     """
@@ -282,6 +288,10 @@ def _run_sql(replica: SiteReplica, script: SqlScript, *, is_rollback: bool = Fal
             connect_as_schema_owner(replica) as connection,
             require_nothing_newly_invalid(connection, script.name, missing),
         ):
-            return list(map(Finding.not_tried, run_statements_strictly(connection, statements)))
+            before = {name for (name,) in connection.cursor().execute(OBJECTS)}
+            result = run_statements_strictly(connection, statements)
+            after = {name for (name,) in connection.cursor().execute(OBJECTS)}
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0], where=script.name) from None
+    new_objects = before - after if is_rollback else after - before
+    return list(describe_untried_sql(change, result, new_objects, replica.site.owner, is_rollback=is_rollback))

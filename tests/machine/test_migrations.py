@@ -104,8 +104,10 @@ def test_a_bad_migration_is_named(
 @patch.object(SiteReplica, "secrets", {"oracle_password": "manager"})
 def test_a_grant_to_another_system_is_named(small_lab: SiteReplica, changes: Path, tmp_path: Path) -> None:
     (tmp_path / "V2__grant.sql").write_text("GRANT SELECT ON invoices TO laboratory;")
-    notes = apply_migration(small_lab, Migration(changes / "tool", tmp_path, applied="1"))
-    assert notes == ["the replica does not set privileges of LABORATORY"]
+    (tmp_path / "V3__revoke.sql").write_text("REVOKE SELECT, UPDATE ON invoices FROM laboratory;")
+    revoked, remark = apply_migration(small_lab, Migration(changes / "tool", tmp_path, applied="1"))
+    assert revoked.name == "REVOKE UPDATE ON INVOICES FROM LABORATORY"
+    assert (remark.message, remark.name) == ("the replica does not set privileges of LABORATORY", "")
 
 
 def test_a_failure_counts_even_if_flyway_exits_with_zero(small_lab: SiteReplica, changes: Path, tmp_path: Path) -> None:

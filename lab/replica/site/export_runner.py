@@ -37,6 +37,8 @@ ONLY_NOT_NULL = re.compile(
     rf"ALTER\s+TABLE\s+{OBJECT}\s+MODIFY[\s(]+{NAME}\s+(CONSTRAINT\s+{NAME}\s+)?NOT\s+NULL(\s+ENABLE)?[\s)]*$", FLAGS
 )
 COMPILE = re.compile(rf"ALTER\s+\w+\s+{OBJECT}\s+COMPILE\b", FLAGS)
+DML = ("INSERT", "UPDATE", "DELETE", "MERGE")
+CHANGES_NOTHING = re.compile(r"[\s(]*(SELECT|WITH|COMMIT|ROLLBACK|SAVEPOINT|SET|LOCK|EXPLAIN|ALTER\s+SESSION)\b", FLAGS)
 EMPTY_TABLE = re.compile(r"(DELETE|TRUNCATE)\b(?!.*\bSELECT\b)", FLAGS)
 KEY_OR_INDEX = re.compile(
     rf"(^\w+\s+(?:UNIQUE\s+)?INDEX\s+(?:{NAME}\.)?|\bDROP\s+CONSTRAINT\s+"
@@ -48,6 +50,21 @@ INDEX = re.compile(rf"CREATE\s+(UNIQUE\s+)?INDEX\s+{OBJECT}\s+ON\s+{OBJECT}\s*\(
 INDEXES = """SELECT i.uniqueness, LISTAGG(c.column_name, ',') WITHIN GROUP (ORDER BY c.column_position)
   FROM user_indexes i JOIN user_ind_columns c ON c.index_name = i.index_name
   WHERE i.table_name = :1 GROUP BY i.index_name, i.uniqueness"""
+
+
+@dataclass(frozen=True)
+class ScriptResult:
+    """How the statements of a change ran.
+
+    Attributes:
+        notes: A remark on each statement that was not run as written.
+        passed_over: The reason for each statement that was not run at all.
+        may_have_changed: False if all that ran only read, set up the session, or found no rows.
+    """
+
+    notes: list[tuple[ExportedStatement, str]]
+    passed_over: dict[ExportedStatement, str]
+    may_have_changed: bool
 
 
 def run_exported_statements(
@@ -68,8 +85,8 @@ def run_exported_statements(
     return list(format_notes(runner.notes)), left_out, list_rejected(runner.first_errors)
 
 
-def run_statements_strictly(connection: oracledb.Connection, statements: Sequence[ExportedStatement]) -> list[str]:
-    """Run a change's statements in their order, and commit. Return notes on those that were not run as written.
+def run_statements_strictly(connection: oracledb.Connection, statements: Sequence[ExportedStatement]) -> ScriptResult:
+    """Run a change's statements in their order, and commit.
 
     Raises:
         StepFailed: One fails, and not only for a limit of the replica. Earlier ones are not undone.
@@ -81,7 +98,7 @@ def run_statements_strictly(connection: oracledb.Connection, statements: Sequenc
         if failure or (error and not error.startswith(REPLICAS_LIMITS)):
             raise StepFailed(error, where=statement.place_and_start)
     connection.commit()
-    return list(format_notes(runner.notes, _("in {}, {}: {}")))
+    return ScriptResult(runner.notes, runner.passed_over, runner.may_have_changed)
 
 
 def predict_left_out(statements: Sequence[ExportedStatement]) -> list[LeftOut]:
@@ -124,6 +141,8 @@ class _ExportRunner:
     last_read: dict[str, int] = field(default_factory=dict)
     last_written: dict[str, int] = field(default_factory=dict)
     notes: list[tuple[ExportedStatement, str]] = field(default_factory=list)
+    passed_over: dict[ExportedStatement, str] = field(default_factory=dict)
+    may_have_changed: bool = False
     succeeded: set[str] = field(default_factory=set)
     failures: dict[ExportedStatement, _Failure] = field(default_factory=dict)
 
@@ -211,6 +230,7 @@ class _ExportRunner:
             return failure
         if reason:
             self.notes.append((statement, PASSED_OVER.format(reason)))
+            self.passed_over[statement] = reason
         elif self.failures:
             self._note_row_access(statement)
         return None
@@ -285,6 +305,7 @@ class _ExportRunner:
         try:
             with self.connection.cursor() as cursor:
                 cursor.execute(statement.sql)
+                found_no_rows = statement.verb in DML and not cursor.rowcount
         except oracledb.DatabaseError as error:
             if not self.connection.is_healthy():
                 raise
@@ -294,6 +315,7 @@ class _ExportRunner:
                     message, where=statement.place, todo=_("Load fewer rows, or free some space")
                 ) from None
             return _Failure(statement, error.args[0].code, mask_data_in_error(message))
+        self.may_have_changed = self.may_have_changed or not (found_no_rows or CHANGES_NOTHING.match(statement.code))
         if statement.verb != "INSERT":
             self.succeeded.add(" ".join(statement.sql.split()))
         return None

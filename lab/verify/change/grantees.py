@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import re
 import secrets
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator, Set
 from contextlib import ExitStack, contextmanager, suppress
+from itertools import product
+from typing import NamedTuple
 
 import oracledb
 
@@ -18,6 +20,47 @@ OBJECT_GRANT = re.compile(
     rf"\b(GRANT|REVOKE)\s+([\w\s,()\"]+?\bON\b\s*{NAME}(?:\.{NAME})?)\s+(?:TO|FROM)\s+({NAME}(?:\s*,\s*{NAME})*)", FLAGS
 )
 ACCOUNTS = "SELECT username FROM dba_users UNION SELECT role FROM dba_roles UNION SELECT 'PUBLIC' FROM dual"
+GRANT = re.compile(
+    rf"(?:GRANT|REVOKE)\s+(?P<names>.+?)(?:\s+ON\b\s*(?:DIRECTORY\s+)?(?P<target>.+?))?"
+    rf"\s+(?:TO|FROM)\s+(?P<grantees>{NAME}(?:\s*,\s*{NAME})*)",
+    FLAGS,
+)
+PRIVILEGES = "SELECT privilege, table_name, grantee FROM user_tab_privs"
+
+
+class Privilege(NamedTuple):
+    """One privilege or role of one account, in capitals. `target` is the object, or empty."""
+
+    name: str
+    target: str
+    grantee: str
+
+
+def list_privileges(sql: str, owner: str) -> set[Privilege]:
+    """Return what a GRANT or a REVOKE names. The objects of `owner` lose that prefix."""
+    if not (grant := GRANT.match(" ".join(remove_comments(sql).upper().replace('"', " ").split()))):
+        return set()
+    names = re.sub(r"\(.*?\)|\bPRIVILEGES\b", "", grant["names"]).split(",")
+    target = (grant["target"] or "").replace(" ", "").removeprefix(f"{owner.upper()}.")
+    pairs = product(names, grant["grantees"].split(","))
+    return {Privilege(name.strip(), target, grantee.strip()) for name, grantee in pairs}
+
+
+def list_granted(text: str, owner: str) -> set[Privilege]:
+    """Return the privileges on objects that the SQL anywhere in a text grants."""
+    grants = (match[0] for match in OBJECT_GRANT.finditer(remove_comments(text)) if match[1].upper() == "GRANT")
+    return set().union(*(list_privileges(sql, owner) for sql in grants))
+
+
+def is_granted(privilege: Privilege, granted: Set[Privilege]) -> bool:
+    """Tell whether `granted` has this privilege, by its name or as a part of ALL."""
+    return privilege in granted or privilege._replace(name="ALL") in granted
+
+
+def query_privileges(owner: oracledb.Cursor, grantees: Collection[str]) -> set[Privilege]:
+    """Return the privileges that these accounts have on the schema's objects. Raises oracledb.Error."""
+    rows = owner.execute(PRIVILEGES).fetchall() if grantees else []
+    return {Privilege(*map(str.upper, row)) for row in rows if row[2] in grantees}
 
 
 @contextmanager

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping, Set
 from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cached_property, partial
@@ -22,8 +22,9 @@ from lab.replica.site.export_order import parse_version
 from lab.replica.site.export_runner import NO_PRIVILEGES
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.statements import require_nothing_newly_invalid
-from lab.verify.change.grantees import temporary_grantees
+from lab.verify.change.grantees import Privilege, is_granted, list_granted, query_privileges, temporary_grantees
 from lab.verify.change.tool_container import TIMEOUT_S, TOOL_USER, WORK_FOLDER, temporary_tool_container
+from lab.verify.findings import Finding
 
 MAIN_CLASSES = {
     "flyway": "org.flywaydb.commandline.Main",
@@ -89,13 +90,19 @@ class Migration:
                 scripts[path] = content.decode("utf-8-sig", "replace")
         return scripts
 
+    @property
+    def text(self) -> str:
+        """All of `scripts` as one text."""
+        return "\n;".join(self.scripts.values())
 
-def apply_migration(replica: SiteReplica, migration: Migration) -> list[str]:
-    """Run the new migrations as the schema's owner. Return a note if they grant to accounts that the replica lacks.
+
+def apply_migration(replica: SiteReplica, migration: Migration) -> list[Finding]:
+    """Run the new migrations as the schema's owner. Return findings about the accounts that the replica lacks.
 
     Raise StepFailed if the tool fails, finds nothing to run, or leaves a program that does not compile.
     """
     with _migration_tool(replica, migration) as (run_tool, cursor, grantees):
+        privileges = query_privileges(cursor, grantees)
         if migration.applied:  # a history table that came with a site's schema does not have production's rows
             for table in migration.history_tables:
                 if _table_exists(cursor, table):
@@ -110,13 +117,28 @@ def apply_migration(replica: SiteReplica, migration: Migration) -> list[str]:
         if _query_executed_migrations(cursor, migration) <= executed_before:
             what = _("{} ran no migration in the hospital's schema").format(migration.tool_name.title())
             raise StepFailed(what, where=migration.folder.name, todo=_("Check the files' names and `applied`"))
-    return [NO_PRIVILEGES.format(COMMA.join(grantees))] if grantees else []
+        revoked = privileges - query_privileges(cursor, grantees)
+    is_all_new = migration.applied and not migration.changelog  # otherwise a GRANT in the scripts may be years old
+    findings = _describe_revoked(revoked, migration.text if is_all_new else "", replica.site.owner)
+    return findings + ([Finding.not_tried(NO_PRIVILEGES.format(COMMA.join(grantees)))] if grantees else [])
 
 
-def roll_back_liquibase(replica: SiteReplica, migration: Migration) -> None:
+def roll_back_liquibase(replica: SiteReplica, migration: Migration) -> list[Finding]:
     """Let Liquibase undo the changesets that `apply_migration` ran. Raises StepFailed."""
-    with _migration_tool(replica, migration) as (run_tool, cursor, _grantees):
+    with _migration_tool(replica, migration) as (run_tool, cursor, grantees):
+        privileges = query_privileges(cursor, grantees)
         run_tool("rollback-count", f"--count={cursor.execute(LAST_UPDATE_SIZE_QUERY).fetchone()[0]}")
+        revoked = privileges - query_privileges(cursor, grantees)
+    return _describe_revoked(revoked, migration.text, replica.site.owner)
+
+
+def _describe_revoked(revoked: Set[Privilege], own_sql: str, owner: str) -> list[Finding]:
+    """Name what the tool took from accounts that the replica lacks, except what `own_sql` has granted."""
+    granted = list_granted(own_sql, owner)
+    message = _("{} was not tried, because the replica lacks that account")
+    lost = sorted(privilege for privilege in revoked if not is_granted(privilege, granted))
+    names = ("REVOKE {} ON {} FROM {}".format(*privilege) for privilege in lost)
+    return [Finding.needs_acceptance(message.format(name), name) for name in names]
 
 
 @contextmanager
@@ -129,7 +151,6 @@ def _migration_tool(
     """
     files = {"tool": migration.tool}
     files |= {f"config{migration.config.suffix}": migration.config} if migration.config else {}
-    text = "\n;".join(migration.scripts.values())
     missing = replica.database.read_schema_load().missing_objects
     try:
         with (
@@ -137,7 +158,7 @@ def _migration_tool(
             temporary_tool_container(replica, files | {"migrations": folder}) as container,
             connect_as_schema_owner(replica) as connection,
             require_nothing_newly_invalid(connection, migration.folder.name, missing),
-            temporary_grantees(replica, connection.cursor(), text) as grantees,
+            temporary_grantees(replica, connection.cursor(), migration.text) as grantees,
         ):
             yield partial(_run_tool, replica, migration, container), connection.cursor(), grantees
     except oracledb.Error as error:

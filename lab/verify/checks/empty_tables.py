@@ -1,0 +1,156 @@
+"""A table without rows takes any ALTER. So what rows could refuse was not tried there, however the change made it."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Set
+from dataclasses import dataclass, field
+from math import inf
+from typing import NamedTuple
+
+import oracledb
+
+from lab.core.text import COMMA, _
+from lab.services.dbclient.script import COMMENT_OR_STRING, NAME, normalize_name
+from lab.verify.findings import Finding
+
+TABLES = "SELECT object_name, object_id FROM user_objects WHERE object_type = 'TABLE' AND temporary = 'N'"
+COLUMNS = """SELECT table_name, column_name, column_id, data_type, nullable, data_default,
+                    DECODE(char_used, 'C', 4 * char_length, data_length), char_length, data_precision, data_scale
+             FROM user_tab_columns"""
+CONSTRAINTS = """SELECT table_name, constraint_name, constraint_type, r_constraint_name, validated, search_condition
+                 FROM user_constraints"""
+KEY_COLUMNS = "SELECT constraint_name, column_name FROM user_cons_columns ORDER BY position"
+UNIQUE_INDEXES = "SELECT table_name, index_name FROM user_indexes WHERE uniqueness = 'UNIQUE' AND index_type <> 'LOB'"
+INDEX_COLUMNS = "SELECT index_name, column_position, column_name FROM user_ind_columns"
+INDEX_EXPRESSIONS = "SELECT index_name, column_position, column_expression FROM user_ind_expressions"
+WORD = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>{NAME})|\S")
+NO_ROWS = _("{} has no rows here, so it takes an ALTER that rows could refuse ({}); get some with `rows:` in site.yml")
+
+
+class Column(NamedTuple):
+    """A column. `room` is what it can hold: bytes, characters, and digits before and after the point."""
+
+    position: int
+    type: str
+    is_nullable: bool
+    has_default: bool
+    room: tuple[float, ...]
+
+
+class Rule(NamedTuple):
+    """A constraint or a unique index that all rows must meet.
+
+    Attributes:
+        kind: C for a check, R for a foreign key, and U for all that is unique.
+        words: Its columns, or the words of its condition or expressions.
+        parent: The id of the table to which a foreign key refers.
+    """
+
+    kind: str
+    words: tuple[str, ...]
+    parent: int | None = None
+
+
+@dataclass
+class Table:
+    """What a table demands of its rows. `id` outlasts a renaming; `rules` gives the name of each rule."""
+
+    id: int
+    columns: dict[str, Column] = field(default_factory=dict)
+    rules: dict[Rule, str] = field(default_factory=dict)
+
+
+def read_tables(connection: oracledb.Connection) -> dict[str, Table]:
+    """Read the columns and rules of the schema's permanent tables. Raises oracledb.Error."""
+    with connection.cursor() as cursor:
+        cursor.arraysize = 2_000
+        tables = {name: Table(number) for name, number in cursor.execute(TABLES)}
+        for table, name, position, kind, nullable, default, size, characters, digits, scale in cursor.execute(COLUMNS):
+            if table in tables:
+                room = (size, characters or 0, (digits or inf) - (scale or 0), inf if scale is None else scale)
+                has_default = (default or "NULL").strip().upper() != "NULL"
+                column = Column(position, re.sub(r"\(\d+\)", "", kind), nullable == "Y", has_default, room)
+                tables[table].columns[name] = column
+        for table, name, rule in _read_rules(cursor, tables):
+            if table in tables:
+                tables[table].rules.setdefault(rule, name)
+    return tables
+
+
+def _read_rules(cursor: oracledb.Cursor, tables: Mapping[str, Table]) -> Iterator[tuple[str, str, Rule]]:
+    keys = defaultdict[str, tuple[str, ...]](tuple)
+    for name, column in cursor.execute(KEY_COLUMNS):
+        keys[name] += (column,)
+    constraints = cursor.execute(CONSTRAINTS).fetchall()
+    table_ids = {name: tables[table].id for table, name, *_rest in constraints if table in tables}
+    for table, name, kind, parent, validated, condition in constraints:
+        if validated == "VALIDATED":
+            words = _split_into_words(condition) if condition else keys[name]
+            yield table, name, Rule(kind.replace("P", "U"), words, table_ids.get(parent))
+    indexes = defaultdict[str, dict[int, tuple[str, ...]]](dict)
+    for name, position, column in cursor.execute(INDEX_COLUMNS):
+        indexes[name][position] = (column,)
+    for name, position, expression in cursor.execute(INDEX_EXPRESSIONS):
+        indexes[name][position] = _split_into_words(expression)
+    for table, name in cursor.execute(UNIQUE_INDEXES):
+        yield table, name, Rule("U", sum((words for _position, words in sorted(indexes[name].items())), ()))
+
+
+def _split_into_words(sql: str) -> tuple[str, ...]:
+    return tuple(normalize_name(word[0]) if word["name"] else word[0] for word in WORD.finditer(sql))
+
+
+def find_untried_alters(empty: Set[str], before: Mapping[str, Table], after: Mapping[str, Table]) -> Iterator[Finding]:
+    """Yield a finding for each table that was `empty` before the change, and that demands more of its rows after it."""
+    by_id = {table.id: table for table in after.values()}
+    for name in sorted(empty & before.keys()):
+        new = after.get(name) or by_id.get(before[name].id)
+        if new and (parts := list(_list_stricter_parts(before[name], new))):
+            yield Finding.needs_acceptance(NO_ROWS.format(name, COMMA.join(parts)), name)
+
+
+def _list_stricter_parts(old: Table, new: Table) -> Iterator[str]:
+    old_names = _match_columns(old, new)
+    for name, column in new.columns.items():
+        if name in old_names:
+            is_stricter = _is_stricter(column, old.columns[old_names[name]])
+        else:
+            is_stricter = not (column.is_nullable or column.has_default)
+        if is_stricter:
+            yield f"COLUMN {name}"
+    for rule, name in new.rules.items():
+        columns = {word: new.columns[word] for word in rule.words if word in new.columns}
+        if rule.words[1:] == ("IS", "NOT", "NULL") and not any(column.is_nullable for column in columns.values()):
+            continue  # the column's own NOT NULL
+        if columns.keys() & old_names.keys():
+            is_met = _follows_from(rule._replace(words=tuple(old_names.get(word, word) for word in rule.words)), old)
+        elif any(column.has_default for column in columns.values()):
+            is_met = rule.kind == "C"  # all rows get the same value, which can be a duplicate or lack its parent
+        else:
+            is_met = "IS NOT NULL" not in " ".join(rule.words)
+        if not is_met:
+            yield name
+
+
+def _match_columns(old: Table, new: Table) -> dict[str, str]:
+    """Return the former name of each column that is not new. A renamed column has kept its place and its type."""
+    gone = {(column.position, column.type): name for name, column in old.columns.items() if name not in new.columns}
+    names = {}
+    for name, column in new.columns.items():
+        if former := name if name in old.columns else gone.get((column.position, column.type)):
+            names[name] = former
+    return names
+
+
+def _is_stricter(new: Column, old: Column) -> bool:
+    is_narrower = any(now < earlier for now, earlier in zip(new.room, old.room, strict=True))
+    return is_narrower or new.type != old.type or (old.is_nullable and not new.is_nullable)
+
+
+def _follows_from(rule: Rule, old: Table) -> bool:
+    """Tell whether the table had this rule, or was unique in a part of its columns."""
+    is_plain_key = rule.kind == "U" and "(" not in rule.words
+    keys = (set(known.words) for known in old.rules if known.kind == "U")
+    return rule in old.rules or (is_plain_key and any(key <= set(rule.words) for key in keys))
