@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
 from lab.core.errors import BadInput, format_valid_choices_hint
-from lab.core.text import _
+from lab.core.text import _, labelled
 
 DEFAULT_PORT = 1521
 MAX_DEPTH = 12
@@ -29,6 +29,8 @@ INDIRECT_ROUTE = re.compile(
 )
 # A driver may copy a property into its descriptor, where parentheses would add an address.
 ADDRESS_PROPERTY = re.compile(r"(?i)(?:^|[&(])\s*(host|address|backup)\s*=")
+SURPLUS_PARENTHESIS = re.compile(r"[ \t]*[()]")
+MISTYPED_SIGN = re.compile(r"[^\t-\r -~\w]")
 
 
 @dataclass(frozen=True)
@@ -126,15 +128,15 @@ def parse_connect_string(text: str, tnsnames: Mapping[str, str | BadInput] | Non
         if (alias := pending.pop().upper()) not in known:
             if error := next((item for item in reversed([*known.values()]) if isinstance(item, BadInput)), None):
                 raise error  # an entry that is never closed hides those after it, also from the drivers
-            todo = format_valid_choices_hint(known) if known else _("Put your tnsnames.ora beside site.yml")
+            todo = (
+                format_valid_choices_hint(known) if known else _("Put a tnsnames.ora with this alias beside site.yml")
+            )
             raise BadInput(_("tnsnames.ora has no alias {}").format(alias), todo=todo)
         if isinstance(entry := known[alias], BadInput):
             raise entry
         if alias not in aliases:
             aliases[alias] = entry
-            _require_no_password(entry)
-            _require_plain_text_and_direct_route(entry)
-            pending += _parse_target(entry).list_values("BACKUP")
+            pending += _parse_entry(alias, entry).list_values("BACKUP")
     prefix = f"{url['driver']}@" if url["driver"] else ""
     string = ConnectString(prefix, target, properties, aliases, bool(removed or url["account"]))
     _require_valid_values(string)
@@ -149,20 +151,28 @@ def parse_tnsnames(text: str) -> Iterator[tuple[str, str | BadInput]]:
     text, position = re.sub(r"#.*", "", text).rstrip(), 0
     aliases = rf"({ALIAS}(?:\s*,\s*{ALIAS})*)\s*="
     entry, next_entry = re.compile(rf"\s*{aliases}\s*(\(|.+)"), re.compile(rf"\n[ \t]*{aliases}")
-    while position < len(text):
-        start, match = len(text) - len(text[position:].lstrip()), entry.match(text, position)
+    while first := re.compile(r"\S").search(text, position):
+        start, match = first.start(), entry.match(text, position)
         end, depth = (match.end(), int(match[2] == "(")) if match else (start, 0)
         while depth and end < len(text):
             end, depth = end + 1, depth + {"(": 1, ")": -1}.get(text[end], 0)
-        if match and not depth and not text[end:].lstrip(" \t").startswith(("(", ")")):
+        if match and not depth and not SURPLUS_PARENTHESIS.match(text, end):
             value: str | BadInput = text[match.start(2) : end].strip()
         else:
-            line = text.count("\n", 0, start) + 1
-            value = BadInput(_("the entry in line {} is malformed").format(line), todo=_("Check its parentheses"))
             end = following.start() if (following := next_entry.search(text, end)) else len(text)
+            value = _describe_malformed_entry(text, start, end)
         for alias in match[1].split(",") if match else [""]:
             yield alias.strip().upper(), value
         position = end
+
+
+def _describe_malformed_entry(text: str, start: int, end: int) -> BadInput:
+    """Name the entry's line, or that of a sign in it which looks like another or cannot be seen."""
+    sign = MISTYPED_SIGN.search(text, start, end)
+    line = text.count("\n", 0, sign.start() if sign else start) + 1
+    if sign:
+        return BadInput(_("line {} has {!r}").format(line, sign[0]), todo=_("Write it in ASCII, or remove it"))
+    return BadInput(_("the entry in line {} is malformed").format(line), todo=_("Check its parentheses"))
 
 
 def normalize_host(host: str) -> str:
@@ -224,6 +234,16 @@ def _has_own_address_and_service(description: Parameter) -> bool:
     return any(description.find_all("ADDRESS", skip="BACKUP")) and any(
         data.get("SERVICE_NAME") or data.get("SID") for data in description.children if data.name == "CONNECT_DATA"
     )
+
+
+def _parse_entry(alias: str, entry: str) -> Parameter:
+    """Parse the value of an alias. An error names the alias, because the user's own string does not have the fault."""
+    try:
+        _require_no_password(entry)
+        _require_plain_text_and_direct_route(entry)
+        return _parse_target(entry)
+    except BadInput as error:
+        raise BadInput(labelled(f"tnsnames.ora: {alias}", error.what), todo=error.todo) from None
 
 
 def _parse_target(target: str) -> Parameter:

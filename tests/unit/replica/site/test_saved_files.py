@@ -117,3 +117,17 @@ def test_an_unread_file_is_named_beside_the_errors(tmp_path: Path, capsys) -> No
     warning, no_alias, _bad_check = capsys.readouterr().out.splitlines()
     assert warning.startswith("warning: sqlnet.ora: the lab does not read this")
     assert "no alias CLINIC" in no_alias
+
+
+@pytest.mark.parametrize(
+    ("name", "content", "words"),
+    [
+        ("tnsnames.ora", f"# 主库。\nHIS =\n{ENTRY[:-1]}）".encode("gbk"), "tnsnames.ora: line 3 has '）'"),
+        ("tnsnames.ora", f"HIS ＝ {ENTRY}".encode(), "tnsnames.ora: line 1 has '＝'"),
+        ("tnsnames.ora", f"HIS = {ENTRY}".replace(")(", ")\xa0(").encode(), r"HIS: the connect string contains '\xa0'"),
+    ],
+)
+def test_a_message_names_the_encoding_or_a_mistyped_sign(tmp_path: Path, name: str, content: bytes, words: str) -> None:
+    files = {"tnsnames.ora": f"HIS = {ENTRY}".encode(), name: content}
+    _site, left_out, problems = check_site(save_site(tmp_path, files, "connect: {string: HIS}"))
+    assert words in [*problems, *(item.error for item in left_out)][0]
