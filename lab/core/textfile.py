@@ -53,5 +53,19 @@ def read_user_file(path: Path, *, allow_gbk: bool = False, where: str = "") -> T
     matches = from_bytes(content.removeprefix(codecs.BOM_UTF8), cp_isolation=encodings, threshold=math.inf)
     match = min(matches, key=lambda match: encodings.index(match.encoding), default=None)
     if match is None or "\0" in str(match):  # UTF-16 without a byte order mark can be valid UTF-8
-        raise BadInput(_("The file's encoding is not UTF-8"), where=where, todo=_("Save it as UTF-8"))
+        raise describe_other_encoding(where)
     return TextFile(io.StringIO(str(match), newline=None).read(), match.encoding == GBK)
+
+
+def read_password_file(path: Path) -> str:
+    """Return the only line of a file. Raises BadInput, because a wrong password can lock a real account."""
+    password = read_user_file(path).text.strip("\n")
+    if not password or "\n" in password:
+        todo = _("Write the password as its only line, in UTF-8")
+        raise BadInput(_("The password file cannot be used"), where=str(path), todo=todo)
+    return password
+
+
+def describe_other_encoding(where: str) -> BadInput:
+    """Return the error for a file whose encoding could only be guessed."""
+    return BadInput(_("The file's encoding is not UTF-8"), where=where, todo=_("Save it as UTF-8"))

@@ -15,7 +15,7 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import ANSIBLE, LabSettings, merge_ansible_group_variables
 from lab.core.text import _
-from lab.core.yamlfile import LOADER
+from lab.core.yamlsyntax import LOADER
 
 INVENTORY_FILE = ANSIBLE / "inventory" / "lab" / "hosts.yml"
 SCAN_NAME = "db-scan"

@@ -5,13 +5,14 @@ Each validation error becomes one line in both languages: which key, what it mus
 
 from __future__ import annotations
 
+import os
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from typing import Annotated, Any, Self, TypeVar, cast
 
-import yaml
 from pydantic import (
     AfterValidator,
     BaseModel,
@@ -24,11 +25,13 @@ from pydantic import (
 )
 
 from lab.core.errors import BadInput, format_valid_choices_hint
+from lab.core.settings import selected_site_folder
 from lab.core.text import COLON, COMMA, Text, _
+from lab.core.textfile import describe_other_encoding, read_user_file
+from lab.core.yamlvalues import AnsibleValue, parse_yaml
 
 T = TypeVar("T")
 Schema = Mapping[str, Any]
-LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)  # ten times as fast, where PyYAML was built with it
 TYPES = {
     "string": _("text"),
     "integer": _("a whole number"),
@@ -99,46 +102,41 @@ def make_pydantic_validator(check: Callable[[Any], Any]) -> AfterValidator:
 
 def read_and_validate_yaml(path: Path, expected_type: type[T], context: object = None) -> T:
     """Read a YAML file and validate it as the type `expected_type`. `context` goes to validators. Raises BadInput."""
-    return validate_as_type(expected_type, load_yaml_unvalidated(path), str(path), context)
+    return validate_as_type(expected_type, load_yaml_unvalidated(path, expected_type), str(path), context)
 
 
-def load_yaml_unvalidated(path: Path) -> Any:
-    """Read a YAML file without validation, as for Ansible's formats. Raises BadInput."""
-    try:
-        return parse_yaml(path.read_text(encoding="utf-8"), str(path))
-    except UnicodeDecodeError:
-        todo = _("Convert it, e.g. with `iconv -f gb18030`")
-        raise BadInput(_("The file is not UTF-8"), where=str(path), todo=todo) from None
-    except OSError as error:
-        raise BadInput(_("The file cannot be read"), where=f"{path}: {error.strerror}") from None
+def load_yaml_unvalidated(path: Path, expected_type: Any = AnsibleValue) -> Any:
+    """Read a YAML file without validation: one of the lab's own by its type, or else Ansible's. Raises BadInput."""
+    return parse_yaml(read_site_text(path), expected_type, str(path))
 
 
-class _UniqueKeyLoader(LOADER):  # type: ignore[misc, valid-type]
-    """A YAML loader that refuses a repeated key. PyYAML would silently drop its first value."""
-
-    def __init__(self, text: str) -> None:
-        super().__init__(text)
-        self._checked: set[yaml.Node] = set()
-
-    def flatten_mapping(self, node: yaml.MappingNode) -> None:
-        """Check the keys of a mapping once, before `<<` adds others that they may override."""
-        keys = [key for key, _value in node.value if key.value != "<<" and node not in self._checked]
-        self._checked.add(node)
-        for position, key in enumerate(keys):
-            if any(key.value == earlier.value for earlier in keys[:position]):
-                problem = _("the key {!r} is there twice; keep one").format(key.value)
-                raise yaml.MarkedYAMLError(problem=problem, problem_mark=key.start_mark)
-        super().flatten_mapping(node)
+def read_site_text(path: Path) -> str:
+    """Return the text of a YAML file or an inventory, which may be in GBK for a ZHS16GBK site. Raises BadInput."""
+    file = read_user_file(path, allow_gbk=True)
+    if file.is_gbk and not _belongs_to_gbk_site(path):
+        raise describe_other_encoding(str(path))
+    return file.text
 
 
-def parse_yaml(text: str, where: str = "") -> Any:
-    """Parse a YAML text. Raises BadInput with the line of a syntax error or of a repeated key."""
-    try:
-        return yaml.load(text, Loader=_UniqueKeyLoader)
-    except (yaml.YAMLError, ValueError) as error:  # ValueError: a date that does not exist
-        mark, problem = getattr(error, "problem_mark", None), getattr(error, "problem", error)
-        line = _(" in line {}").format(mark.line + 1) if mark else ""
-        raise BadInput(_("Invalid YAML{}: {}").format(line, problem), where=where) from None
+def _belongs_to_gbk_site(path: Path) -> bool:
+    """Tell whether the site in which a file lies, or else the selected one, has `character_set: ZHS16GBK`."""
+    for folder in filter(None, [*path.absolute().parents, selected_site_folder()]):
+        site_file = find_yaml_file(folder / "site.yml")
+        with suppress(BadInput):  # a folder without the file is no site
+            values = parse_yaml(read_user_file(site_file, allow_gbk=True).text, AnsibleValue)
+            if isinstance(values, dict):  # Ansible's usual site.yml is a list
+                return values.get("character_set") == "ZHS16GBK"
+    return False
+
+
+def list_yaml_files(folder: Path, pattern: str = "*.yml") -> list[Path]:
+    """List the files that match a pattern which ends in `.yml`, with that suffix in any letter case."""
+    return sorted(folder.glob(pattern.removesuffix("yml") + "[yY][mM][lL]"))
+
+
+def find_yaml_file(path: Path) -> Path:
+    """Return `path`, or the file that differs from it only in the letter case of `.yml`."""
+    return path if os.path.exists(path) else next(iter(list_yaml_files(path.parent, path.name)), path)
 
 
 def validate_as_type(expected_type: type[T], values: object, where: str = "", context: object = None) -> T:
@@ -220,7 +218,7 @@ def _find_error_path_and_schemas(
     for step in error_location:
         children = [child for schema in choices if isinstance(child := _get_child_schema(schema, step), dict)]
         if children and isinstance(values, list) and isinstance(step, int):
-            values = next(iter(values[step:]), None)
+            values = next(iter(values[step : step + 1]), None)
             path += f"[{values.get('id', step + 1) if isinstance(values, dict) else step + 1}]"
         elif children and isinstance(values, dict):
             values, path = values.get(step), f"{path}.{step}"

@@ -23,6 +23,7 @@ import oracledb
 from lab.core.errors import BadInput, LabError
 from lab.core.privacy import mask_secrets
 from lab.core.text import _
+from lab.core.textfile import read_password_file
 from lab.measure.statements import NAME, PROGRAM, read_identity
 from lab.replica.health.oracle_client import explain_thin_mode_limit, resolve_alias
 from lab.replica.health.refusals import raise_if_password_rejected_before, record_rejected_password
@@ -49,11 +50,7 @@ class Account:
             )
         self.user, self._file = user.upper(), password_file
         self.was_accepted = False
-        try:
-            (self.password,) = password_file.read_text(encoding="utf-8-sig").strip("\n").splitlines()
-        except (OSError, ValueError):
-            todo = _("Write the password as its only line, in UTF-8")
-            raise BadInput(_("The password file cannot be used"), where=str(password_file), todo=todo) from None
+        self.password = read_password_file(password_file)
 
     def require_no_refusal(self, target: str) -> None:
         """Raise BadInput if this password file was refused for the target, also in an earlier command."""

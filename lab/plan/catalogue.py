@@ -16,7 +16,13 @@ from lab.core.digest import short_hash
 from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import selected_site_folder
 from lab.core.text import NEWLINE, Text, _
-from lab.core.yamlfile import load_yaml_unvalidated, read_and_validate_yaml, validate_as_type
+from lab.core.yamlfile import (
+    find_yaml_file,
+    list_yaml_files,
+    load_yaml_unvalidated,
+    read_and_validate_yaml,
+    validate_as_type,
+)
 from lab.plan.clause import STANDBY_SECTION, Clause, Instruction, ManualCommand
 from lab.plan.departures import DeparturesFile, read_departures
 from lab.plan.files import ClausesFile, ExclusionsFile, ProcedureFile, RolesFile
@@ -102,7 +108,7 @@ def read_emergency_plan(source: Path = PLAN_FOLDER, site_plan: Path | None = Non
     site = selected_site_folder()
     folder = site_plan or (site / "plan" if site else None)
     return _read_plan_files(
-        source, folder if folder and folder.is_dir() else None, not folder or _has_standby(folder.parent / "site.yml")
+        source, folder if folder and folder.is_dir() else None, not folder or _has_standby(folder.parent)
     )
 
 
@@ -111,18 +117,19 @@ def read_base_plan() -> EmergencyPlan:
     return _read_plan_files(PLAN_FOLDER, None, True)
 
 
-def _has_standby(site_file: Path) -> bool:
+def _has_standby(site: Path) -> bool:
     """Return whether the hospital's configuration file (site.yml) enables the standby database.
 
     The built-in sample hospital has no such file, and always has a standby.
     """
+    site_file = find_yaml_file(site / "site.yml")
     return not site_file.is_file() or _read_is_standby_enabled(site_file, site_file.stat().st_mtime_ns)
 
 
 @cache
 def _read_is_standby_enabled(site_file: Path, _mtime_for_cache: int) -> bool:
     try:
-        return validate_as_type(bool, load_yaml_unvalidated(site_file)["standby"])
+        return validate_as_type(bool, load_yaml_unvalidated(site_file, dict[str, str])["standby"])
     except (BadInput, KeyError, TypeError):  # the site's loader reports an invalid file
         return False
 
@@ -143,7 +150,7 @@ def _read_plan_files(source: Path, site_plan: Path | None, has_standby: bool) ->
     if not has_standby:
         exclusions |= {name: NO_STANDBY for name, clause in clauses.items() if clause.section == STANDBY_SECTION}
     clauses = {name: replace(clause, struck=exclusions.get(name, "")) for name, clause in clauses.items()}
-    files = {path.name: path for path in _find_plan_files(sources, "procedures/*.yml")}
+    files = {path.stem: path for path in _find_plan_files(sources, "procedures/*.yml")}
     listed = [_read_procedure(path, clauses, site_plan) for path in files.values()]
     procedures = {procedure.id: procedure for procedure in sorted(listed, key=lambda p: p.order)}
     for clause in clauses.values():
@@ -162,8 +169,8 @@ def _read_plan_files(source: Path, site_plan: Path | None, has_standby: bool) ->
 
 def _hash_plan_files(sources: Sequence[Path], has_standby: bool) -> str:
     ignored = {sources[0] / "traits.yml", sources[0] / "findings.yml"}
-    ignored.update(folder / "departures.yml" for folder in sources)
-    paths = [path for folder in sources for path in sorted(folder.rglob("*.yml")) if path not in ignored]
+    ignored.update(find_yaml_file(folder / "departures.yml") for folder in sources)
+    paths = [path for folder in sources for path in list_yaml_files(folder, "**/*.yml") if path not in ignored]
     texts = [path.read_bytes() for path in paths if has_standby or not path.name.startswith(f"{STANDBY_SECTION}-")]
     return short_hash(*texts)
 
@@ -195,7 +202,7 @@ def _find_plan_files(sources: Sequence[Path], pattern: str) -> list[Path]:
 
     The first folder holds the base emergency plan. Raises BadInput if no file in that folder matches.
     """
-    files = [sorted(source.glob(pattern)) for source in sources]
+    files = [list_yaml_files(source, pattern) for source in sources]
     if not files[0]:
         raise BadInput(_("The plan catalogue has no files"), where=str(sources[0] / pattern))
     return [path for paths in files for path in paths]
@@ -204,7 +211,7 @@ def _find_plan_files(sources: Sequence[Path], pattern: str) -> list[Path]:
 def _read_clauses(source: Path, roles: dict[str, Text], *, is_of_site: bool) -> dict[str, Clause]:
     clauses: dict[str, Clause] = {}
     references: list[tuple[Path, str, str]] = []
-    for path in sorted((source / "clauses").glob("*.yml")):
+    for path in list_yaml_files(source / "clauses"):
         file = read_and_validate_yaml(path, ClausesFile, roles)
         references += [(path, entry.id, entry.same_hand_as) for entry in file.clauses if entry.same_hand_as]
         for clause in file.as_clauses(is_of_site=is_of_site):
@@ -225,7 +232,7 @@ def _read_clause_exclusion_reasons(site_plan: Path, clauses: Mapping[str, Clause
 
     Return the reason for each clause id. If the file names a procedure, all its clauses are excluded.
     """
-    path = site_plan / "struck.yml"
+    path = find_yaml_file(site_plan / "struck.yml")
     if not path.is_file():
         return {}
     exclusions: dict[str, str] = {}

@@ -14,6 +14,7 @@ from typing import Any
 from lab.core.installation import adapt_playbook_command
 from lab.core.settings import DEFAULT_NAME, LabSettings
 from lab.core.topology import LAN, read_topology
+from lab.core.yamlfile import read_site_text
 from lab.plan import runbook_words as words
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import Clause, ManualCommand
@@ -246,7 +247,7 @@ def playbook_command(procedure: Procedure, lab_name: str) -> str:
     """
     if not procedure.playbook.is_file():
         return ""
-    text = procedure.playbook.read_text(encoding="utf-8")
+    text = read_site_text(procedure.playbook)
     failed = " -e failed_server=dbserver-a" if "failed_server" in text else ""
     plain = f"ansible-playbook -i .lab/hospital/inventory {shlex.quote(display_path(procedure.playbook))}{failed}"
     command = header[1] if (header := HEADER.search(text)) else plain

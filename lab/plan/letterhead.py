@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
-import datetime
 from pathlib import Path
 
+from lab.core.dates import Date
 from lab.core.plugins import DEFAULT_SITE_FOLDER
 from lab.core.settings import selected_site_folder
-from lab.core.yamlfile import BilingualText, StrictYamlModel, load_yaml_unvalidated, read_and_validate_yaml
+from lab.core.yamlfile import (
+    BilingualText,
+    StrictYamlModel,
+    find_yaml_file,
+    load_yaml_unvalidated,
+    read_and_validate_yaml,
+)
 
 FILE = "letterhead.yml"  # beside the plan, so that a new telephone number does not change the plan's hash
 
@@ -16,14 +22,14 @@ class Letterhead(StrictYamlModel):
     """The header of a runbook. A missing value is printed as a blank line to fill in."""
 
     version: str = ""
-    date: datetime.date | None = None
+    date: Date | None = None
     approved_by: BilingualText | None = None
     call: BilingualText | None = None
 
 
 def read_letterhead(site: Path | None = None) -> Letterhead:
     """Read a site's letterhead.yml, by default the selected site's. Raises BadInput."""
-    path = (site or selected_site_folder() or DEFAULT_SITE_FOLDER) / FILE
+    path = find_yaml_file((site or selected_site_folder() or DEFAULT_SITE_FOLDER) / FILE)
     return read_and_validate_yaml(path, Letterhead) if path.is_file() else Letterhead()
 
 
@@ -34,4 +40,5 @@ def hospital_name() -> str:
     cannot be read.
     """
     site = selected_site_folder()
-    return str(load_yaml_unvalidated(site / "site.yml").get("title") or "") if site else ""
+    values = load_yaml_unvalidated(find_yaml_file(site / "site.yml"), dict[str, str]) if site else {}
+    return str(values.get("title") or "")

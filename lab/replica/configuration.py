@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from lab.core.settings import ANSIBLE, LabSettings
+from lab.core.yamlfile import list_yaml_files
 from lab.replica.images.application_files import hash_application_folder
 from lab.replica.images.content import hash_directory, hash_values, list_files_except_caches_tests
 from lab.replica.workload.locust_users import list_locust_files
@@ -25,7 +26,11 @@ def _hash_site_folder(folder: Path) -> str:
 
     For Data Pump dump files, which can be large, the file size is hashed instead of the content.
     """
-    files = [*folder.glob("site.yml"), *list_files_except_caches_tests(folder / "schema"), *list_locust_files(folder)]
+    files = [
+        *list_yaml_files(folder, "site.yml"),
+        *list_files_except_caches_tests(folder / "schema"),
+        *list_locust_files(folder),
+    ]
     schema = [path.stat().st_size if ".dmp" in map(str.lower, path.suffixes) else path.read_bytes() for path in files]
     return hash_values(
         schema,

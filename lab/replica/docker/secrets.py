@@ -14,7 +14,7 @@ import yaml
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE, LabSettings
 from lab.core.text import _
-from lab.core.yamlfile import LOADER
+from lab.core.yamlsyntax import LOADER
 
 Secrets = dict[str, Any]
 # Of the BMCs, by the server that each one switches; a certificate names the address too.

@@ -17,7 +17,7 @@ from docker.errors import APIError, BuildError
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE
 from lab.core.text import _
-from lab.core.yamlfile import LOADER
+from lab.core.yamlsyntax import LOADER
 
 IGNORED = {"__pycache__", "molecule", "tests", "README.md"}
 

@@ -10,6 +10,7 @@ from pathlib import Path
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 
 from lab.core.errors import BadInput
+from lab.core.textfile import read_user_file
 
 
 def public_key_to_text(key: Ed25519PublicKey) -> str:
@@ -66,10 +67,7 @@ def create_owner_only_file(path: Path, text: str) -> None:
 
 def read_key_text(path: Path) -> str:
     """Return the text of a key file. Raises BadInput."""
-    try:
-        return path.read_text().strip()
-    except OSError as error:
-        raise BadInput("A key file cannot be read", where=f"{path}: {error.strerror}") from None
+    return read_user_file(path).text.strip()
 
 
 def _decode_key(text: str, source_name: str) -> bytes:

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from datetime import date
 from pathlib import Path
 from typing import Literal
 
-from lab.core.yamlfile import StrictYamlModel, read_and_validate_yaml
+from lab.core.yamlfile import StrictYamlModel, find_yaml_file, read_and_validate_yaml
 
 DETAILS = "details.yml"
 Group = Literal[
@@ -36,7 +35,7 @@ class CorrectiveAction(StrictYamlModel):
 
     action: str = ""
     who: str = ""
-    until: str | date = ""
+    until: str = ""
 
 
 class HospitalFormDetails(StrictYamlModel):
@@ -55,8 +54,5 @@ class HospitalFormDetails(StrictYamlModel):
 
 def read_hospital_form_details(forms_folder: Path) -> HospitalFormDetails:
     """Read details.yml, or return empty details if it is missing. Raise BadInput if it is invalid."""
-    return (
-        read_and_validate_yaml(forms_folder / DETAILS, HospitalFormDetails)
-        if (forms_folder / DETAILS).exists()
-        else HospitalFormDetails()
-    )
+    path = find_yaml_file(forms_folder / DETAILS)
+    return read_and_validate_yaml(path, HospitalFormDetails) if path.exists() else HospitalFormDetails()

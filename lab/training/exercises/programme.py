@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from ipaddress import IPv4Address
@@ -10,6 +9,7 @@ from typing import Annotated, Literal, Self
 
 from pydantic import Field, model_validator
 
+from lab.core.dates import Date
 from lab.core.errors import BadInput
 from lab.core.text import Language, _
 from lab.core.yamlfile import NonBlankText, StrictYamlModel, make_pydantic_validator
@@ -117,7 +117,7 @@ class ExerciseConfig(StrictYamlModel):
     """
 
     hospital: NonBlankText
-    date: datetime.date
+    date: Date
     place: NonBlankText
     level: Literal[1, 2, 3] = 1
     departments: dict[str, Annotated[int, Field(ge=1, le=20)]]

@@ -3,7 +3,7 @@
 import pytest
 
 from lab.core.errors import BadInput
-from lab.core.yamlfile import parse_yaml
+from lab.core.yamlvalues import parse_yaml
 
 
 def test_a_repeated_key_is_refused_with_its_line() -> None:

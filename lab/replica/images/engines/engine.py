@@ -14,7 +14,7 @@ from lab.core.capabilities import CAPABILITIES, EngineCapabilities
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE
 from lab.core.text import Say, _
-from lab.core.yamlfile import LOADER
+from lab.core.yamlsyntax import LOADER
 
 Build = Callable[["Engine", docker.DockerClient, str, Say], str]
 
