@@ -10,8 +10,10 @@ from pathlib import Path
 from lab.core.capabilities import DEFAULT_CHARACTER_SET
 from lab.core.errors import BadInput, suggest_names
 from lab.core.suffixes import list_by_suffix
-from lab.core.text import _, labelled
+from lab.core.text import _, escaped, labelled
+from lab.core.textfile import read_user_file
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
+from lab.plan.inventory import find_inventory_file
 from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure
 from lab.plan.production import read_production_inventory
@@ -43,6 +45,19 @@ def find_plan_drill_and_form_errors(folder: Path, character_set: str = DEFAULT_C
     except BadInput as error:
         file, line = error.where.removeprefix(f"{folder}/"), BadInput(error.what, todo=error.todo).format_one_line()
         yield labelled(file, line) if file else line
+
+
+def note_files_in_gbk(folder: Path) -> Iterator[str]:
+    """Yield a note for each YAML file and each file of the inventory that is in GBK."""
+    paths = {*list_by_suffix(folder, ".yml"), *folder.glob("production/*_vars/**/*")}
+    for name in ("plan", "drills", "forms", "changes"):
+        paths.update(folder.glob(f"{name}/**/*.[yY][mM][lL]"))
+    with suppress(BadInput):  # there is no inventory
+        paths.add(find_inventory_file(folder / "production"))
+    for path in sorted(paths):
+        with suppress(BadInput):  # a folder, or a file that is not read
+            if read_user_file(path, allow_gbk=True).is_gbk:
+                yield _("note: {}: read as GBK").format(escaped(str(path.relative_to(folder))))
 
 
 def find_unknown_accepted_checkers(names: Sequence[str]) -> Iterator[str]:

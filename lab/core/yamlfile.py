@@ -5,7 +5,6 @@ Each validation error becomes one line in both languages: which key, what it mus
 
 from __future__ import annotations
 
-import os
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -26,6 +25,7 @@ from pydantic import (
 
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.settings import selected_site_folder
+from lab.core.suffixes import find_file
 from lab.core.text import COLON, COMMA, Text, _
 from lab.core.textfile import describe_other_encoding, read_user_file
 from lab.core.yamlvalues import AnsibleValue, parse_yaml
@@ -121,22 +121,12 @@ def read_site_text(path: Path) -> str:
 def _belongs_to_gbk_site(path: Path) -> bool:
     """Tell whether the site in which a file lies, or else the selected one, has `character_set: ZHS16GBK`."""
     for folder in filter(None, [*path.absolute().parents, selected_site_folder()]):
-        site_file = find_yaml_file(folder / "site.yml")
+        site_file = find_file(folder / "site.yml")
         with suppress(BadInput):  # a folder without the file is no site
             values = parse_yaml(read_user_file(site_file, allow_gbk=True).text, AnsibleValue)
             if isinstance(values, dict):  # Ansible's usual site.yml is a list
                 return values.get("character_set") == "ZHS16GBK"
     return False
-
-
-def list_yaml_files(folder: Path, pattern: str = "*.yml") -> list[Path]:
-    """List the files that match a pattern which ends in `.yml`, with that suffix in any letter case."""
-    return sorted(folder.glob(pattern.removesuffix("yml") + "[yY][mM][lL]"))
-
-
-def find_yaml_file(path: Path) -> Path:
-    """Return `path`, or the file that differs from it only in the letter case of `.yml`."""
-    return path if os.path.exists(path) else next(iter(list_yaml_files(path.parent, path.name)), path)
 
 
 def validate_as_type(expected_type: type[T], values: object, where: str = "", context: object = None) -> T:

@@ -15,10 +15,9 @@ from pathlib import Path
 from lab.core.digest import short_hash
 from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import selected_site_folder
+from lab.core.suffixes import find_file, list_by_suffix
 from lab.core.text import NEWLINE, Text, _
 from lab.core.yamlfile import (
-    find_yaml_file,
-    list_yaml_files,
     load_yaml_unvalidated,
     read_and_validate_yaml,
     validate_as_type,
@@ -122,7 +121,7 @@ def _has_standby(site: Path) -> bool:
 
     The built-in sample hospital has no such file, and always has a standby.
     """
-    site_file = find_yaml_file(site / "site.yml")
+    site_file = find_file(site / "site.yml")
     return not site_file.is_file() or _read_is_standby_enabled(site_file, site_file.stat().st_mtime_ns)
 
 
@@ -169,10 +168,14 @@ def _read_plan_files(source: Path, site_plan: Path | None, has_standby: bool) ->
 
 def _hash_plan_files(sources: Sequence[Path], has_standby: bool) -> str:
     ignored = {sources[0] / "traits.yml", sources[0] / "findings.yml"}
-    ignored.update(find_yaml_file(folder / "departures.yml") for folder in sources)
-    paths = [path for folder in sources for path in list_yaml_files(folder, "**/*.yml") if path not in ignored]
+    ignored.update(find_file(folder / "departures.yml") for folder in sources)
+    paths = [path for folder in sources for path in _list_all_plan_files(folder) if path not in ignored]
     texts = [path.read_bytes() for path in paths if has_standby or not path.name.startswith(f"{STANDBY_SECTION}-")]
     return short_hash(*texts)
+
+
+def _list_all_plan_files(folder: Path) -> list[Path]:
+    return sorted(path for path in folder.rglob("*") if path.suffix.lower() == ".yml")
 
 
 def _keep_behaviour(reworded: Clause, original: Clause) -> Clause:
@@ -202,7 +205,10 @@ def _find_plan_files(sources: Sequence[Path], pattern: str) -> list[Path]:
 
     The first folder holds the base emergency plan. Raises BadInput if no file in that folder matches.
     """
-    files = [list_yaml_files(source, pattern) for source in sources]
+    files = []
+    for source in sources:
+        paths = list_by_suffix((source / pattern).parent, ".yml")
+        files.append([path for path in paths if path.with_suffix(".yml").match(pattern)])
     if not files[0]:
         raise BadInput(_("The plan catalogue has no files"), where=str(sources[0] / pattern))
     return [path for paths in files for path in paths]
@@ -211,7 +217,7 @@ def _find_plan_files(sources: Sequence[Path], pattern: str) -> list[Path]:
 def _read_clauses(source: Path, roles: dict[str, Text], *, is_of_site: bool) -> dict[str, Clause]:
     clauses: dict[str, Clause] = {}
     references: list[tuple[Path, str, str]] = []
-    for path in list_yaml_files(source / "clauses"):
+    for path in list_by_suffix(source / "clauses", ".yml"):
         file = read_and_validate_yaml(path, ClausesFile, roles)
         references += [(path, entry.id, entry.same_hand_as) for entry in file.clauses if entry.same_hand_as]
         for clause in file.as_clauses(is_of_site=is_of_site):
@@ -232,7 +238,7 @@ def _read_clause_exclusion_reasons(site_plan: Path, clauses: Mapping[str, Clause
 
     Return the reason for each clause id. If the file names a procedure, all its clauses are excluded.
     """
-    path = find_yaml_file(site_plan / "struck.yml")
+    path = find_file(site_plan / "struck.yml")
     if not path.is_file():
         return {}
     exclusions: dict[str, str] = {}

@@ -8,8 +8,9 @@ from pathlib import Path
 from pydantic import Field
 
 from lab.core.errors import BadInput
+from lab.core.suffixes import find_file
 from lab.core.text import _
-from lab.core.yamlfile import BilingualTextEntry, Seconds, find_yaml_file, read_and_validate_yaml
+from lab.core.yamlfile import BilingualTextEntry, Seconds, read_and_validate_yaml
 
 
 class DepartureKind(StrEnum):
@@ -35,7 +36,7 @@ DeparturesFile = dict[str, tuple[DepartureEntry, ...]]
 
 def read_departures(folder: Path, known_ids: set[str]) -> DeparturesFile:
     """Read the departures.yml of a plan's folder, if it has one. Raises BadInput for an invalid entry or id."""
-    path = find_yaml_file(folder / "departures.yml")
+    path = find_file(folder / "departures.yml")
     departures = read_and_validate_yaml(path, DeparturesFile) if path.is_file() else {}
     if unknown := departures.keys() - known_ids:
         what = _("{!r} is neither a clause nor a procedure").format(min(unknown))

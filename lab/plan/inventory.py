@@ -34,7 +34,8 @@ SETTINGS = {
 }
 MAX_TEMPLATE_DEPTH = 10
 YAML_SUFFIXES = (".yml", ".yaml", ".json")
-UNREADABLE = "]"  # no valid YAML
+# Stands for a file that was refused. Ansible's error would not name the file, but it quotes this unknown tag.
+REFUSED = "!refused-file-{}-"
 
 
 @dataclass(frozen=True)
@@ -148,16 +149,16 @@ def _run_ansible_inventory(path: Path, files: tuple[tuple[Path, str | BadInput],
     environment["ANSIBLE_INVENTORY_ENABLED"] = "yaml" if path.suffix.lower() in YAML_SUFFIXES else "ini"
     with temporary_locked_folder("lab-inventory-") as folder:
         copies = {file: _lower_suffix(folder / "copy" / file.relative_to(path.parent)) for file, _text in files}
-        for file, text in files:
+        for number, (file, text) in enumerate(files):
             copies[file].parent.mkdir(parents=True, exist_ok=True)
-            copies[file].write_text(text if isinstance(text, str) else UNREADABLE, encoding="utf-8")
+            copies[file].write_text(text if isinstance(text, str) else REFUSED.format(number), encoding="utf-8")
         (folder / "ansible.cfg").touch()
         environment |= {"ANSIBLE_CONFIG": str(folder / "ansible.cfg"), "ANSIBLE_HOME": str(folder)}
         command = [sys.executable, "-m", "ansible.cli.inventory", "--list", "--inventory", str(copies[path])]
         result = subprocess.run(command, env=environment, cwd=folder, input="", capture_output=True, encoding="utf-8")
     if result.returncode or "Skipping" in result.stderr:
-        for file, text in files:
-            if isinstance(text, BadInput) and f"{copies[file]}:" in result.stderr:
+        for number, (_file, text) in enumerate(files):
+            if isinstance(text, BadInput) and REFUSED.format(number) in result.stderr:
                 raise text
         raise _describe_failure(result.stderr.replace(str(folder / "copy"), str(path.parent)), path)
     listing: dict[str, Any] = json.loads(result.stdout, object_hook=lambda item: item.get("__ansible_unsafe", item))

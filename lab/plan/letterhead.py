@@ -7,10 +7,10 @@ from pathlib import Path
 from lab.core.dates import Date
 from lab.core.plugins import DEFAULT_SITE_FOLDER
 from lab.core.settings import selected_site_folder
+from lab.core.suffixes import find_file
 from lab.core.yamlfile import (
     BilingualText,
     StrictYamlModel,
-    find_yaml_file,
     load_yaml_unvalidated,
     read_and_validate_yaml,
 )
@@ -29,7 +29,7 @@ class Letterhead(StrictYamlModel):
 
 def read_letterhead(site: Path | None = None) -> Letterhead:
     """Read a site's letterhead.yml, by default the selected site's. Raises BadInput."""
-    path = find_yaml_file((site or selected_site_folder() or DEFAULT_SITE_FOLDER) / FILE)
+    path = find_file((site or selected_site_folder() or DEFAULT_SITE_FOLDER) / FILE)
     return read_and_validate_yaml(path, Letterhead) if path.is_file() else Letterhead()
 
 
@@ -40,5 +40,5 @@ def hospital_name() -> str:
     cannot be read.
     """
     site = selected_site_folder()
-    values = load_yaml_unvalidated(find_yaml_file(site / "site.yml"), dict[str, str]) if site else {}
+    values = load_yaml_unvalidated(find_file(site / "site.yml"), dict[str, str]) if site else {}
     return str(values.get("title") or "")

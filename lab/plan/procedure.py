@@ -9,8 +9,9 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.settings import ANSIBLE, RESOURCES, WORKING_FOLDER
+from lab.core.suffixes import find_file
 from lab.core.text import Language, Text
-from lab.core.yamlfile import find_yaml_file, load_yaml_unvalidated, validate_as_type
+from lab.core.yamlfile import load_yaml_unvalidated, validate_as_type
 from lab.plan.clause import CLAUSE_ID, Clause, ClauseKind
 from lab.plan.files import ClauseCoverageRequirements
 from lab.plan.limits import Limits
@@ -59,7 +60,7 @@ class Procedure:
 
         The site's own playbook is preferred. The file may be missing if the procedure has no rehearsal yet.
         """
-        override = find_yaml_file(self.own / "playbooks" / f"{self.id}.yml") if self.own else None
+        override = find_file(self.own / "playbooks" / f"{self.id}.yml") if self.own else None
         return override if override and override.is_file() else ANSIBLE / "procedures" / f"{self.id}.yml"
 
     @property

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from lab.core.errors import LabError
-from lab.core.yamlfile import find_yaml_file
+from lab.core.suffixes import find_file
 
 if TYPE_CHECKING:
     from lab.rehearsal.hospital import Hospital, Server
@@ -65,7 +65,7 @@ def _register_suite(config: pytest.Config, items: list[pytest.Function]) -> Rehe
     from lab.replica.site.hospital import SiteReplica
     from lab.replica.site.loader import SITE, load_updated_settings
 
-    site_folders = (folder for item in items for folder in item.path.parents if find_yaml_file(folder / SITE).is_file())
+    site_folders = (folder for item in items for folder in item.path.parents if find_file(folder / SITE).is_file())
     if site := config.getoption("site") or next(site_folders, None):
         os.environ["LAB_SITE"] = str(Path(site).resolve())
     settings = load_updated_settings(config.getoption("lab"))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from lab.core.settings import ANSIBLE, LabSettings
-from lab.core.yamlfile import list_yaml_files
+from lab.core.suffixes import find_file
 from lab.replica.images.application_files import hash_application_folder
 from lab.replica.images.content import hash_directory, hash_values, list_files_except_caches_tests
 from lab.replica.workload.locust_users import list_locust_files
@@ -27,7 +27,7 @@ def _hash_site_folder(folder: Path) -> str:
     For Data Pump dump files, which can be large, the file size is hashed instead of the content.
     """
     files = [
-        *list_yaml_files(folder, "site.yml"),
+        *filter(Path.exists, [find_file(folder / "site.yml")]),
         *list_files_except_caches_tests(folder / "schema"),
         *list_locust_files(folder),
     ]

@@ -10,7 +10,7 @@ from shlex import quote
 import click
 
 from lab.cli.bilingual import echo, option
-from lab.cli.site_check import find_plan_drill_and_form_errors, find_unknown_accepted_checkers
+from lab.cli.site_check import find_plan_drill_and_form_errors, find_unknown_accepted_checkers, note_files_in_gbk
 from lab.cli.site_limits import describe_limits, warn_of_unused_limits
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
@@ -129,6 +129,8 @@ def validate_site_folder(folder: Path | None) -> int:
             _print_unused_files(site, problems)  # such a file may be the cause, as sqlnet.ora for an unknown alias
         echo(NEWLINE.join(errors))
         return 2
+    for note in note_files_in_gbk(place) if site.character_set == "ZHS16GBK" else ():
+        echo(note)
     site.validate_playbooks()
     has_gaps = _print_warnings_about_production(place.resolve())
     has_unused_files = _print_what_is_not_used(site)

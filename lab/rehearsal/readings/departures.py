@@ -11,9 +11,10 @@ from dataclasses import replace
 from typing import Any
 
 from lab.core.capabilities import CAPABILITIES
+from lab.core.suffixes import list_by_suffix
 from lab.core.text import Text, _
 from lab.core.timing import TimingProfile
-from lab.core.yamlfile import list_yaml_files, read_and_validate_yaml
+from lab.core.yamlfile import read_and_validate_yaml
 from lab.plan.catalogue import EmergencyPlan, read_base_plan
 from lab.plan.clause import Clause, ClauseKind
 from lab.plan.departures import DepartureEntry, DepartureKind
@@ -139,7 +140,7 @@ def _find_limit_sources(plan: EmergencyPlan, scenario: Scenario, site: Site) -> 
 def _read_own_limits(plan: EmergencyPlan, scenario: Scenario) -> Iterator[dict[str, Any]]:
     """Yield the limits that a site's files in plan/procedures/ set for this rehearsal."""
     folder = next(iter(plan.procedures.values())).own
-    for path in list_yaml_files(folder / "procedures") if folder else ():
+    for path in list_by_suffix(folder / "procedures", ".yml") if folder else ():
         file = read_and_validate_yaml(path, ProcedureFile)
         if file.id == scenario.procedure and file.limits:
             yield file.limits.model_dump(exclude_unset=True)

@@ -259,9 +259,9 @@ def read_sql_text(path: Path, character_set: str, *, has_header: bool = False) -
 
 
 def find_header(text: str) -> str:
-    """Return the inside of the `/* … */` with which a script begins, or ""."""
+    """Return the inside of the `/* … */` with which a script begins, or "". Its lines keep their numbers."""
     header = HEADER.match(text)
-    return header[1] if header else ""
+    return "\n" * text.count("\n", 0, header.start(1)) + header[1] if header else ""
 
 
 def _read_text(path: Path, encoding: str = "UTF-8", errors: str = "replace") -> str:

@@ -15,7 +15,7 @@ from lab.core.connect_review import DEFAULT_RTO_S
 from lab.core.errors import BadInput, suggest_names
 from lab.core.plugins import load_plugin
 from lab.core.settings import LabSettings, load_lab_settings, select_site_from_stored_settings, selected_site_folder
-from lab.core.suffixes import list_by_suffix
+from lab.core.suffixes import find_file, list_by_suffix
 from lab.core.text import COLON, _
 from lab.core.yamlfile import load_yaml_unvalidated, validate_as_type, validation_errors
 from lab.plan.catalogue import read_emergency_plan
@@ -114,7 +114,7 @@ def check_site(folder: Path) -> SiteCheck:
 def read_lab_name(folder: Path) -> str:
     """Read the lab's name from site.yml without validating the rest. Raises BadInput."""
     try:
-        return str(validate_site_value("name", load_yaml_unvalidated(folder / SITE)["name"]))
+        return str(validate_site_value("name", load_yaml_unvalidated(find_file(folder / SITE), SiteFile)["name"]))
     except (KeyError, TypeError) as error:
         raise BadInput(
             _("{} gives the lab no name").format(SITE), where=f"{folder}: {error}", todo=_("Run `lab site check`")
@@ -179,12 +179,12 @@ class _SiteLoader:
 
     def _read_site_yml(self) -> dict[str, Any]:
         """Return the valid settings in site.yml. Add a message to `self.problems` for each invalid setting."""
-        if not (self.folder / SITE).is_file():
+        if not (path := find_file(self.folder / SITE)).is_file():
             self.problems.append(_("{}: the file is missing. `lab site new` writes one").format(SITE))
             return {}
         with self._record_errors_for_file(SITE):
             return self._filter_settings_and_record_errors(
-                validate_as_type(dict[Any, Any], load_yaml_unvalidated(self.folder / SITE) or {})
+                validate_as_type(dict[Any, Any], load_yaml_unvalidated(path, SiteFile) or {})
             )
         return {}
 

@@ -12,7 +12,8 @@ from pydantic import Field
 
 from lab.core.errors import BadInput
 from lab.core.text import SEMICOLON, _
-from lab.core.yamlfile import Seconds, StrictYamlModel, parse_yaml, validate_as_type
+from lab.core.yamlfile import Seconds, StrictYamlModel, validate_as_type
+from lab.core.yamlvalues import parse_yaml
 from lab.replica.site.export_reader import find_header, read_export, read_sql_text
 from lab.services.dbclient.script import COMMAND, remove_comments_and_strings
 
@@ -121,7 +122,7 @@ def list_bind_names(statement: str) -> tuple[str, ...]:
 
 def _parse_yaml_header(text: str) -> SqlFileHeader:
     """Parse and validate the YAML in a file's first comment."""
-    values = parse_yaml(text)
+    values = parse_yaml(text, SqlFileHeader)
     if not isinstance(values, dict) or not values:
         raise BadInput(_("`every` is missing"), todo=_("Begin the file with {}").format("/* every: 0.5 */"))
     return validate_as_type(SqlFileHeader, values)

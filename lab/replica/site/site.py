@@ -243,7 +243,7 @@ class Site:
 
     def validate_playbooks(self) -> None:
         """Raise BadInput if one of the site's playbooks has a syntax error or could act outside the replica."""
-        for playbook in sorted(self.folder.glob("plan/playbooks/[0-9]*.yml")):
+        for playbook in sorted(self.folder.glob("plan/playbooks/[0-9]*.[yY][mM][lL]")):
             if objection := find_playbook_problem(playbook):
                 raise BadInput(objection, where=str(playbook))
 

@@ -18,9 +18,9 @@ from lab.replica.workload.locust_users import list_locust_files
 
 # What the lab or the pipelines read or write, besides the files that `Site` lists. A folder counts with its contents.
 USED = re.compile(
-    r"(site|letterhead)\.yml|Jenkinsfile|key\.env|application|changes|production|forms|runs|parts|part-\d+"
+    r"(site|letterhead)\.(?i:yml)|Jenkinsfile|key\.env|application|changes|production|forms|runs|parts|part-\d+"
     r"|(operations|emergency)/[^/]+\.(?i:sql)|faults/[^_/][^/]*\.py|rehearsals/(.+/)?(test_[^/]*|[^/]*_test|conftest)\.py"
-    r"|(drills|plan/clauses|plan/procedures)/[^/]+\.(?i:yml)|plan/(departures|roles|struck|traits)\.yml"
+    r"|(drills|plan/clauses|plan/procedures)/[^/]+\.(?i:yml)|plan/(departures|roles|struck|traits)\.(?i:yml)"
     r"|plan/playbooks/(roles|tasks|handlers|templates|files|vars|group_vars|host_vars)"
 )
 FOLDERS = ("schema", "operations", "checks", "emergency", "faults", "rehearsals", "drills", "plan", "workload")

@@ -5,7 +5,8 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Literal
 
-from lab.core.yamlfile import StrictYamlModel, find_yaml_file, read_and_validate_yaml
+from lab.core.suffixes import find_file
+from lab.core.yamlfile import StrictYamlModel, read_and_validate_yaml
 
 DETAILS = "details.yml"
 Group = Literal[
@@ -54,5 +55,5 @@ class HospitalFormDetails(StrictYamlModel):
 
 def read_hospital_form_details(forms_folder: Path) -> HospitalFormDetails:
     """Read details.yml, or return empty details if it is missing. Raise BadInput if it is invalid."""
-    path = find_yaml_file(forms_folder / DETAILS)
+    path = find_file(forms_folder / DETAILS)
     return read_and_validate_yaml(path, HospitalFormDetails) if path.exists() else HospitalFormDetails()

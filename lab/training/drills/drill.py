@@ -12,8 +12,9 @@ from pydantic.json_schema import SkipJsonSchema
 
 from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import selected_site_folder
+from lab.core.suffixes import list_by_suffix
 from lab.core.text import Text, _
-from lab.core.yamlfile import BilingualText, StrictYamlModel, list_yaml_files, read_and_validate_yaml
+from lab.core.yamlfile import BilingualText, StrictYamlModel, read_and_validate_yaml
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.oracle_notes import read_oracle_notes
 from lab.plan.traits import AllowedStop
@@ -188,7 +189,7 @@ def read_drills() -> list[Drill]:
 
 def load_drills_from_folder(folder: Path, plan: EmergencyPlan) -> Iterator[Drill]:
     """Load the drills in a folder. Raise BadInput for a bad file."""
-    return (_read_drill_file(path, plan) for path in list_yaml_files(folder))
+    return (_read_drill_file(path, plan) for path in list_by_suffix(folder, ".yml"))
 
 
 def get_drill_by_name(name: str, among: Sequence[Drill] | None = None) -> Drill:

@@ -14,8 +14,9 @@ import yaml
 from lab.core.errors import BadInput
 from lab.core.ownership import keep_until_handed_over, replace_file
 from lab.core.settings import RESOURCES
+from lab.core.suffixes import find_file
 from lab.core.text import _, local
-from lab.core.yamlfile import find_yaml_file, read_and_validate_yaml
+from lab.core.yamlfile import read_and_validate_yaml
 from lab.replica.site.site import Site
 from lab.training.exercises.programme import ExerciseConfig, ParticipantPosition
 from lab.training.exercises.words import format_message
@@ -35,7 +36,7 @@ class ExerciseFolder:
     @classmethod
     def read(cls, path: Path, site: Site) -> ExerciseFolder:
         """Load an exercise's folder. Raise BadInput if exercise.yml is missing or invalid."""
-        if not (file := find_yaml_file(path / FILE)).is_file():
+        if not (file := find_file(path / FILE)).is_file():
             todo = _("Run `lab exercise new`, or name its folder")
             raise BadInput(_("There is no exercise in this folder"), where=str(path), todo=todo)
         return cls(

@@ -79,10 +79,10 @@ def test_data_pump_gets_its_quotes_and_the_profile_of_the_account_oracle(tmp_pat
 @pytest.mark.parametrize(
     ("old", "new", "expected_text"),
     [
-        ("all:", "[dbservers]", "Ansible cannot read the inventory: YAML"),
+        ("all:", "[dbservers]", "Invalid YAML in line"),
         ("bmc_user:", "bmc_password:", "unknown key 'bmc_password'"),
         ("hours: 30", "hours: soon", "backup.hours"),
-        ("dbserver-b:", "dbserver-a:", "duplicate"),
+        ("dbserver-b:", "dbserver-a:", "the key 'dbserver-a' is there twice"),
         ("      hosts:", "      host:", "unexpected key"),
         ("lab-engine probe:", "lab-engine prob:", "No command of the plan begins"),
         ("https://", "http://", "dbserver-a: `bmc`"),
