@@ -6,6 +6,7 @@ import functools
 import json
 import os
 import re
+import shlex
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, fields
@@ -106,7 +107,8 @@ class Options:
         if isinstance(text, Text):
             return Text(self.add_options_to_command_hints(text.en), self.add_options_to_command_hints(text.zh))
         site, lab = selected_site_folder(), f" --lab {self.lab}" if self.lab else ""
-        typed = QUOTED_COMMAND.sub(lambda printed: f"`lab {f'--site {site} ' if site else ''}{printed[1]}{lab}`", text)
+        program = shlex.join(["lab", "--site", str(site)]) if site else "lab"
+        typed = QUOTED_COMMAND.sub(lambda printed: f"`{program} {printed[1]}{lab}`", text)
         return typed.replace(f".lab/{DEFAULT_NAME}/", f".lab/{self.lab}/") if self.lab else typed
 
 

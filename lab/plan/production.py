@@ -182,7 +182,7 @@ class ProductionServerSettings(StrictYamlModel):
         if not start and self.lacks_pacemaker_for(run):
             run = ""
         if run and self.ssh and manual_command.user == "root" != user and not _command_starts_with_words(run, "sudo"):
-            run = f"sudo sh -c {shlex.quote(run)}" if re.search(r"&&|\|\||;", run) else f"sudo {run}"
+            run = f"sudo sh -c {shlex.quote(run)}" if re.search(r"&&|\|\||;|\n", run) else f"sudo {run}"
         return replace(manual_command, run=run, user=user)
 
     def read_password(self, service: str, file: Path | None) -> str:
@@ -196,7 +196,9 @@ class ProductionServerSettings(StrictYamlModel):
         if file is None or not file.is_file():
             raise BadInput(_("A password file is missing"), where=str(file or service))
         if file.stat().st_mode & 0o077:
-            raise BadInput(_("Others can read a password file"), todo=_("Run `chmod 600 {}`").format(file))
+            raise BadInput(
+                _("Others can read a password file"), todo=_("Run `chmod 600 {}`").format(shlex.quote(str(file)))
+            )
         return file.read_text(encoding="utf-8").rstrip("\r\n")
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import os
+import shlex
 from pathlib import Path
 from typing import Any
 
@@ -43,7 +44,7 @@ def create(options: Options, file: Path) -> None:
     with progress() as say:
         create_bundle(file, options.settings_for_new_lab(), say)
     _print_checksum(file)
-    echo(_("On the other machine, run `sudo python3 {} install`").format(file.name))
+    echo(_("On the other machine, run `sudo python3 {} install`").format(shlex.quote(file.name)))
 
 
 @command.command(

@@ -68,7 +68,7 @@ def command(options: Options, metrics: bool) -> int:
         }
         options.print_json_or_text(values, "")
     else:
-        Console(markup=False).print(_build_server_table(status, emergency, replica.topology))
+        Console(markup=False, emoji=False).print(_build_server_table(status, emergency, replica.topology))
         lines = [labelled(*line) for line in _build_status_summary(status, emergency, replica.topology).items()]
         for label, problems in ((translate_status_word("not checked"), unchecked), (_("not healthy"), status.problems)):
             lines += [labelled(label, line) for line in format_problem_lines(problems)]

@@ -121,7 +121,7 @@ def _build_test_case(test: str, reports: Sequence[pytest.TestReport], reason: st
 
     A skipped test is an error too, because pipelines count a skip as a success.
     """
-    file, _separator, name = test.partition("::")
+    file, _separator, name = escaped(test).partition("::")
     case = Element(
         "testcase",
         classname=".".join(PurePosixPath(file.removesuffix(".py")).parts),

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import os
 import re
+import shlex
 import shutil
 import subprocess
 import tarfile
@@ -68,22 +69,23 @@ def is_data_pump_file_name(path: Path) -> bool:
 
 def require_safe_importable_dump(dump: Path, engine: str) -> None:
     """Raise BadInput if a dump is unencrypted, readable by other users, or unreadable for the engine."""
+    name = shlex.quote(dump.name)
     if dump.name.lower().endswith(ENCRYPTED):
         with dump.open("rb") as file:
             if file.read(len(SALT)) != SALT:
                 raise BadInput(
                     _("openssl has not encrypted it"),
-                    todo=_("Encrypt it: `{} -in real.dmp -out {}`").format(" ".join(CIPHER), dump.name),
+                    todo=_("Encrypt it: `{} -in real.dmp -out {}`").format(" ".join(CIPHER), name),
                 )
         if not shutil.which(CIPHER[0]):
             raise BadInput(_("openssl is not installed"), todo=_("Install it"))
         return
     if not os.environ.get(PASSWORD):
-        encrypt = f"{' '.join(CIPHER)} -in {dump.name} -out {dump.name}.enc"
+        encrypt = f"{' '.join(CIPHER)} -in {name} -out {name}.enc"
         todo = _("Encrypt it: {}. Where Data Pump has, give the password as ${}").format(encrypt, PASSWORD)
         raise BadInput(_("it may hold patient data, and is not known to be encrypted"), todo=todo)
     if dump.stat().st_mode & 0o077:
-        raise BadInput(_("others can read it"), todo=_("It may hold patient data: chmod 600 {}").format(dump.name))
+        raise BadInput(_("others can read it"), todo=_("It may hold patient data: chmod 600 {}").format(name))
     with dump.open("rb") as file:
         from_standin = file.read(len(STANDIN_MAGIC)) == STANDIN_MAGIC
     if from_standin == engine_named(engine).capabilities.oracle_dumps:

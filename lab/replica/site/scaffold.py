@@ -8,6 +8,8 @@ import shutil
 from collections.abc import Collection, Mapping
 from pathlib import Path
 
+import yaml
+
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME, RESOURCES, default_subnet
 from lab.core.temporary import temporary_locked_folder
@@ -134,5 +136,10 @@ def _fill_site_template(text: str, answers: Mapping[str, str]) -> str:
     lines = []
     for line in text.splitlines():
         key = line.partition(":")[0]
-        lines.append(f"{key}: {answers[key.strip()]}" if key.strip() in answers else line)
+        if key.strip() in answers:
+            answer = answers[key.strip()]
+            # Without quotes, YAML would take a name such as `null` or `NO` for something else.
+            value = f"{float(answer):.15g}" if key.strip() == "rto_s" else yaml.safe_dump(answer).splitlines()[0]
+            line = f"{key}: {value}"
+        lines.append(line)
     return "\n".join(lines) + "\n"

@@ -259,5 +259,9 @@ def _localise_and_escape(text: str) -> str:
 
 def wide_console() -> Console:
     """Return a console that is 250 columns wide if the output is not a terminal."""
-    console = Console(highlight=False)
-    return console if console.is_terminal else Console(highlight=False, width=250)
+    return literal_console(width=None if Console().is_terminal else 250)
+
+
+def literal_console(**options: Any) -> Console:
+    """Return a console that prints `[brackets]` and `:colons:` as they are. `options` are those of rich's `Console`."""
+    return Console(markup=False, emoji=False, highlight=False, **options)

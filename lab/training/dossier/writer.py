@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import csv
+import re
 import tempfile
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -35,6 +36,8 @@ from lab.training.dossier.word import LETTERHEAD, build_default_letterhead, writ
 from lab.training.dossier.words import LINES, format_date, format_message
 
 PDF = "evidence.pdf"
+# What a spreadsheet would calculate. Chinese editions take the full-width signs too.
+FORMULA = re.compile(r"(?!-\d+(\.\d+)?\Z)\s*[-=+@－＝＋＠]\s*\S")
 # In the order of their numbers, each with its table in annex A of GB/T 38645-2020.
 FORMS = (
     (plan_forms.build_cover_page, ""),
@@ -178,9 +181,15 @@ def write_pdf(
 def _write_csv(path: Path, rows: Iterable[Sequence[object]]) -> None:
     """Write a CSV file with a byte order mark, which Excel needs for Chinese."""
     with path.open("w", encoding="utf-8-sig", newline="") as file:
-        csv.writer(file).writerows(
-            [to_printable_text(cell) if isinstance(cell, str) else cell for cell in row] for row in rows
-        )
+        csv.writer(file).writerows(map(_format_csv_cell, row) for row in rows)
+
+
+def _format_csv_cell(cell: object) -> object:
+    """Put an apostrophe before a text that looks like a formula, so that a spreadsheet shows it as text."""
+    if not isinstance(cell, str):
+        return cell
+    text = to_printable_text(cell)
+    return f"'{text}" if FORMULA.match(text) else text
 
 
 def _write_junit(path: Path, summaries: Sequence[RunSummary]) -> None:
@@ -193,7 +202,8 @@ def _write_junit(path: Path, summaries: Sequence[RunSummary]) -> None:
     for summary in summaries:
         verdict = summary.verdict
         name = f"{summary.copy.name} {verdict.trigger}, {verdict.target}".removesuffix(", ") + f" ({verdict.engine})"
-        case = SubElement(suite, "testcase", classname=verdict.procedure, name=name, time=f"{summary.run_data.end:.1f}")
+        names = {"classname": to_printable_text(verdict.procedure), "name": to_printable_text(name)}
+        case = SubElement(suite, "testcase", names, time=f"{summary.run_data.end:.1f}")
         if summary.number in red:
             SubElement(case, "failure", message=to_printable_text(LINES.join(text for text, _ in summary.findings)))
     ElementTree(suite).write(path, encoding="utf-8", xml_declaration=True)

@@ -7,7 +7,6 @@ from typing import Any
 
 from rich.box import SIMPLE_HEAD
 from rich.cells import cell_len
-from rich.console import Console
 from rich.table import Table
 
 from lab.cli.bilingual import echo
@@ -15,7 +14,7 @@ from lab.cli.options import Options
 from lab.cli.output import wrap_to_terminal
 from lab.cli.progress import progress
 from lab.core.text import _, local
-from lab.results.report.table import wide_console
+from lab.results.report.table import literal_console, wide_console
 from lab.training.drills import words
 from lab.training.drills.state import DrillState
 
@@ -55,7 +54,7 @@ def format_table(headings: Iterable[str], rows: Iterable[Sequence[object]]) -> s
         cells = [str(cell) for cell in column.cells]
         if all(cell.isascii() and " " not in cell for cell in cells):  # names and figures stay in one piece
             column.width = max(map(cell_len, [*cells, *str(column.header).split()]))
-    console = Console(color_system=None, width=wide_console().width, markup=False, highlight=False)
+    console = literal_console(color_system=None, width=wide_console().width)
     with console.capture() as captured:
         console.print(grid)
     return "\n".join(line.rstrip() for line in captured.get().splitlines())

@@ -76,7 +76,7 @@ def _read_summary(connection: oracledb.Connection) -> ActivatedCopySummary:
         sequences = {str(name): (int(number), int(step)) for name, number, step in cursor}
         business = 0
         for table in list_transaction_tables(connection):
-            cursor.execute(f"SELECT COUNT(*) FROM {table}")
+            cursor.execute(f'SELECT COUNT(*) FROM "{table}"')
             (rows,) = cursor.fetchone() or (0,)
             business += int(rows)
     return ActivatedCopySummary(sequences, business)

@@ -6,6 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from markdown_it import MarkdownIt
 
 from lab.core.errors import BadInput
 from lab.plan.catalogue import read_emergency_plan
@@ -46,6 +47,11 @@ def test_times_come_from_the_runs_that_passed() -> None:
     assert "| power-loss | active | " in text
     assert "stand-in" in text
     assert "patched python-oracledb" in text
+
+
+def test_a_triggers_name_stays_in_its_cell() -> None:
+    _stored(with_metadata(sound_run(), trigger="cut <a|b>"))
+    assert "<td>cut &lt;a|b&gt;</td>\n<td>active</td>" in MarkdownIt().enable("table").render(_times())
 
 
 def test_a_run_that_failed_gives_no_times() -> None:
