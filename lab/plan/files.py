@@ -6,11 +6,11 @@ import re
 from dataclasses import fields
 from typing import Annotated, Any, Literal, Self
 
-from pydantic import Field, StrictInt, ValidationInfo, field_validator, model_validator
+from pydantic import AfterValidator, Field, StrictInt, ValidationInfo, field_validator, model_validator
 
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.text import _
-from lab.core.yamlfile import BilingualTextEntry, NonBlankText, StrictYamlModel
+from lab.core.yamlfile import NOT_BLANK, BilingualTextEntry, NonBlankText, StrictYamlModel
 from lab.plan.clause import Clause, ClauseKind, Condition, Instruction, ManualCommand, ManualStepSimulation
 from lab.plan.limits import LimitValues
 from lab.plan.runbook_words import PLANNED_STOP, WHERE
@@ -19,13 +19,14 @@ RolesFile = dict[str, BilingualTextEntry]
 ExclusionsFile = dict[str, NonBlankText]
 SENTENCES = ("check", "by_hand", "note")
 ACTIONS = ("run", "power", *SENTENCES, "planned_stop")
+CommandText = Annotated[str, Field(pattern=NOT_BLANK), AfterValidator(str.strip)]  # spaces inside quotes count
 
 
 class ManualCommandEntry(StrictYamlModel):
     """A command that performs the step by hand, or a sentence among such commands."""
 
     at: tuple[str, ...] = Field((), description="The servers: groups, parts such as dbservers[0], or names.")
-    run: NonBlankText = Field("", description="The command line. {host} is the server's name.")
+    run: CommandText = Field("", description="The command line. {host} is the server's name.")
     power: Literal["", "On", "Off"] = Field("", description="Or a BMC power action.", examples=['power: "On"'])
     check: BilingualTextEntry | None = Field(None, description="Or what must be true before staff go on.")
     otherwise: BilingualTextEntry | None = Field(None, description="What to do if the check fails.")

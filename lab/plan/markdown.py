@@ -23,11 +23,10 @@ MARKUP = "|".join(
         r"&(?=#?\w+;)",
         r"\](?=[(:])",
         r"^[#>]|(?<= )#(?=#*$)",
-        r"^[-+](?=\s|$)|^[-=:](?=[-=:\s]*$)",  # a list, a rule, or the line below a heading
+        r"^[-+](?=\s|$)|^-(?=[-\s]*$)",  # a list or a rule
     ]
 )
 LIST_NUMBER = re.compile(r"^\d+(?=[.)](\s|$))")
-CODE_BLOCK = re.compile(r"(^```\w*\n.*?^```$)", re.DOTALL | re.MULTILINE)
 BOLD = re.compile(r"\*\*(?!\s)((?:(?!\*\*).)+)(?<!\s)\*\*", re.DOTALL)
 
 
@@ -42,8 +41,8 @@ def escape_sentence(sentence: str) -> Text:
 
 
 def escape_paragraphs(paragraphs: str) -> Text:
-    """Return a text with its line breaks. Only `code`, a block of code and a wholly bold paragraph are markup."""
-    return _in_both_languages(lambda text: "\n\n".join(map(_escape_block, split_blocks(text))), paragraphs)
+    """Return a text as paragraphs. Only `code` and a paragraph that is bold as a whole are markup."""
+    return _in_both_languages(lambda text: "\n\n".join(map(_escape_paragraph, text.split("\n\n"))), paragraphs)
 
 
 def unescape(markdown: str) -> str:
@@ -51,20 +50,9 @@ def unescape(markdown: str) -> str:
     return re.sub(rf"\\({PUNCTUATION})|{CODE}", lambda match: match[1] or match[0], markdown)
 
 
-def split_blocks(text: str) -> list[str]:
-    """Split a text into paragraphs and blocks of code. The latter may contain empty lines."""
-    blocks = []
-    for part in CODE_BLOCK.split(text):
-        blocks += [part] if CODE_BLOCK.fullmatch(part) else re.split(r"\n\s*\n", part)
-    return [block.strip() for block in blocks if block.strip()]
-
-
-def _escape_block(block: str) -> str:
-    if CODE_BLOCK.fullmatch(block):
-        return block
-    if bold := BOLD.fullmatch(block):
-        return f"**{_escape_block(bold[1])}**"
-    return "  \n".join(map(_escape_line, block.splitlines()))  # the two spaces keep the line break
+def _escape_paragraph(paragraph: str) -> str:
+    bold = BOLD.fullmatch(paragraph)
+    return f"**{_escape_line(bold[1])}**" if bold else _escape_line(paragraph)
 
 
 def _escape_line(text: str, *, keep_code: bool = True) -> str:

@@ -9,12 +9,13 @@ from itertools import takewhile
 from lab.core.text import Language, _, local
 from lab.plan import runbook_words as words
 from lab.plan.clause import CLAUSE_ID
-from lab.plan.markdown import split_blocks, unescape
+from lab.plan.markdown import unescape
 from lab.plan.paper.lines import CODE_FONT, Line, Style, choose_fonts, fits_as_code, wrap_text
 from lab.plan.paper.sheet import GREY, PdfBuilder
 from lab.plan.paper.shell_lines import split_commands
 
 BOLD = "Helvetica-Bold"
+BLOCK = re.compile(r"(```.*?\n```|.+?)(?:\n\n|\Z)", re.DOTALL)  # a site's command may contain an empty line
 CELL = re.compile(r"((?:\\.|[^|])+)\|")
 BODY = Style()
 HEADINGS = {"#": Style(BOLD, 17), "##": Style(BOLD, 14, 10), "###": Style(BOLD, 12, 12)}
@@ -34,7 +35,7 @@ def markdown_to_pdf(text: str, language: Language) -> bytes:
     title = unescape(text.partition("\n")[0].removeprefix("# "))
     sheet = PdfBuilder(title, language, footer_size=BODY.size, table_size=BODY.size)
     layout = _RunbookLayout(sheet)
-    blocks = split_blocks(text)
+    blocks = BLOCK.findall(text.strip())
     first_section = f"## {words.HEADINGS[0].in_(language)}"
     for number, block in enumerate(blocks, 1):
         if block == first_section and "```" in text:

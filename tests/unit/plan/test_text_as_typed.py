@@ -16,8 +16,11 @@ from markdown_it import MarkdownIt
 from lab.core.text import Language, Text
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import Instruction, ManualCommand
-from lab.plan.commands import playbook_command, production_command_formatters
+from lab.plan.commands import ProductionCommandFormatter, playbook_command
+from lab.plan.files import ManualCommandEntry
 from lab.plan.markdown import escape_name, escape_paragraphs, escape_sentence, unescape
+from lab.plan.paper.runbook_pdf import markdown_to_pdf
+from lab.plan.production import ProductionServerSettings
 from lab.plan.runbook import Runbook
 
 PLAN = read_emergency_plan()
@@ -84,25 +87,27 @@ def test_any_text_is_rendered_as_typed(text):
     [
         r"Copy C:\backup to HIS_PROOF [lab], if a < b & c > -1.",
         r"Type `ls *.dmp | grep \<a_`.",
-        "**Service first.**\n\n```sh\nls *.dmp\n\nls *.log\n```",
+        "**Service first.**\n\n(1) Call.",
     ],
 )
 def test_harmless_text_and_deliberate_markup_get_no_backslash(text):
     assert escape_paragraphs(text) == unescape(text) == text
 
 
-def test_a_block_of_code_is_printed_whole_despite_an_empty_line():
-    text = "Type:\n```sh\nls *.dmp\n\nls *.log\n```"
-    runbook = make_runbook(Text("x", "x"))
-    runbook = replace(runbook, procedure=replace(runbook.procedure, back_out=Text(text, text)))
-    assert "#1.ls*.dmp#2.ls*.log" in squeeze(read_pdf(runbook.render_pdf()))
+def test_a_command_is_printed_whole_despite_an_empty_line():
+    pdf = markdown_to_pdf('# Title\n\n```sh\nssh a "stop-a\n\nstop-b"\n```\n\nEnd', Language.EN)
+    assert '#1.ssha"stop-astop-b"End' in squeeze(read_pdf(pdf))
 
 
-def list_arguments_in_a_terminal(tmp_path, variables, command):
+def test_a_command_of_the_plan_keeps_its_spaces():
+    run = "grep 'Jan  6' '/备份\u3000一'"
+    assert ManualCommandEntry(run=f"{run}\n").run == run
+
+
+def list_arguments_in_a_terminal(variables, command):
     """Paste a server's command into an interactive shell, in which ssh and curl only print their arguments."""
-    hosts = {"dbservers": {"hosts": {"db1": {"ansible_host": "192.0.2.11", **variables}}}}
-    (tmp_path / "hosts.yml").write_text(yaml.safe_dump(hosts))
-    line = production_command_formatters(tmp_path)["db1"].command_line(command).text
+    server = ProductionServerSettings(name="db1", group="dbservers", ansible_host="192.0.2.11", **variables)
+    line = ProductionCommandFormatter(server.name, server.groups, server).command_line(command).text
     script = f"""ssh() {{ printf '%s\\0' "$@"; }}; curl() {{ ssh "$@"; }}\n{line}\n"""
     shell = ["/bin/bash", "--norc", "-i"]
     environment = {"PATH": "/nonexistent", "HISTFILE": ""}
@@ -113,27 +118,27 @@ def list_arguments_in_a_terminal(tmp_path, variables, command):
 
 
 @pytest.mark.parametrize("account", [r"CLINIC\admin", "o'neil", "Domain Admin", "svc$his", "管理员"])
-def test_ssh_gets_the_account_as_typed(account, tmp_path):
-    arguments = list_arguments_in_a_terminal(tmp_path, {"accounts": {"root": account}}, ManualCommand((), "date"))
+def test_ssh_gets_the_account_as_typed(account):
+    arguments = list_arguments_in_a_terminal({"accounts": {"root": account}}, ManualCommand((), "date"))
     assert arguments == ["-t", f"{account}@192.0.2.11", "sudo date"]
 
 
 @pytest.mark.parametrize("run", ["wall 'Stop!now'", r'ls \\a "$HOME" `id` *.dmp'])
-def test_ssh_gets_its_options_and_the_command_as_typed(run, tmp_path):
+def test_ssh_gets_its_options_and_the_command_as_typed(run):
     options = {"ansible_ssh_common_args": '-o "User=a$b"\n-4'}
-    arguments = list_arguments_in_a_terminal(tmp_path, options, ManualCommand((), run))
+    arguments = list_arguments_in_a_terminal(options, ManualCommand((), run))
     assert arguments == ["-o", "User=a$b", "-4", "root@192.0.2.11", run]
 
 
-def test_sudo_covers_every_line_of_a_sites_command(tmp_path):
+def test_sudo_covers_every_line_of_a_sites_command():
     variables = {"accounts": {"root": "admin"}, "commands": {"systemctl stop": "stop-a\nstop-b"}}
-    arguments = list_arguments_in_a_terminal(tmp_path, variables, ManualCommand((), "systemctl stop his"))
+    arguments = list_arguments_in_a_terminal(variables, ManualCommand((), "systemctl stop his"))
     assert shlex.split(arguments[-1]) == ["sudo", "sh", "-c", "stop-a\nstop-b"]
 
 
-def test_curl_gets_the_address_of_the_bmc_as_typed(tmp_path):
+def test_curl_gets_the_address_of_the_bmc_as_typed():
     bmc = "https://192.0.2.21/redfish/v1/Systems/$1&(a)"
-    arguments = list_arguments_in_a_terminal(tmp_path, {"bmc": bmc}, ManualCommand((), power="On"))
+    arguments = list_arguments_in_a_terminal({"bmc": bmc}, ManualCommand((), power="On"))
     assert arguments[-1] == f"{bmc}/Actions/ComputerSystem.Reset"
 
 

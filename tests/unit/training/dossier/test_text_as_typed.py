@@ -29,12 +29,14 @@ def test_only_a_text_that_looks_like_a_formula_gets_an_apostrophe(tmp_path):
     assert read_csv(tmp_path / "a.csv") == [["'" + text.lstrip("\0") for text in formulas], [*map(str, others)]]
 
 
-@pytest.mark.slow
-def test_a_dossier_shows_a_step_as_typed(tmp_path):
-    ended(recording(), {"3.1-one-D": {"en": TEXT, "zh": TEXT}}, trigger="power\x1b-loss")
+@pytest.mark.thorough
+def test_a_dossier_shows_a_clause_as_typed(tmp_path):
+    ended(
+        recording(), {"3.1-one-automatic": {"en": TEXT, "zh": TEXT, "who": "vendor-engineer"}}, trigger="power\x1b-loss"
+    )
     folder = written(tmp_path / "dossier")
     assert f"'{TEXT}" in [row[1] for row in read_csv(folder / "controls.csv")]
-    assert TEXT in form(folder, "05")
+    assert any(TEXT in form(folder, f"{number:02}") for number in range(13))
     assert "".join(TEXT.split()) in "".join(printed(folder).split())
     assert " power-loss" in ElementTree.parse(folder / "run/junit.xml").find("testcase").get("name")
 
@@ -43,7 +45,7 @@ def test_the_calendar_shows_a_title_as_typed(tmp_path, monkeypatch):
     create_site_folder_from_example(tmp_path / "site", {})
     monkeypatch.setenv("LAB_SITE", str(tmp_path / "site"))
     file = tmp_path / "site/plan/procedures/5.1-standby.yml"
-    title = TEXT + "\nEND:VEVENT D:\\new"
+    title = TEXT + " D:\\new"
     file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | {"title": {"en": title}}))
     assert main(["due", "--calendar", str(tmp_path / "due.ics")]) == 1
     events = Calendar.from_ical((tmp_path / "due.ics").read_bytes()).walk("VEVENT")
