@@ -9,10 +9,9 @@ import re
 import secrets
 import stat
 import tarfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager, suppress
 from fnmatch import translate
-from pathlib import Path
 from typing import NamedTuple
 
 from docker.errors import NotFound
@@ -32,11 +31,12 @@ IGNORED = """
 */oracle/*/audit */oracle/*/dbs/hc_* */oracle/*/dbs/lk* */oracle/*/dbs/snapcf_* */oradiag_*
 /oracle/var/tmp /oracle/etc/hosts /oracle/etc/localtime /oracle/etc/resolv.conf /oracle/*.7z /oracle/opt/oracle/hc-*
 """
-# No program reads these: backup copies, documents, and what an administrator leaves in a home directory.
-HARMLESS = """
+# No program reads these.
+COPIES_AND_DOCUMENTS = """
 *.bak *.bak[-._0-9]* *.backup *.orig *.old *.save *~ *.swp *.dpkg-* *.rpmsave *.rpmnew *.md */README* */[Nn]ote*.txt
-/etc/motd /etc/issue /usr/share/doc/* /root/[!.]* /home/*.txt */.*_history */.lesshst */.viminfo
+/etc/motd /etc/issue /usr/share/doc/* */.*_history */.lesshst */.viminfo
 """
+HARMLESS = f"{COPIES_AND_DOCUMENTS} /root/[!.]* /home/*.txt"  # a rehearsal may also leave something in a home directory
 _IGNORED = re.compile("|".join(translate(pattern + below) for pattern in IGNORED.split() for below in ("", "/*")))
 _HARMLESS = re.compile("|".join(map(translate, HARMLESS.split())))
 COMMENT = re.compile(rb"\s*(#(?!!|include).*|; .*|<!--((?!-->).)*-->)?\s*")
@@ -68,7 +68,7 @@ def hash_with_salt(content: bytes) -> str:
 
 
 def is_harmless_file(path: str) -> bool:
-    """Tell whether a file is a backup copy or a document."""
+    """Tell whether a file is a backup copy, a document, or an administrator's own."""
     return bool(_HARMLESS.match(path))
 
 
@@ -88,7 +88,8 @@ def without_comments(content: bytes) -> bytes:
 def find_files_differing_from_image(container: Container) -> dict[str, str]:
     """Return the permissions, owner and hash of each file that differs from the container's image.
 
-    The result is keyed by path, in the format of `lab.results.state_diff`. Raises DockerException.
+    The result is keyed by path, in the format of `lab.results.state_diff`. The files of a running container keep
+    their access times. Raises DockerException.
     """
     facts = {}
     layers = _list_overlayfs_layers(container)
@@ -101,10 +102,21 @@ def find_files_differing_from_image(container: Container) -> dict[str, str]:
             continue
         if old and new and _is_link_to_shared_oracle_config(path, new):
             continue
-        facts[NOTE + path] = hash_with_salt(repr(new).encode())
-        if not is_harmless_file(path) and _format_attributes_and_hash(old) != _format_attributes_and_hash(new):
-            facts[path] = _format_attributes_and_hash(new)
+        in_image, now = _format_attributes_and_hash(old), _format_attributes_and_hash(new)
+        facts[NOTE + path] = ";".join((hash_with_salt(repr(new).encode()), in_image, now))
+        if not is_harmless_file(path) and in_image != now:
+            facts[path] = now
     return facts
+
+
+def get_file_version(path: str, facts: Mapping[str, str], other: Mapping[str, str]) -> str:
+    """Return a file's `mode uid:gid hash` in a server's `facts`, or DELETED if it is missing. Comments do not count.
+
+    `other` is another result of `find_files_differing_from_image` for that server, in which the file differs.
+    """
+    if own := facts.get(path) or facts.get(NOTE + path):
+        return own.split(";")[-1]
+    return other[NOTE + path].split(";")[1] if NOTE + path in other else DELETED
 
 
 def _list_overlayfs_layers(container: Container) -> list[str]:
@@ -157,7 +169,8 @@ def _read_file_entry(path: str) -> FileAttributesAndContent | None:
             case stat.S_IFLNK:
                 return FileAttributesAndContent(attributes, os.fsencode(os.readlink(path)))
             case stat.S_IFREG:
-                return FileAttributesAndContent(attributes, Path(path).read_bytes())
+                with open(os.open(path, os.O_RDONLY | os.O_NOATIME), "rb") as file:
+                    return FileAttributesAndContent(attributes, file.read())
     return None  # also for a whiteout
 
 
@@ -169,9 +182,11 @@ def read_docker_diff_changes(container: Container) -> FilePairs:
     changed = {str(change["Path"]) for change in container.diff() or ()}
     paths = sorted(path for path in changed - set(map(os.path.dirname, changed)) if not _IGNORED.match(path))
     if paths:
+        pid = container.attrs["State"]["Pid"]  # 0 if it is off. Docker's own reading would alter the access times.
         with _create_unchanged_twin(container) as twin:
             for path in paths:
-                yield path, _read_file_from_container(twin, path), _read_file_from_container(container, path)
+                now = _read_file_entry(f"/proc/{pid}/root{path}") if pid else _read_file_from_container(container, path)
+                yield path, _read_file_from_container(twin, path), now
 
 
 def read_original_and_current(container: Container, path: str) -> tuple[bytes, bytes]:

@@ -28,6 +28,11 @@ CLUSTER_FILES = ("/etc/corosync/corosync.conf", "/etc/corosync/authkey")
 SKIP = r"\( -name nssdb -o -name '*.wants' -o -name host.json -o -name __pycache__ \) -prune -o"
 MODES = rf"""find "$@" {SKIP} ! -type d -printf '%p\t%m%l\n'"""
 CHECKSUMS = rf"""find "$@" {SKIP} -type f -exec sha256sum {{}} +"""
+# The same for a replica, where the access times show `lab verify` which files the programs read.
+CHECKSUMS_WITHOUT_TRACE = rf"""find "$@" {SKIP} -type f -exec python3 -IS -c 'import hashlib, os, sys
+for path in sys.argv[1:]:
+    with open(os.open(path, os.O_NOATIME), "rb") as file:
+        print(hashlib.sha256(file.read()).hexdigest(), path)' {{}} +"""
 
 
 @Check((*RUNNING, *APPLIANCES), name="logon")
@@ -150,7 +155,8 @@ def _read_file_modes_and_checksums(server: HealthCheckTarget, roots: tuple[str, 
     The checksum is "" for a file that the logged-on OS account cannot read.
     """
     command = "sh -c %s sh" + " %s" * len(roots)
-    modes, sums = (server.run(command, script, *roots).stdout.splitlines() for script in (MODES, CHECKSUMS))
+    scripts = (MODES, CHECKSUMS_WITHOUT_TRACE if server.replica else CHECKSUMS)
+    modes, sums = (server.run(command, script, *roots).stdout.splitlines() for script in scripts)
     checksums = {path: checksum for checksum, path in (line.split(maxsplit=1) for line in sums)}
     return {path: (mode, checksums.get(path, "")) for path, mode in (line.rsplit("\t", 1) for line in modes)}
 
