@@ -22,6 +22,7 @@ class Finding:
     Attributes:
         brief: A few words that stand for the message in the first line of a GO.
         name: The name by which the change's file must accept what was not tried. Empty for a mere remark.
+        is_minor: Whether it says what the replica lacks, rather than which part of the change was not tried.
         is_refusal: Whether the change could not be made. The exit status is then never that of `--undecided`.
     """
 
@@ -29,6 +30,7 @@ class Finding:
     message: str
     brief: str = ""
     name: str = ""
+    is_minor: bool = False
     is_refusal: bool = False
 
     @classmethod
@@ -55,6 +57,11 @@ class Finding:
     def not_tried(cls, message: str, brief: str = "") -> Finding:
         """Report something that was not tried, and that still allows a GO. `brief` marks it as important."""
         return cls(Kind.NOT_TRIED, message, brief)
+
+    @classmethod
+    def limit(cls, message: str) -> Finding:
+        """Report something that was not tried because of the replica, such as a fallback system that it lacks."""
+        return cls(Kind.NOT_TRIED, message, is_minor=True)
 
     @classmethod
     def needs_acceptance(cls, message: str, name: str) -> Finding:

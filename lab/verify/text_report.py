@@ -24,9 +24,11 @@ from lab.results.report.table import wide_console
 from lab.results.run_data import load_run_data
 from lab.results.store import write_atomically
 from lab.verify.comparison import FENCING_MARGIN_S, SERIES_NAMES, StepComparison, outage_margin_s
-from lab.verify.decision import ROLLING_BACK, ChangeVerificationReport
 from lab.verify.latency import OperationLatency
 from lab.verify.measurement import Measurement
+from lab.verify.report import ChangeVerificationReport
+from lab.verify.trial_runs import ROLLING_BACK
+from lab.verify.wording import NOT_TRIED, list_advice, list_reasons, list_untested_parts
 
 HEAD = (_("longest outage or wait"), *SERIES_NAMES.values(), _("runs", context="verify"), "")
 LATENCY_HEAD = (
@@ -38,7 +40,7 @@ LATENCY_HEAD = (
     "",
 )
 MISSING = "-"  # in place of a figure that was not measured
-NOT_TRIED, NOTE = _("not tried"), _("note")
+NOTE = _("note")
 SECONDS = _("{:.1f} s")
 LEAD_S, POINTS = 2, 120  # of the curves: seconds before the fault, and points on each
 
@@ -48,10 +50,11 @@ def format_report_for_terminal(report: ChangeVerificationReport) -> Iterator[str
 
     The decision to accept or reject the change comes first, followed by advice, the measurements and notes.
     """
-    yield from (f"{local(report.decision)}  {local(reason)}" for reason in report.reasons)
-    yield from (local(COLON.join((NOTE, text))) for text in report.advice)
+    answer = local(report.decision.answer)
+    yield from (f"{answer}  {local(reason)}" for reason in list_reasons(report))
+    yield from (local(COLON.join((NOTE, text))) for text in list_advice(report))
     yield from _format_table(HEAD, list(_comparison_table_rows(report)))
-    differing = [operation for operation in report.latency.operations if operation.differs]
+    differing = [operation for operation in report.runs.latency.operations if operation.differs]
     yield from _format_table(LATENCY_HEAD, list(_latency_table_rows(differing)))
     yield ""
     yield from (local(COLON.join((NOT_TRIED, text))) for text in _list_untested_items(report))
@@ -65,19 +68,23 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
     The page is in the user's language and needs no other files.
     """
     pages = jinja2.Environment(loader=jinja2.PackageLoader("lab.verify", "."), autoescape=True, finalize=local)
-    tried = (step for step in report.compared if step.after)
+    tried = (step for step in report.runs.compared if step.after)
     shown = max(tried, key=lambda step: (bool(step.reason_to_reject), bool(step.without_change)), default=None)
     span = math.ceil(max(4, *(seconds or 0 for seconds in shown.medians_s)) + 2) if shown else 0
     page = pages.get_template("decision.html.j2").render(
         _=_,
         report=report,
+        answer=report.decision.answer,
+        reasons=list_reasons(report),
+        advice=list_advice(report),
+        rollback=report.runs.modifications.get(ROLLING_BACK),
         hospital=hospital_name,
         language=reader_language(),
         date=f"{datetime.now():%Y-%m-%d %H:%M}",
         head=HEAD,
         rows=list(_comparison_table_rows(report)),
         latency_head=LATENCY_HEAD,
-        latency_rows=list(_latency_table_rows(report.latency.operations)),
+        latency_rows=list(_latency_table_rows(report.runs.latency.operations)),
         sensitivity=list(_describe_sensitivity(report)),
         scripts=[(path.name, mask_secrets(text)) for path, text in report.change.script_texts.items()],
         not_tried=list(_list_untested_items(report)),
@@ -135,19 +142,22 @@ def _latency_table_rows(operations: Sequence[OperationLatency]) -> Iterator[tupl
 
 
 def _comparison_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str, ...]]:
-    rehearsals = (*report.fallbacks, *report.compared)
+    rehearsals = (*report.runs.fallbacks, *report.runs.compared)
     rows = [(step, _describe_comparison_outcome(step)) for step in rehearsals if step.after]
-    rows += [(step, SEMICOLON.join(_describe_modification(report, step.name))) for step in report.modifications]
+    rows += [
+        (step, SEMICOLON.join(_describe_modification(report, step.name)))
+        for step in report.runs.compare_modifications()
+    ]
     for step, outcome in rows:
         counts = " / ".join(str(len(runs)) for runs in step.series.values())
         yield step.name, *(_format_figure(SECONDS, seconds) for seconds in step.medians_s), counts, outcome
 
 
 def _describe_modification(report: ChangeVerificationReport, step: str) -> Iterator[str]:
-    if measured := report.seconds_without_redundancy.get(step):
+    if measured := report.runs.modifications[step].seconds_without_redundancy:
         groups = [_("{} {:.0f} s").format(group, seconds) for group, seconds in measured.items() if seconds]
         yield _("no redundancy: {}").format(COMMA.join(groups)) if groups else _("redundancy kept")
-    if servers := report.rebooted.get(step):
+    if servers := report.runs.modifications[step].rebooted:
         yield _("then rebooted: {}").format(COMMA.join(sorted(servers)))
     if step == ROLLING_BACK and report.compared_count and not report.leftovers:
         yield _("{} settings and objects as before").format(report.compared_count)
@@ -166,7 +176,7 @@ def _describe_comparison_outcome(step: StepComparison) -> str:
 
 def _describe_sensitivity(report: ChangeVerificationReport) -> Iterator[str]:
     """Say how small a delay the comparison could see, and where it saw none."""
-    rehearsed = [step for step in (*report.compared, *report.fallbacks) if step.after]
+    rehearsed = [step for step in (*report.runs.compared, *report.runs.fallbacks) if step.after]
     for step in rehearsed:
         if step.baseline and step.baseline.fenced_s is not None:
             message = _("{} shows a delay of {:.1f} s in the outage, or of {:.1f} s until fencing")
@@ -180,7 +190,7 @@ def _describe_sensitivity(report: ChangeVerificationReport) -> Iterator[str]:
 def _list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:
     if report.skipped_steps:
         yield _("; ").join(report.skipped_steps)
-    yield from report.untested_parts
+    yield from list_untested_parts(report)
     rehearsed = {item.procedure for item in (*report.programme.fallbacks, *report.programme.rehearsals)}
     rehearsed |= {INCLUDED_PROCEDURES.get(name, name) for name in rehearsed}
     if others := [
@@ -194,7 +204,7 @@ def _describe_test_conditions(report: ChangeVerificationReport) -> str:
     timings = [
         f"{name} = {value}" for name, value in settings.variables.get("dbservers", {}).items() if "timing" in name
     ]
-    runs = report.latency.before
+    runs = report.runs.latency.before
     load = [_("CPU pressure not measured")] if runs and all(run.cpu_pressure is None for run in runs) else []
     return COMMA.join((_("engine {}, size {}").format(settings.engine, settings.size), *timings, *load))
 

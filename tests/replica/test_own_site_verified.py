@@ -15,8 +15,11 @@ from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.decision import GO, NO_GO, ChangeVerificationReport, RehearsalPlan
+from lab.verify.decision import GO, NO_GO
+from lab.verify.programme import RehearsalPlan
+from lab.verify.report import ChangeVerificationReport
 from lab.verify.verification import verify_change
+from lab.verify.wording import list_reasons
 from tests.conftest import say
 from tests.machine.test_migrations import copy_changes_with_tools
 from tests.replica.test_own_site import WORKLOAD
@@ -55,19 +58,21 @@ def verified(folder: Path, there: str, back: str, runs: Path) -> ChangeVerificat
 
 def test_a_harmless_migration_is_not_refused(folder: Path, runs: Path) -> None:
     report = verified(folder, "CREATE INDEX by_name ON employees (name);", "DROP INDEX by_name;", runs)
-    assert report.reasons_to_reject_change == []
+    assert not report.decision.causes
     assert report.compared_count > 100
-    assert report.decision == GO, report.reasons
-    made = (run for series in report.compared[0].series.values() for run in series)
+    assert report.decision.answer == GO, list_reasons(report)
+    made = (run for series in report.runs.compared[0].series.values() for run in series)
     assert all('"own-checks"' in Path(run.folder, "verdict.json").read_text() for run in made)
 
 
 def test_a_migration_that_breaks_a_site_rule_is_refused_by_rule_name(folder: Path, runs: Path) -> None:
     moved = "UPDATE employees SET department_id = MOD(department_id, 8) + 1;"
     report = verified(folder, moved, moved, runs)
-    assert report.decision == NO_GO, report.reasons_to_reject_change
-    assert "half-done.sql" in report.reasons_to_reject_change[0], report.reasons_to_reject_change
-    assert not any("own-checks" in run.failures for step in (report.latency, *report.compared) for run in step.before)
+    assert report.decision.answer == NO_GO, list_reasons(report)
+    assert "half-done.sql" in list_reasons(report)[0], list_reasons(report)
+    assert not any(
+        "own-checks" in run.failures for step in (report.runs.latency, *report.runs.compared) for run in step.before
+    )
 
 
 def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, runs: Path) -> None:
@@ -87,8 +92,8 @@ def test_a_release_that_forgets_what_it_acknowledged_is_refused(folder: Path, ru
     report = verify_change(
         change, RehearsalPlan(scenarios), site.apply_to_settings(make_settings(NAME, size="tiny")), say
     )
-    assert report.decision == NO_GO, report.reasons_to_reject_change
-    assert "posting" in report.reasons_to_reject_change[0], report.reasons_to_reject_change
+    assert report.decision.answer == NO_GO, list_reasons(report)
+    assert "posting" in list_reasons(report)[0], list_reasons(report)
 
 
 def test_a_vendors_migration_without_a_way_back_is_go(tmp_path: Path, monkeypatch, capfd) -> None:

@@ -14,9 +14,12 @@ from lab.core.settings import PROJECT, make_settings
 from lab.replica.site.production import production_timeout_variables
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.checks.coverage import NO_TRACE
-from lab.verify.decision import GO, NO_GO, UNDECIDED, ChangeVerificationReport, RehearsalPlan
+from lab.verify.decision import GO, NO_GO, UNDECIDED
 from lab.verify.impact import select_rehearsals_for_change
+from lab.verify.programme import RehearsalPlan
+from lab.verify.report import ChangeVerificationReport
 from lab.verify.verification import verify_change
+from lab.verify.wording import list_reasons, list_untested_parts
 from tests.conftest import say
 from tests.docs.examples import save_examples
 from tests.machine.test_migrations import copy_changes_with_tools
@@ -47,8 +50,8 @@ def verified(
 
 def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: str) -> None:
     report = verified(change, procedure, trigger)
-    assert report.decision == NO_GO, report.reasons_to_reject_change
-    assert re.search(why, report.reasons_to_reject_change[0]), report.reasons_to_reject_change
+    assert report.decision.answer == NO_GO, list_reasons(report)
+    assert re.search(why, list_reasons(report)[0]), list_reasons(report)
 
 
 @pytest.mark.table
@@ -75,10 +78,10 @@ def test_a_harmless_migration_is_go(tool: str, tmp_path: Path, capfd) -> None:
 
 def test_a_new_table_and_index_are_not_refused() -> None:
     report = verified(read_planned_change_file(CHANGES / "new-table.yml"), "3.1-one-node", "power-loss")
-    assert "TABLE RECALLS" in report.unexercised[0]
-    assert report.reasons_to_reject_change == []
+    assert "TABLE RECALLS" in list_untested_parts(report)[0]
+    assert not report.decision.causes
     assert report.compared_count > 100
-    assert report.decision == GO, report.reasons
+    assert report.decision.answer == GO, list_reasons(report)
 
 
 def test_a_release_that_answers_errors_is_refused(tmp_path: Path) -> None:
@@ -102,9 +105,9 @@ def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> No
     report = verified(
         read_planned_change_file(tmp_path / f"{name}.yml"), "3.1-one-node", "power-loss", time_limits=False
     )
-    assert report.compared_count, report.reasons
-    assert not report.leftovers, report.reasons
-    assert NO_TRACE not in report.unexercised, report.reasons
+    assert report.compared_count, list_reasons(report)
+    assert not report.leftovers, list_reasons(report)
+    assert NO_TRACE not in list_untested_parts(report), list_reasons(report)
 
 
 @pytest.mark.table
@@ -121,6 +124,6 @@ def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> No
 def test_a_change_that_cannot_be_made_is_blamed_for_nothing(key: str, text: str, first: str, tmp_path: Path) -> None:
     (tmp_path / "it").write_text(text)
     report = verified(PlannedProductionChange("a mistake", **{key: tmp_path / "it"}), "3.1-one-node", "power-loss")
-    assert report.decision == UNDECIDED, report.reasons
-    assert report.reasons[0].startswith(first), report.reasons
-    assert not report.latency.after, report.reasons
+    assert report.decision.answer == UNDECIDED, list_reasons(report)
+    assert list_reasons(report)[0].startswith(first), list_reasons(report)
+    assert not report.runs.latency.after, list_reasons(report)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -36,16 +35,17 @@ from lab.verify.against.site_versions import (
 )
 from lab.verify.against.versions import compare_site_versions, compare_with_commit
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
-from lab.verify.decision import GO, NO_GO, ChangeVerificationReport, RehearsalPlan
+from lab.verify.decision import GO, NO_GO
 from lab.verify.impact import (
-    describe_missing_fallbacks,
-    describe_untested_settings,
     plan_rehearsals,
     rehearsals_for_untested_procedures,
     with_needed_standby,
 )
+from lab.verify.json_report import format_report_as_json
+from lab.verify.programme import RehearsalPlan
+from lab.verify.report import ChangeVerificationReport
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
-from lab.verify.verification import create_comparison_folder, verify_change
+from lab.verify.verification import verify_change
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.
 
@@ -164,11 +164,10 @@ class Verifier:
             difference = describe_site_difference(commit, old, new)
             plan, new = self._plan_rehearsals(difference, new)
             old = with_needed_standby(old, difference, plan.rehearsals)
-            report = ChangeVerificationReport(difference, new, plan, create_comparison_folder())
-            report.unexercised += describe_untested_site_files(Path(new.site), commit)
-            report.unexercised += describe_untested_settings(difference)
+            report = ChangeVerificationReport(difference, new, plan)
+            untested = describe_untested_site_files(Path(new.site), commit)
             with progress(quiet=self.options.json) as say:
-                compare_site_versions(report, old, say, keep_replicas=self.keep)
+                compare_site_versions(report, old, say, untested_files=untested, keep_replicas=self.keep)
             return self._print_answer(report)
 
     def _make_settings(self, site: Path | None) -> LabSettings:
@@ -192,15 +191,11 @@ class Verifier:
         return plan, with_needed_standby(settings, change, plan.rehearsals)
 
     def _print_answer(self, report: ChangeVerificationReport) -> int:
-        site = read_site(selected_site_folder())
-        report.not_offered = describe_missing_fallbacks(report.change, site)
-        figures = json.dumps(report.as_dict(), indent=1)
-        page = write_decision_html(report, site.title)
+        decision, figures = report.decision, format_report_as_json(report)
+        page = write_decision_html(report, read_site(selected_site_folder()).title)
         write_atomically(page.with_suffix(".json"), figures + "\n")
         lines = list(format_report_for_terminal(report))
         lines += repeat_first_line_if_scrolled_away(lines)
-        lines.append(local(_("{}  for the change board: {}").format(report.decision, page)))
+        lines.append(local(_("{}  for the change board: {}").format(decision.answer, page)))
         click.echo(figures if self.options.json else wrap_prose("\n".join(lines)))
-        return (
-            0 if report.decision == GO else 1 if report.decision == NO_GO else 2 if report.refused else self.undecided
-        )
+        return {GO: 0, NO_GO: 1}.get(decision.answer, 2 if decision.is_refused else self.undecided)

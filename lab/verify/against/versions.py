@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 from lab.core.errors import StepFailed
-from lab.core.privacy import mask_data_in_error
 from lab.core.settings import PROJECT, LabSettings, state_root_folder
 from lab.core.text import Say, _
 from lab.rehearsal.run.scenario import choose_load_share
@@ -22,11 +23,19 @@ from lab.verify.checks.foreign_keys import query_foreign_keys
 from lab.verify.checks.schema_versions import LoadedSchema, check_new_version, read_loaded_schema
 from lab.verify.checks.timeouts import describe_site_timeouts
 from lab.verify.comparison import SERIES_NAMES, Series
-from lab.verify.decision import ChangeVerificationReport, RehearsalPlan
+from lab.verify.findings import Finding
+from lab.verify.impact import describe_missing_fallbacks, describe_untested_settings
 from lab.verify.measurement import ORACLE_ERROR
-from lab.verify.verification import create_comparison_folder, measure_steps, prepare_machine
+from lab.verify.programme import RehearsalPlan
+from lab.verify.report import ChangeVerificationReport
+from lab.verify.steps.apply import judge_error
+from lab.verify.steps.build import find_schema_gaps, prepare_machine
+from lab.verify.steps.difference import compare_foreign_keys
+from lab.verify.steps.series import measure_steps
+from lab.verify.steps.trial import Step, Trial, describe_error
 
 SQL_ERROR = re.compile(rf"{ORACLE_ERROR.pattern}|PLS-\d{{5}}")
+COMPARING = _("comparing the two versions")
 
 
 def compare_with_commit(
@@ -37,35 +46,43 @@ def compare_with_commit(
     Each version builds a replica and runs the rehearsals with its own code. Raise LabError on failure.
     """
     title = _("this checkout instead of {}").format(commit)
-    report = ChangeVerificationReport(
-        PlannedProductionChange(title), settings, rehearsal_plan, create_comparison_folder()
-    )
+    report = ChangeVerificationReport(PlannedProductionChange(title), settings, rehearsal_plan)
     with (
         lab_lock(settings.settings_for_second_lab("verify")),
         temporary_checkout(PROJECT, commit, state_root_folder() / f"{settings.name}-commit") as old_code,
     ):
-        _compare_versions(report, old_code, settings, say, keep=keep_replicas)
+        Trial(report, say, keep_replicas).run([Step(COMPARING, partial(_compare_versions, old_code, settings))])
     return report
 
 
 def compare_site_versions(
-    report: ChangeVerificationReport, old_settings: LabSettings, say: Say, *, keep_replicas: bool = False
+    report: ChangeVerificationReport,
+    old_settings: LabSettings,
+    say: Say,
+    *,
+    untested_files: Sequence[str] = (),
+    keep_replicas: bool = False,
 ) -> None:
     """Compare the site of `report` with an older version of it, and add the results to the report.
 
-    Each version's replica has that version's settings, schema, application and clients. Raise LabError on failure.
+    Each version's replica has that version's settings, schema, application and clients.
+    `untested_files` describes the differing files whose effect this does not show. Raise LabError on failure.
     """
-    site, old_site = read_site(report.settings.site), read_site(old_settings.site)
-    report.engine_differences = describe_engine_differences(report.change, old_site, report.settings.engine)
-    report.objections += describe_site_timeouts(report.change, old_site, site)
-    if not report.objections:
-        _compare_versions(report, PROJECT, old_settings, say, keep=keep_replicas)
+
+    def check_difference(_trial: Trial) -> Iterator[Finding]:
+        change, site, old_site = report.change, read_site(report.settings.site), read_site(old_settings.site)
+        yield from map(Finding.harm, describe_site_timeouts(change, old_site, site))
+        yield from map(Finding.not_tried, (*untested_files, *describe_untested_settings(change)))
+        yield from map(Finding.limit, describe_engine_differences(change, old_site, report.settings.engine))
+        yield from map(Finding.limit, describe_missing_fallbacks(change, site))
+
+    compare = partial(_compare_versions, PROJECT, old_settings)
+    Trial(report, say, keep_replicas).run([Step(_("reading the change"), check_difference), Step(COMPARING, compare)])
 
 
-def _compare_versions(
-    report: ChangeVerificationReport, old_code: Path, old_settings: LabSettings, say: Say, *, keep: bool
-) -> None:
-    """Build and measure the old version, the new one, and the old one as a control. With `keep`, the new one stays."""
+def _compare_versions(old_code: Path, old_settings: LabSettings, trial: Trial) -> Iterator[Finding]:
+    """Build and measure the old version, the new one, and the old one as a control. `keep` leaves the new one."""
+    report, say = trial.report, trial.say
     prepare_machine(report, say)
     have_same_timing = read_site(old_settings.site).timing == read_site(report.settings.site).timing
     schemas: dict[Series, LoadedSchema] = {}
@@ -79,11 +96,11 @@ def _compare_versions(
         version.is_told_timing = bool(settings.site) and have_same_timing
         with ExitStack() as stack:
             try:
-                stack.enter_context(version.running_replica(settings, keep=keep and is_new))
+                stack.enter_context(version.running_replica(settings, keep=trial.keep and is_new))
             except StepFailed as error:
                 if not (is_new and SQL_ERROR.search(error.format_one_line())):
                     raise
-                report.refused = mask_data_in_error(error.format_one_line())  # the operations need what did not load
+                yield judge_error(describe_error(error))  # the operations need what did not load
                 return
             if not version.can_limit_load:  # the old version comes first, and all series need one rate
                 load_share = 1.0
@@ -92,15 +109,18 @@ def _compare_versions(
                 replica = SiteReplica(settings)
                 schemas[series] = read_loaded_schema(replica.database, query_foreign_keys(replica))
             if settings.site and is_new:
-                _compare_schemas(report, schemas["before"], schemas["after"])
-            steps = report.measured_steps
+                yield from _compare_schemas(report, schemas["before"], schemas["after"])
+            steps = report.runs.measured_steps
             if not version.can_serve_without_fault:
-                steps.remove(report.latency)
-            measure_steps(report, version, series, steps, say)
+                steps.remove(report.runs.latency)
+            yield from measure_steps(report, version, series, steps, say)
 
 
-def _compare_schemas(report: ChangeVerificationReport, old: LoadedSchema, new: LoadedSchema) -> None:
-    report.note_schema_gaps(new.load)
-    report.compare_foreign_keys(old.foreign_keys, new.foreign_keys)
-    report.refused, notes = check_new_version(old, new)
-    report.unexercised += notes
+def _compare_schemas(report: ChangeVerificationReport, old: LoadedSchema, new: LoadedSchema) -> Iterator[Finding]:
+    error, notes = check_new_version(old, new)
+    if error:
+        yield judge_error(error)
+    else:
+        yield from compare_foreign_keys(report, old.foreign_keys, new.foreign_keys)
+    yield from map(Finding.not_tried, notes)
+    yield from find_schema_gaps(new.load)

@@ -17,11 +17,15 @@ from lab.core.errors import TimedOut
 from lab.core.settings import make_settings
 from lab.rehearsal.run.scenario import Scenario
 from lab.results.report.phases import EVENT_NAMES
-from lab.verify import verification
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.decision import GO, NO_GO, ChangeVerificationReport, RehearsalPlan
+from lab.verify.decision import GO, NO_GO
 from lab.verify.measurement import FailureKind, Measurement
+from lab.verify.programme import RehearsalPlan
+from lab.verify.report import ChangeVerificationReport
+from lab.verify.steps import series as steps
+from lab.verify.steps.trial import Step, Trial
 from lab.verify.text_report import format_report_for_terminal
+from lab.verify.wording import list_advice, list_reasons
 
 POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
 PLAN = RehearsalPlan([POWER, FREEZE])
@@ -59,10 +63,14 @@ def decide(
     replica = SimpleNamespace(
         rehearse=lambda *_: next(runs), serve_without_fault=lambda _: next(served) if served else SERVED
     )
-    with patch.object(verification, "measure", lambda run: run()):
+
+    def measure_all(_trial: Trial) -> Iterator:
         for series in ("before", "after", "control"):
             if series != "control" or report.needs_control:
-                verification.measure_steps(report, replica, series, report.measured_steps, print)
+                yield from steps.measure_steps(report, replica, series, report.runs.measured_steps, print)
+
+    with patch.object(steps, "measure", lambda run: run()):
+        Trial(report, print).run([Step("measuring", measure_all)])
     return report
 
 
@@ -130,13 +138,13 @@ def test_exactly_these_runs_give_the_answer(runs: str, first_line: str) -> None:
 @pytest.mark.parametrize(("excess_s", "decision"), [(0.1, "CANNOT TELL"), (3, "NO-GO")])
 def test_another_limit_must_be_missed_clearly_too(excess_s: float, decision: str) -> None:
     late = replace(make_run("waited"), excess_s={"added-latency": excess_s})
-    assert decide(iter([make_run("5"), late, late, make_run("5")])).decision == decision
+    assert decide(iter([make_run("5"), late, late, make_run("5")])).decision.answer == decision
 
 
 @pytest.mark.parametrize(("fenced_s", "decision"), [(3, GO), (37, NO_GO)])
 def test_a_long_start_widens_the_margin_and_a_long_time_out_does_not(fenced_s: float, decision: str) -> None:
     runs = (replace(make_run(f"5/{fenced_s}"), outage_s=seconds) for seconds in (40, 44, 44, 40))
-    assert decide(runs).decision == decision
+    assert decide(runs).decision.answer == decision
 
 
 def test_all_runs_of_a_rehearsal_begin_on_the_same_node() -> None:
@@ -148,9 +156,9 @@ def test_all_runs_of_a_rehearsal_begin_on_the_same_node() -> None:
         return next(runs)
 
     report = ChangeVerificationReport(PlannedProductionChange(), make_settings("verified"), PLAN, Path())
-    with patch.object(verification, "measure", lambda run: run()):
+    with patch.object(steps, "measure", lambda run: run()):
         for series in ("before", "after", "control"):
-            verification.measure_steps(report, SimpleNamespace(rehearse=rehearse), series, report.compared, print)
+            list(steps.measure_steps(report, SimpleNamespace(rehearse=rehearse), series, report.runs.compared, print))
     assert asked == ["", "a", "a", "a"]
 
 
@@ -159,11 +167,11 @@ def test_a_run_that_cannot_be_made_leaves_an_answer() -> None:
         yield from parse("5 | 8")
         raise TimedOut("the database did not move")
 
-    assert decide(runs()).reasons[0].startswith("the database did not move")
+    assert list_reasons(decide(runs()))[0].startswith("the database did not move")
 
 
 def test_a_run_that_was_late_only_once_is_named() -> None:
-    assert "one run was late" in decide(parse("5/3 | 9.9/8 5/3 | 5")).advice[0]
+    assert "one run was late" in list_advice(decide(parse("5/3 | 9.9/8 5/3 | 5")))[0]
 
 
 def test_the_answer_says_how_small_a_delay_it_can_see() -> None:
@@ -182,6 +190,6 @@ def test_the_noise_of_a_slow_machine_rarely_gives_a_wrong_answer(added_s: float,
             fenced_s = chance.gauss(3.4, 0.11) + (added_s if number else 0)
             yield make_run(f"{fenced_s + chance.gauss(3.5, 0.75)}/{fenced_s}")
 
-    answers = Counter(decide(draw()).decision for _ in range(400))
+    answers = Counter(decide(draw()).decision.answer for _ in range(400))
     assert answers[wrong] <= 4, answers
     assert answers[right] >= 380, answers

@@ -10,9 +10,11 @@ from lab.replica.site.loader import read_site
 from lab.replica.site.scaffold import EXAMPLE
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import SqlScript
-from lab.verify.decision import GO, NO_GO, UNDECIDED, RehearsalPlan
+from lab.verify.decision import GO, NO_GO, UNDECIDED
 from lab.verify.impact import describe_missing_fallbacks, plan_rehearsals
 from lab.verify.measurement import FailureKind, Measurement
+from lab.verify.programme import RehearsalPlan
+from lab.verify.wording import list_reasons
 from tests.unit.verify.test_comparison import decide
 
 SQL = PlannedProductionChange(sql=SqlScript(Path("a.sql")))
@@ -43,8 +45,8 @@ def test_exactly_these_runs_give_the_answer(runs: list, decision: str, reason: s
     plan = RehearsalPlan([], fallbacks=[Scenario("3.2.1-emergency-server", "power-loss")])
     remaining = iter(runs)
     report = decide(remaining, plan=plan)
-    assert (report.decision, list(remaining)) == (decision, [])
-    assert reason in report.reasons[0]
+    assert (report.decision.answer, list(remaining)) == (decision, [])
+    assert reason in list_reasons(report)[0]
 
 
 @pytest.mark.slow

@@ -8,7 +8,11 @@ import pytest
 from lab.core.settings import LabSettings
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.foreign_keys import ForeignKey, match_keys_with_indexes
-from lab.verify.decision import ChangeVerificationReport, RehearsalPlan
+from lab.verify.findings import Finding
+from lab.verify.programme import RehearsalPlan
+from lab.verify.report import ChangeVerificationReport
+from lab.verify.steps.difference import compare_foreign_keys
+from lab.verify.wording import list_advice, list_reasons
 
 INDEXED = ForeignKey("EMPLOYEES", "EMPLOYEES_GRADE_FK", ("GRADE",), has_index=True)
 BARE = replace(INDEXED, has_index=False)
@@ -26,7 +30,7 @@ def find_keys_without_index(keys: list, indexes: list) -> set[str]:
 
 def compare(before: set[ForeignKey], after: set[ForeignKey]) -> ChangeVerificationReport:
     report = ChangeVerificationReport(PlannedProductionChange(), LabSettings(), RehearsalPlan([]), Path())
-    report.compare_foreign_keys(before, after)
+    report.results["comparing"] = list(compare_foreign_keys(report, before, after))
     return report
 
 
@@ -44,14 +48,14 @@ def compare(before: set[ForeignKey], after: set[ForeignKey]) -> ChangeVerificati
 )
 def test_only_a_lost_index_stops_the_rehearsal(before: set, after: ForeignKey, stops: bool, is_named: bool) -> None:
     report = compare(before, {after})
-    assert (report.must_stop, bool(report.advice)) == (stops, is_named)
+    assert (report.must_stop, bool(list_advice(report))) == (stops, is_named)
 
 
 @pytest.mark.parametrize(("violated", "is_named"), [("SYS_C7", True), ("OLD_FK", False)])
 def test_a_violated_new_key_is_named_with_its_table_and_column(violated: str, is_named: bool) -> None:
     report = compare(set(), {replace(INDEXED, name="SYS_C1")})
-    report.objections.append(f"ORA-02292: integrity constraint (COPY1.{violated}) violated")
-    assert ("EMPLOYEES.SYS_C1 (GRADE)" in report.reasons[0]) is is_named
+    report.results["copying"] = [Finding.harm(f"ORA-02292: integrity constraint (COPY1.{violated}) violated")]
+    assert ("EMPLOYEES.SYS_C1 (GRADE)" in list_reasons(report)[0]) is is_named
 
 
 def test_only_leading_columns_of_the_same_table_count() -> None:

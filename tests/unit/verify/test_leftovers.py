@@ -1,12 +1,11 @@
 """What a rollback must restore, and what it may leave."""
 
-from unittest.mock import MagicMock, patch
+from unittest.mock import MagicMock
 
 import pytest
 
-from lab.verify import verification
 from lab.verify.leftovers import ROWS, ReplicaSnapshot, SchemaItem, Setting, diff_servers, find_shrunk_tables
-from lab.verify.verification import ChangeTrial
+from lab.verify.original import OriginalState
 
 
 @pytest.mark.parametrize(
@@ -37,22 +36,11 @@ def test_rows_that_vanish_from_a_table_in_use_are_noticed(rows: str, lost: int) 
     assert len(find_shrunk_tables(*snapshots)) == lost
 
 
-def test_rows_that_the_workload_writes_and_a_migrations_history_are_no_leftovers() -> None:
+def test_rows_that_the_workload_writes_and_a_migrations_history_are_no_leftovers(replica) -> None:
     tables = [SchemaItem(ROWS, name) for name in ("PATIENTS", "PRICES", "flyway_schema_history")]
-    report = MagicMock()
-    report.change.migration.history_tables = [tables[2].name]
-    replica = MagicMock(**{"settings.engine": "standin"})
-    trial = ChangeTrial(report, replica, print, _changed_by_workload={tables[0]})
-    trial._original, trial._schema_as_built = ReplicaSnapshot({}, dict.fromkeys(tables, "1 a")), {}
-    assert list(trial._compare_with_original(ReplicaSnapshot({}, dict.fromkeys(tables, "2 b")))) == [tables[1]]
-
-
-def test_only_rows_that_a_later_rehearsal_writes_are_excused_and_named() -> None:
-    items = [SchemaItem(*item) for item in ((ROWS, "MERGED"), ("INDEX", "BY_DAY"), (ROWS, "PRICES"))]
-    first = dict.fromkeys(items, "1 a")
-    snapshots = [first, first | dict.fromkeys(items[:2], "2 b")]
-    trial = ChangeTrial(MagicMock(must_stop=False, compared=["first", "later"], unexercised=[]), MagicMock(), print)
-    with patch.multiple(verification, measure_steps=MagicMock(), read_schema=MagicMock(side_effect=snapshots)):
-        trial._rehearse()
-    assert trial._changed_by_workload == {items[0]}
-    assert trial.report.unexercised[0].startswith("rows of MERGED were not compared")
+    replica.schema = dict.fromkeys(tables, "1 a")
+    original = OriginalState(replica, MagicMock(**{"migration.history_tables": [tables[2].name]}))
+    replica.schema[tables[0]] = "2 a"
+    original.note_written_tables()
+    original.take_snapshot()
+    assert list(original.compare(ReplicaSnapshot({}, dict.fromkeys(tables, "3 b")))) == [tables[1]]

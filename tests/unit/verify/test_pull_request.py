@@ -10,7 +10,6 @@ from lab.cli.commands import verify
 from lab.core.errors import BadInput
 from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.against.pull_request import select_for_pull_request
-from lab.verify.decision import APPLYING, ROLLING_BACK
 
 BASE = """
 mkdir -p application changes/{next,templates,roles/r/{tasks,vars}} docs; echo 'timeout = 2' >application/app.py
@@ -120,7 +119,6 @@ def test_each_replica_gets_its_own_version_and_both_get_ignored_files(site: Path
 
     def look(report, old, *_, **__) -> None:
         assert old.variables["appservers"] != report.settings.variables["appservers"]
-        assert not {APPLYING, ROLLING_BACK} & set(report.skipped_steps)  # or it could never be a GO
         assert {"big.jar", "empty"} <= {path.name for path in Path(old.site, "application").iterdir()}
         seen.extend(len([*Path(version.site).glob("schema/*.sql")]) for version in (old, report.settings))
 

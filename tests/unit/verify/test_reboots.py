@@ -6,11 +6,9 @@ from unittest.mock import MagicMock
 
 import pytest
 
-from lab.core.errors import StepFailed
 from lab.core.problems import Code
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.verify import verification
 from lab.verify.maintenance import can_cluster_fail_over
 from lab.verify.reboots import ServerStateTracker, describe_lost_changes, describe_units_not_started, plan_reboot_rounds
 
@@ -55,17 +53,6 @@ def test_a_unit_is_reported_if_the_reboot_stopped_it(values: str, missing: int) 
 def test_the_pair_is_not_redundant_if_the_database_cannot_move(old: str, new: str) -> None:
     assert can_cluster_fail_over(STATUS)
     assert not can_cluster_fail_over(STATUS.replace(old, new, 1))
-
-
-def test_a_rollback_that_leaves_a_server_off_has_failed(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(ServerStateTracker, "_read_all_servers", lambda _: {"dbserver-b": {}})
-    monkeypatch.setattr(verification, "roll_back", MagicMock())
-    lab, state = MagicMock(), {"Running": True}
-    lab.container.return_value.attrs = {"State": state}
-    verification._roll_back_checked(MagicMock(), ServerStateTracker(lab), {})
-    state["Running"] = False
-    with pytest.raises(StepFailed, match="dbserver-b is powered off"):
-        verification._roll_back_checked(MagicMock(), ServerStateTracker(lab), {})
 
 
 @pytest.mark.parametrize(

@@ -23,25 +23,28 @@ from lab.cli.commands import verify
 from lab.core.settings import PROJECT, LabSettings
 from lab.rehearsal.run.scenario import Scenario
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.decision import NO_GO, ChangeVerificationReport, RehearsalPlan
+from lab.verify.decision import NO_GO
+from lab.verify.programme import RehearsalPlan
+from lab.verify.report import ChangeVerificationReport
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
+from lab.verify.wording import list_reasons
 
 RECORDINGS = Path(__file__).with_name("recorded")
 RECORDED = sorted(path.name.partition(".")[0] for path in RECORDINGS.glob("*.json.xz"))
 FIRST_LINES = {
     "slow-trigger": "GO  `register` is slower",
-    "rolling-patch": "GO  no problems found",
+    "rolling-patch": "GO  not tried: ",
     "token-6s": "NO-GO  the (outage is too long|failed node is fenced later)",
     "token-3s": "NO-GO  the failed node is fenced later",
-    "harmless-unit": "GO  no problems found",
+    "harmless-unit": "GO  not tried: ",
     "harmful-unit": "NO-GO  .*quorum device.*rebooting",
     "edited-agent": "NO-GO  rolling it back leaves .*IPaddr2",
-    "log-format": "GO  no problems found",
+    "log-format": "GO  not tried: ",
     "online-column": "GO  no problems found",
     "fencing-delay": "NO-GO  the outage is too long",
     "narrow-names": "NO-GO  a column is too narrow for the data: ORA-01441",
     "no-create-session": "NO-GO  ORA-01045",
-    "new-package": "GO  no problems found",
+    "new-package": "GO  not tried: ",
     "forgotten-maintenance": "NO-GO  .*maintenance mode",
     "pinned-database": "NO-GO  .*is banned from",
     "strict-firewall": "NO-GO  .*quorum device",
@@ -94,7 +97,7 @@ def read_values(name: str) -> dict[str, Any]:
 def read_recording(name: str) -> ChangeVerificationReport:
     """Return the report of a live case, which has measurements but no decision."""
     values = read_values(name)
-    plan = RehearsalPlan([Scenario(*step["name"].split(": ")) for step in values["compared"]])
+    plan = RehearsalPlan([Scenario(*step["name"].split(": ")) for step in values["runs"]["compared"]])
     report = ChangeVerificationReport(read_planned_change_file(find_change(name)), LabSettings(), plan, RECORDINGS)
     vars(report).update({key: FIELDS[key].validate_python(value) for key, value in values.items() if key in FIELDS})
     return report
@@ -102,7 +105,7 @@ def read_recording(name: str) -> ChangeVerificationReport:
 
 @pytest.mark.parametrize("name", RECORDED)
 def test_a_recording_has_exactly_the_runs_that_the_rule_asks_for(name: str) -> None:
-    for step in read_recording(name).measured_steps:
+    for step in read_recording(name).runs.measured_steps:
         replayed = replace(step, before=[], after=[], control=[])
         for series, runs in step.series.items():
             for run in runs:
@@ -119,10 +122,10 @@ def test_the_first_line_begins_with_the_cause(name: str) -> None:
 @pytest.mark.parametrize("name", [name for name in RECORDED if FIRST_LINES[name].startswith("GO")])
 def test_a_machine_that_becomes_slower_with_the_change_gives_no_no_go(name: str) -> None:
     report = read_recording(name)
-    for step in report.compared:
+    for step in report.runs.compared:
         step.after = [replace(run, outage_s=(run.outage_s or 0) + 2) for run in step.after * 2]
         step.control = step.after[:1]
-    assert report.decision != NO_GO, report.reasons
+    assert report.decision.answer != NO_GO, list_reasons(report)
 
 
 def test_every_change_has_a_recording_of_the_present_method() -> None:

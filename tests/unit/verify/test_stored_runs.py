@@ -19,11 +19,12 @@ from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data
 from lab.results.verdict import Finding, Outcome
-from lab.verify import measurement, verification
+from lab.verify import measurement
 from lab.verify import replica as replicas
-from lab.verify.decision import APPLYING, ROLLING_BACK
-from lab.verify.leftovers import ReplicaSnapshot, SchemaItem
+from lab.verify.leftovers import ReplicaSnapshot
+from lab.verify.trial_runs import APPLYING, ROLLING_BACK
 from tests.unit.results.checkers.recorded import unpack
+from tests.unit.verify.fake_replica import replace_everywhere
 from tests.unit.verify.test_foreign_keys import BARE
 from tests.unit.verify.test_latency import stored
 
@@ -55,13 +56,13 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     for name in ("client", "topology", "container", "exec", "secrets", "status", "find_active_node"):
         monkeypatch.setattr(replicas.TrialReplica, name, MagicMock())
     monkeypatch.setattr(replicas, "move_database", MagicMock())
-    monkeypatch.setattr(verification, "connect", MagicMock())
+    replace_everywhere(monkeypatch, connect=MagicMock())
     monkeypatch.setattr(measurement, "is_machine_busy", lambda lab_name: False)
-    monkeypatch.setattr(verification, "snapshot_replica", lambda *others: ReplicaSnapshot({}, {}))
-    monkeypatch.setattr(verification, "read_schema", lambda lab: {})
-    monkeypatch.setattr(verification, "connect_as_schema_owner", MagicMock())
+    replace_everywhere(monkeypatch, snapshot_replica=lambda *others: ReplicaSnapshot({}, {}))
+    replace_everywhere(monkeypatch, read_schema=lambda lab: {})
+    replace_everywhere(monkeypatch, connect_as_schema_owner=MagicMock())
     monkeypatch.setattr("lab.results.run_data.RunData.cpu_pressure", 0.3)
-    monkeypatch.setattr(verification, "query_foreign_keys", lambda lab: set())
+    replace_everywhere(monkeypatch, query_foreign_keys=lambda lab: set())
     (tmp_path / "it.sql").write_text("COMMIT;")
     (tmp_path / "change.yml").write_text("{sql: it.sql, back: {sql: it.sql}}")
     without_fault = stored(tmp_path / "served", 0.03)
@@ -98,7 +99,7 @@ def test_a_denied_logon_comes_first_and_ends_the_comparison(verify, tmp_path: Pa
     status, answer = verify(lambda side, scenario: runs[side])
     assert status == 1, answer
     assert answer.startswith(f"NO-GO  {DENIED} [applying it]\n"), answer
-    assert "serving without a fault; 3.1-one-node: power-loss, active; rolling it back" in answer
+    assert re.search("serving without a fault; 3.1-one-node: power-loss, active; .*rolling it back", answer)
 
 
 @pytest.mark.parametrize(
@@ -144,25 +145,14 @@ def test_without_a_way_back_all_is_rehearsed_and_nothing_is_rolled_back(verify, 
         return run
 
     monkeypatch.setattr(replicas.TrialReplica, "build", note_build)
-    monkeypatch.setattr(verification, "query_foreign_keys", MagicMock(side_effect=[set(), {BARE}] * 2))
-    monkeypatch.setattr(verification, "apply_change", MagicMock())
+    replace_everywhere(monkeypatch, query_foreign_keys=MagicMock(side_effect=[set(), {BARE}] * 2))
+    replace_everywhere(monkeypatch, apply_change=MagicMock())
     status, answer = verify(note_run, fallbacks=True)
     assert status == 0, answer
     assert re.match("GO  the change has no way back; .*\nnote: .*EMPLOYEES_GRADE_FK", answer), answer
     assert events[:4] == ["build", "after: power-loss", "after: power-loss", "build"]
     assert events[-2:] == ["after: serving without a fault", "after: power-loss"]
     assert ROLLING_BACK not in answer
-
-
-def test_data_that_go_without_a_way_back_are_named(verify, tmp_path: Path, monkeypatch) -> None:
-    (tmp_path / "change.yml").write_text("{sql: it.sql, back: none}")
-    after = {SchemaItem("TABLE", "DRUGS"): "", SchemaItem("ROWS", "DRUGS"): "5 a"}
-    before = after | {SchemaItem("COLUMN", "DRUGS.FORM"): "", SchemaItem("ROWS", "DRUGS"): "9 b"}
-    snapshots = [ReplicaSnapshot({}, before), ReplicaSnapshot({}, after)]
-    monkeypatch.setattr(verification, "read_schema", lambda lab: before)
-    monkeypatch.setattr(verification, "snapshot_replica", MagicMock(side_effect=snapshots))
-    run = store_run(tmp_path / "green")
-    assert "rows of DRUGS; COLUMN DRUGS.FORM" in verify(lambda side, scenario: run)[1].splitlines()[0]
 
 
 def test_a_harm_comes_before_the_checkers_name_and_without_its_statistics() -> None:
@@ -174,19 +164,3 @@ def test_the_answer_names_a_difference_of_the_standin(verify, tmp_path: Path) ->
     (tmp_path / "it.sql").write_text("SELECT ROWID FROM patients;")
     run = store_run(tmp_path / "green")
     assert "it.sql uses ROWID" in verify(lambda side, scenario: run)[1]
-
-
-@pytest.mark.parametrize(("part", "is_measured"), [("dbserver-a", False), ("database", True)])
-def test_response_times_are_measured_again_only_if_a_playbook_touched_the_database(
-    verify, tmp_path: Path, monkeypatch, part: str, is_measured: bool
-) -> None:
-    (tmp_path / "play.yml").write_text("- {hosts: dbservers, tasks: [command: date]}")
-    (tmp_path / "change.yml").write_text("{playbook: play.yml, back: none}")
-    for name in ("prepare_change", "offer_packages_of_change", "read_starts"):
-        monkeypatch.setattr(verification, name, MagicMock(return_value=None))
-    snapshots = (ReplicaSnapshot({part: {"PARAMETER a": value}}, {}) for value in "12")
-    monkeypatch.setattr(verification, "snapshot_replica", lambda *others: next(snapshots))
-    run = store_run(tmp_path / "green")
-    status, answer = verify(lambda side, scenario: run)
-    assert status == 0, answer
-    assert ("not tried: the response times" not in answer) is is_measured

@@ -7,7 +7,7 @@ import subprocess
 from dataclasses import replace
 from itertools import islice
 from pathlib import Path
-from unittest.mock import Mock, patch
+from unittest.mock import patch
 
 import pytest
 
@@ -20,17 +20,21 @@ from lab.plan.limits import FailoverExpectation
 from lab.replica.site.loader import read_site
 from lab.results.store import stored_runs
 from lab.verify import replica as replicas
-from lab.verify import verification
 from lab.verify.against import versions
-from lab.verify.caveat import Caveat
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
 from lab.verify.comparison import Series
-from lab.verify.decision import ChangeVerificationReport, RehearsalPlan
 from lab.verify.deployment import ansible_task_error_message
+from lab.verify.findings import Finding
+from lab.verify.programme import RehearsalPlan
 from lab.verify.replica import NICENESS, run_at_low_priority
+from lab.verify.report import ChangeVerificationReport
+from lab.verify.steps import build
+from lab.verify.steps import series as steps
 from lab.verify.text_report import format_report_for_terminal, write_decision_html
-from tests.unit.verify.test_comparison import PLAN, POWER, SERVED, decide, make_run, parse
+from lab.verify.trial_runs import APPLYING, ROLLING_BACK, Modification
+from lab.verify.wording import list_reasons
+from tests.unit.verify.test_comparison import POWER, SERVED, decide, make_run, parse
 from tests.unit.verify.test_latency import measured
 
 pytestmark = pytest.mark.slow
@@ -53,54 +57,58 @@ def test_after_an_outage_without_a_fault_no_time_decides(served: str, runs: str,
 
 
 @pytest.mark.parametrize("run", ["74*", "0*"])
-def test_an_overloaded_baseline_ends_the_trial_at_once(tmp_path: Path, run: str) -> None:
-    report = ChangeVerificationReport(PlannedProductionChange(), make_settings("v"), PLAN, tmp_path)
-    with patch.multiple(verification, ServerStateTracker=Mock(), read_schema=Mock(), measure=lambda _: make_run(run)):
-        verification.ChangeTrial(report, Mock(), print).run()
-    assert report.decision == "CANNOT TELL"
-    assert "stop other work" in report.reasons[-1]
-    assert not report.compared[0].before
-    assert not report.applied
+def test_an_overloaded_baseline_ends_the_trial_at_once(replica, run: str) -> None:
+    replica.serve_without_fault = lambda _scenario: make_run(run)
+    report = replica.verify()
+    assert report.decision.answer == "CANNOT TELL"
+    assert "stop other work" in list_reasons(report)[-1]
+    assert replica.events == ["build"]
 
 
 @pytest.mark.parametrize(("cores", "decision"), [(0.7, "CANNOT TELL"), (1.8, "NO-GO"), (None, "CANNOT TELL")])
 def test_an_overload_counts_only_if_the_change_causes_it(cores: float, decision: str) -> None:
     loaded = replace(SERVED, replica_cores=cores, overloaded=True, cpu_pressure=0.9)
     served = iter([replace(SERVED, replica_cores=0.6), loaded, loaded])
-    assert decide(parse("5/3 | 15/13* 15/13* | 5"), served).decision == decision
+    assert decide(parse("5/3 | 15/13* 15/13* | 5"), served).decision.answer == decision
 
 
-@pytest.mark.parametrize("step", ["applied", "rollback_run"])
+@pytest.mark.parametrize("step", [APPLYING, ROLLING_BACK])
 @pytest.mark.parametrize(
     ("run", "decision"), [("15.2", "NO-GO"), ("15.2*", "CANNOT TELL"), ("4*", "GO"), ("9", "GO"), ("lost*", "NO-GO")]
 )
 def test_one_run_decides_while_the_change_is_made(step: str, run: str, decision: str) -> None:
     report = decide(parse(PASSING))
-    vars(report).update({"applied": make_run("1"), "rollback_run": make_run("1"), step: make_run(run)})
-    assert report.decision == decision
+    report.runs.modifications = {
+        name: Modification(make_run(run if name == step else "1")) for name in (APPLYING, ROLLING_BACK)
+    }
+    assert report.decision.answer == decision
 
 
 def test_a_change_that_loses_data_and_then_fails_is_a_no_go() -> None:
     report = decide(parse(PASSING))
-    report.applied, report.refused = make_run("lost"), "ORA-00942"
-    assert report.reasons_to_reject_change == ["13 lost [applying it]", "ORA-00942"]
+    report.runs.modifications[APPLYING] = Modification(make_run("lost"), has_failed=True)
+    report.results[APPLYING] = [Finding.refusal("ORA-00942")]
+    assert list_reasons(report) == ["13 lost [applying it]", "ORA-00942"]
 
 
 @pytest.mark.parametrize(("step", "series"), [(0, "after"), (1, "before"), (1, "after"), (2, "after")])
 def test_a_skipped_step_prevents_a_go(step: int, series: Series) -> None:
     report = decide(parse(PASSING))
-    report.measured_steps[step].series[series].clear()
+    report.runs.measured_steps[step].series[series].clear()
     assert next(format_report_for_terminal(report)).startswith("CANNOT TELL  a measurement is missing")
 
 
 def test_the_first_line_of_a_go_has_every_caveat_in_a_few_words(tmp_path: Path) -> None:
     served = measured(tmp_path, 0.08)
     report = decide(parse(PASSING), iter([*served.before, *served.after]))
-    report.empty_tables = ["ALLERGIES"]
-    report.unexercised = ["no operation uses it", Caveat.of("only Oracle reads a.ora", "a long explanation")]
+    report.results["looking"] = [
+        Finding.not_tried("no operation uses it"),
+        Finding.not_tried("a long explanation", "a task failed"),
+        Finding.caveat("ALLERGIES loses all its rows", "it removes rows"),
+    ]
     first, *advice = islice(format_report_for_terminal(report), 3)
-    assert first == "GO  only Oracle reads a.ora; ALLERGIES has no rows (see `rows:`); `charge` is slower"
-    assert "so it takes any ALTER" in advice[0]
+    assert first == "GO  a task failed; it removes rows; `charge` is slower"
+    assert "loses all its rows" in advice[0]
     assert "30 ms before" in advice[1]
 
 
@@ -109,9 +117,7 @@ def test_the_page_shows_the_changes_text_without_passwords(tmp_path: Path) -> No
     (playbook := tmp_path / "a.yml").write_text("- hosts: all\n  vars:\n    db_password: tiger\n")
     served = measured(tmp_path)
     report = decide(parse(PASSING), iter([*served.before, *served.after]), folder=tmp_path)
-    report = replace(
-        report, change=PlannedProductionChange(sql=read_change_script(sql, read_site(None)), playbook=playbook)
-    )
+    report.change = PlannedProductionChange(sql=read_change_script(sql, read_site(None)), playbook=playbook)
     page = write_decision_html(report, "").read_text()
     assert "WHERE n &lt; 3" in page
     assert "hosts: all" in page
@@ -216,10 +222,10 @@ def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
 
 
 def test_other_labs_are_named_and_a_kept_replica_is_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(verification, "connect", print)
-    monkeypatch.setattr(verification, "list_running_labs", lambda client: {"drills", "verified-after"})
+    monkeypatch.setattr(build, "connect", print)
+    monkeypatch.setattr(build, "list_running_labs", lambda client: {"drills", "verified-after"})
     with patch("lab.replica.provision.down") as down:
-        verification.prepare_machine(decide(parse(PASSING)), (said := list[str]()).append)
+        build.prepare_machine(decide(parse(PASSING)), (said := list[str]()).append)
     assert [call.args[0].settings.name for call in down.call_args_list] == ["verified-after"]
     assert "removing verified-after" in said[0]
     assert "the lab drills is running too" in said[1]
@@ -244,10 +250,10 @@ def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: py
     monkeypatch.setattr("lab.verify.against.checkouts.PERFORMER", str(worker))
     runs = parse("5 | 8 8 | | 5")
     monkeypatch.setattr(versions, "prepare_machine", print)
-    monkeypatch.setattr(verification, "measure", lambda run: next(runs))
+    monkeypatch.setattr(steps, "measure", lambda run: next(runs))
     settings, plan = make_settings("v"), RehearsalPlan([POWER])
     report = ChangeVerificationReport(PlannedProductionChange(), settings, plan, tmp_path)
     versions.compare_site_versions(report, settings, print)
     expected = [f"{event} v-{side}" for side in ("before", "after", "before") for event in ("up", "down")]
     assert events.read_text().splitlines() == expected
-    assert report.decision == "NO-GO"
+    assert report.decision.answer == "NO-GO"

@@ -1,0 +1,101 @@
+"""The replica before the change, and how a later snapshot differs from it."""
+
+from __future__ import annotations
+
+import logging
+from dataclasses import dataclass, field
+
+from lab.core.text import Text
+from lab.rehearsal.readings.control import read_control_result
+from lab.rehearsal.readings.snapshots import without_changes_by_application
+from lab.replica.database import connect_as_schema_owner
+from lab.replica.site.hospital import SiteReplica
+from lab.results.control import mark_noise_harmless
+from lab.results.state_diff import Facts
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.foreign_keys import ForeignKey, query_foreign_keys
+from lab.verify.leftovers import (
+    GONE,
+    ConfigSnapshot,
+    ItemId,
+    ReplicaSnapshot,
+    SchemaItem,
+    diff_schemas,
+    diff_servers,
+    find_empty_tables,
+    find_shrunk_tables,
+    read_schema,
+    snapshot_replica,
+)
+from lab.verify.trace import find_harmless_files, find_restarts, read_starts
+
+logger = logging.getLogger(__name__)
+
+
+@dataclass
+class OriginalState:
+    """Create it on the new replica, and call `take_snapshot` just before the change. Its methods raise StepFailed.
+
+    Attributes:
+        unsteady_settings: The (server, name) of each file, unit or setting that changes without the change.
+        written_by_workload: The tables and objects that the clients alter.
+        changed_at_once: What differed just after the change was applied, and how.
+    """
+
+    replica: SiteReplica
+    change: PlannedProductionChange
+    unsteady_settings: set[tuple[str, str]] = field(default_factory=set)
+    written_by_workload: set[ItemId] = field(default_factory=set)
+    changed_at_once: dict[ItemId, Text] = field(default_factory=dict)
+    snapshot: ReplicaSnapshot = field(init=False)
+    foreign_keys: set[ForeignKey] = field(init=False)
+    empty_tables: set[str] = field(init=False)
+    _starts: Facts = field(init=False)
+
+    def __post_init__(self) -> None:
+        self._schema_as_built = self._schema_after_work = read_schema(self.replica)
+
+    def note_written_tables(self) -> None:
+        """Note what the workload has altered so far. Call it only before the change."""
+        self._schema_after_work = read_schema(self.replica)
+        self.written_by_workload.update(diff_schemas(self._schema_as_built, self._schema_after_work))
+
+    def take_snapshot(self) -> None:
+        """Read the state with which later ones are compared."""
+        self.snapshot = snapshot_replica(self.replica, {})
+        self.foreign_keys = query_foreign_keys(self.replica)
+        with connect_as_schema_owner(self.replica) as connection:
+            self.empty_tables = find_empty_tables(connection, self.snapshot.schema)
+        self._starts = read_starts(self.replica) if self.change.playbook else {}
+
+    def compare(self, now: ReplicaSnapshot) -> dict[ItemId, Text]:
+        """Return what differs, except a migration tool's history and the rows that the workload writes."""
+        servers = without_changes_by_application(self.replica, self.snapshot.servers, now.servers)
+        if control := read_control_result(self.replica):
+            servers = mark_noise_harmless(control.noise, *servers)
+        application = self.replica.settings.variables.get("appservers", {}).get("app_server_own", {})
+        shrunk = find_shrunk_tables(self._schema_as_built, self._schema_after_work, now.schema)
+        differences: dict[ItemId, Text] = dict.fromkeys(shrunk, GONE)
+        differences.update(diff_servers(*servers, application.get("version", "")).items())
+        schema = diff_schemas(self.snapshot.schema, now.schema)
+        differences.update((item, how) for item, how in schema.items() if item not in self.written_by_workload)
+        history = [table.upper() for table in self.change.migration.history_tables] if self.change.migration else []
+        return {item: how for item, how in differences.items() if not any(t in item.name.upper() for t in history)}
+
+    def has_trace(self, now: ReplicaSnapshot) -> bool:
+        """Tell whether the change did something that a rollback need not undo: a restart, or a harmless file."""
+        control = read_control_result(self.replica)
+        servers = without_changes_by_application(self.replica, self.snapshot.servers, now.servers)
+        traces = [*find_harmless_files(*servers, control.noise if control else ())]
+        traces += find_restarts(self._starts, read_starts(self.replica))
+        logger.debug("the change's only traces: %s", traces)
+        return bool(traces)
+
+    def list_removed_data(self, now: ConfigSnapshot) -> list[str]:
+        """Name the tables, columns and rows of master data that are gone."""
+        removed = find_shrunk_tables(self._schema_as_built, self._schema_after_work, now)
+        for item in self.snapshot.schema.keys() - now.keys():
+            table = SchemaItem("TABLE", item.name.partition(".")[0])
+            if item == table or (item.kind == "COLUMN" and table in now):
+                removed.append(item)
+        return [item.display_name for item in sorted(removed, key=lambda item: (item.kind != "ROWS", item.name))]

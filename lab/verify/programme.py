@@ -1,0 +1,36 @@
+"""The rehearsals that `lab verify` is to run for a change."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from lab.rehearsal.suites.marks import Rehearsal
+
+RUN_S, OVERHEAD_S = 40, 180  # on two cores: one run; building, changing and removing the replica
+
+
+@dataclass(frozen=True)
+class RehearsalPlan:
+    """The rehearsals to run without the change and with it.
+
+    Attributes:
+        scenarios: The rehearsals that the change can affect. Only the first one also runs before the change.
+        once: One rehearsal of each further procedure, which takes longer.
+        fallbacks: The rehearsals of the fallback systems, which come first.
+    """
+
+    scenarios: Sequence[Rehearsal]
+    once: Sequence[Rehearsal] = ()
+    fallbacks: Sequence[Rehearsal] = ()
+
+    @property
+    def rehearsals(self) -> list[Rehearsal]:
+        """The rehearsals other than those of the fallback systems, in order."""
+        return [*self.scenarios, *self.once]
+
+    @property
+    def estimated_minutes(self) -> int:
+        """The estimated minutes for a GO, with two CPU cores."""
+        runs = 1 + len(self.scenarios) + 4 * (len(self.once) + len(self.fallbacks))
+        return round((OVERHEAD_S + runs * RUN_S) / 60)

@@ -1,0 +1,94 @@
+"""What one `lab verify` has planned, measured and found."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
+from itertools import chain
+from pathlib import Path
+
+from lab.core.settings import LabSettings
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.results.store import create_dated_folder, ensure_private_runs_folder
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.foreign_keys import ForeignKey
+from lab.verify.comparison import StepComparison
+from lab.verify.decision import NO_GO, Decision, decide
+from lab.verify.findings import Finding
+from lab.verify.programme import RehearsalPlan
+from lab.verify.trial_runs import TrialRuns
+
+
+def create_comparison_folder() -> Path:
+    """Create a dated folder under runs/verify, where runs do not appear in the run lists and the trend."""
+    return create_dated_folder(ensure_private_runs_folder() / "verify", datetime.now(UTC))
+
+
+@dataclass
+class ChangeVerificationReport:
+    """The results of `lab verify`. Only `results` and `runs` decide; the other fields are shown.
+
+    Attributes:
+        folder: The folder in which the runs are stored.
+        results: The findings of each planned step, by its name. None if the step has not run.
+        new_keys: The foreign keys that the change adds.
+        leftovers: The names of what the rollback did not restore.
+        compared_count: The number of settings and database objects compared after the rollback.
+    """
+
+    change: PlannedProductionChange
+    settings: LabSettings
+    programme: RehearsalPlan
+    folder: Path = field(default_factory=create_comparison_folder)
+    results: dict[str, list[Finding] | None] = field(default_factory=dict)
+    runs: TrialRuns = field(init=False)
+    new_keys: list[ForeignKey] = field(default_factory=list)
+    leftovers: list[str] = field(default_factory=list)
+    compared_count: int = 0
+
+    def __post_init__(self) -> None:
+        fallbacks = [StepComparison(rehearsal.name, is_fallback=True) for rehearsal in self.programme.fallbacks]
+        self.runs = TrialRuns(fallbacks, [StepComparison(rehearsal.name) for rehearsal in self.programme.rehearsals])
+        if self.programme.scenarios:
+            self.runs.compared[0].is_first = True
+
+    def set_further_rehearsals(self, rehearsals: Sequence[Rehearsal]) -> None:
+        """Replace the scenarios after the first one, which must stay because it has run without the change."""
+        first = self.programme.scenarios[:1]
+        scenarios = {rehearsal.name: rehearsal for rehearsal in (*first, *rehearsals, *first)}
+        once = [rehearsal for rehearsal in self.programme.once if rehearsal.name not in scenarios]
+        self.programme = replace(self.programme, scenarios=list(scenarios.values()), once=once)
+        steps = {step.name: step for step in self.runs.compared}
+        self.runs.compared = [steps.get(item.name) or StepComparison(item.name) for item in self.programme.rehearsals]
+
+    @property
+    def findings(self) -> list[Finding]:
+        """The findings of all steps and runs, each once. Within one kind, the most important comes first."""
+        runs = self.runs
+        findings = chain(runs.find_harms(), self._findings_of_steps, runs.find_doubts(), runs.find_remarks())
+        return sorted(dict.fromkeys(findings), key=lambda finding: finding.is_minor)
+
+    @property
+    def skipped_steps(self) -> list[str]:
+        """The names of the planned rehearsals and steps that have no result."""
+        return [*self.runs.list_missing(), *(name for name, findings in self.results.items() if findings is None)]
+
+    @property
+    def decision(self) -> Decision:
+        """The decision that follows from the results so far."""
+        return decide(self.findings, self.skipped_steps, self.change.accepted)
+
+    @property
+    def must_stop(self) -> bool:
+        """Whether further steps with the change are useless. A control may still be needed."""
+        return self.runs.ends_trial or any(finding.ends_trial for finding in self._findings_of_steps)
+
+    @property
+    def needs_control(self) -> bool:
+        """Whether the answer depends on a run on a new replica without the change."""
+        return any(step.needs_run("control") for step in self.runs.measured_steps) and self.decision.answer != NO_GO
+
+    @property
+    def _findings_of_steps(self) -> list[Finding]:
+        return [finding for findings in self.results.values() for finding in findings or ()]

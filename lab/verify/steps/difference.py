@@ -1,0 +1,60 @@
+"""What the change has altered on the replica, however it was written."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Set
+
+from lab.core.text import COMMA, _
+from lab.results.checkers.cleanup import join_first
+from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
+from lab.verify.checks.foreign_keys import ForeignKey, find_lost_indexes, find_new_keys, query_foreign_keys
+from lab.verify.findings import Finding
+from lab.verify.impact import describe_untested_settings
+from lab.verify.leftovers import DATABASE_SETTINGS, SchemaItem, snapshot_replica
+from lab.verify.report import ChangeVerificationReport
+from lab.verify.steps.trial import Step, Trial
+from lab.verify.trace import NOTHING_DONE
+
+LOST_INDEX = _("the foreign key {} loses its index: Oracle locks the whole table")
+NO_INDEX = _("a new foreign key has no index, so Oracle locks its table when a parent row is deleted: {}")
+NO_INDEX_BRIEF = _("a new foreign key has no index")
+
+
+def examine_difference(trial: Trial) -> Iterator[Finding]:
+    """Compare the replica with its snapshot from before the change."""
+    report, replica, original, change = trial.report, trial.replica, trial.original, trial.report.change
+    now = snapshot_replica(replica, {})
+    changed = original.changed_at_once = original.compare(now)
+    if change.playbook and not (changed or change.programs or original.has_trace(now)):
+        yield Finding.doubt(NOTHING_DONE)
+    if change.is_irreversible and (removed := original.list_removed_data(now.schema)):  # else the rollback shows these
+        message = _("the change removes or renames data: {}").format(COMMA.join(removed))
+        yield Finding.caveat(message, _("it removes {}").format(join_first(removed)))
+    yield from compare_foreign_keys(report, original.foreign_keys, query_foreign_keys(replica))
+    in_dictionary = {item for item in changed if not isinstance(item, SchemaItem) and item.part == "database"}
+    parts = {i: how for i, how in changed.items() if i not in in_dictionary or i.name.startswith(DATABASE_SETTINGS)}
+    yield from describe_untested_parts(change, replica.site, parts, now.schema, replica.settings.engine)
+    yield from map(Finding.not_tried, describe_untested_settings(change))
+    if empty := list_altered_empty_tables(changed, original.empty_tables, now.schema):
+        message = _("{} has no rows here, so it takes any ALTER; get some with `rows:` in site.yml")
+        yield Finding.caveat(
+            message.format(COMMA.join(empty)), _("{} has no rows (see `rows:`)").format(join_first(empty))
+        )
+    has_touched_database = in_dictionary or any(isinstance(item, SchemaItem) for item in changed)
+    may_repair = any(run.failures for run in report.runs.latency.before)
+    report.runs.latency.is_skipped = change.is_only_playbook and not (has_touched_database or may_repair)
+
+
+def compare_foreign_keys(
+    report: ChangeVerificationReport, before: Set[ForeignKey], after: Set[ForeignKey]
+) -> Iterator[Finding]:
+    """Yield a harm for each key that loses its index, and a caveat for new keys without one."""
+    report.new_keys = find_new_keys(before, after)
+    yield from (Finding.harm(LOST_INDEX.format(str(key))) for key in find_lost_indexes(before, after))
+    # Two builds may give a key different names, and only one finding shall name it.
+    is_named = any(finding.brief == NO_INDEX_BRIEF for finding in report.findings)
+    if (unindexed := [str(key) for key in report.new_keys if not key.has_index]) and not is_named:
+        yield Finding.caveat(NO_INDEX.format(COMMA.join(unindexed)), NO_INDEX_BRIEF)
+
+
+STEP = Step(_("finding what has changed"), examine_difference)

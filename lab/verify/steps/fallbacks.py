@@ -1,0 +1,58 @@
+"""The fallback systems with the change. They come first, because their rehearsals alter the replica's data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from functools import partial
+
+from lab.core.errors import StepFailed
+from lab.core.text import _
+from lab.rehearsal.hospital import Hospital
+from lab.verify.checks.foreign_keys import query_foreign_keys
+from lab.verify.deployment import apply_change, install_emergency_release, offer_packages_of_change
+from lab.verify.findings import Finding, Kind
+from lab.verify.maintenance import simulate_staff
+from lab.verify.replica import make_scenario_without_fault
+from lab.verify.steps.apply import judge_error
+from lab.verify.steps.difference import compare_foreign_keys
+from lab.verify.steps.series import measure_with_change
+from lab.verify.steps.trial import Step, Trial, catch_failure
+from lab.verify.trial_runs import APPLYING
+
+
+def rehearse_fallbacks(trial: Trial) -> Iterator[Finding]:
+    """Make the change, and rehearse the fallback systems."""
+    report, replica = trial.report, trial.replica
+    trial.say(_("== the fallback systems come first, with the change"))
+    replica.runs = report.folder / "after"
+    keys = query_foreign_keys(replica)
+    if not (error := catch_failure(partial(_apply_without_measuring, trial))):
+        yield from compare_foreign_keys(report, keys, query_foreign_keys(replica))
+        yield from measure_with_change(trial, report.runs.fallbacks)
+    elif (finding := judge_error(error)).kind is Kind.HARM:
+        yield finding
+    else:
+        trial.say(error)  # applying it under load shows what harm that does
+
+
+def _apply_without_measuring(trial: Trial) -> None:
+    change, replica = trial.report.change, trial.replica
+
+    def apply_with_staff(hospital: Hospital) -> None:
+        with simulate_staff(hospital.context, change.hosts) as variables:
+            apply_change(replica, change, variables)
+
+    if change.playbook:  # it may have manual steps
+        offer_packages_of_change(replica, change, trial.say)
+        scenario = replace(make_scenario_without_fault(replica.site, APPLYING), healthy_timeout_s=0)
+        run = replica.run_body(apply_with_staff, scenario)
+        replica.session.close()  # the next run needs a new snapshot
+        if run.error:
+            raise StepFailed(str(run.error))
+    else:
+        apply_change(replica, change)
+    install_emergency_release(replica, change)
+
+
+STEP = Step(_("rehearsing the fallback systems"), rehearse_fallbacks, lambda report: bool(report.runs.fallbacks))

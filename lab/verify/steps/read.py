@@ -1,0 +1,30 @@
+"""What can be said of a change without a replica."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from lab.core.text import _
+from lab.replica.site.loader import read_site
+from lab.verify.checks.engine_differences import describe_engine_differences
+from lab.verify.checks.timeouts import describe_long_timeouts
+from lab.verify.deployment import prepare_change
+from lab.verify.findings import Finding
+from lab.verify.impact import describe_missing_fallbacks
+from lab.verify.steps.trial import Step, Trial, catch_failure
+
+
+def check_change(trial: Trial) -> Iterator[Finding]:
+    """Check the SQL, the playbooks and the time-outs, and download the change's packages."""
+    change, settings = trial.report.change, trial.report.settings
+    if error := catch_failure(partial(prepare_change, change, settings, trial.say)):
+        yield Finding.refusal(error)
+        return
+    site = read_site(settings.site)
+    yield from map(Finding.harm, describe_long_timeouts(change, site))
+    yield from map(Finding.limit, describe_engine_differences(change, site, settings.engine))
+    yield from map(Finding.limit, describe_missing_fallbacks(change, site))
+
+
+STEP = Step(_("reading the change"), check_change)

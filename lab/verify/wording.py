@@ -1,0 +1,94 @@
+"""The sentences of the answer, which the terminal, the page and the JSON share. Passwords are masked."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator, Sequence
+
+from lab.core.privacy import mask_secrets
+from lab.core.text import COLON, COMMA, SEMICOLON, _
+from lab.results.checkers.cleanup import join_first
+from lab.verify.change.planned import NO_WAY_BACK
+from lab.verify.checks.foreign_keys import GENERATED_NAME, ForeignKey
+from lab.verify.decision import GO, NO_GO, Decision, is_accepted
+from lab.verify.findings import Finding, Kind
+from lab.verify.report import ChangeVerificationReport
+
+NOT_TRIED = _("not tried")
+VIOLATED_KEY = re.compile(r"ORA-0229[12]: [^(]*\([^.]*\.([^)]+)\)")
+
+
+def list_reasons(report: ChangeVerificationReport) -> list[str]:
+    """List why the change is rejected or undecided, the most serious reason first. A GO has one line."""
+    decision = report.decision
+    no_way_back = [NO_WAY_BACK] if report.change.is_irreversible else []
+    if decision.answer == GO:
+        briefs = dict.fromkeys((*no_way_back, *_list_briefs(report.findings)))
+        return [mask_secrets(SEMICOLON.join(briefs) or _("no problems found"))]
+    first, *others = _describe_causes(decision)
+    first = SEMICOLON.join([first, *_name_keys_behind(first, report.new_keys), *no_way_back])
+    reasons = [*map(mask_secrets, (first, *others))]
+    if decision.unaccepted:
+        line = f"accept_untried: {json.dumps(_list_names(report.findings), ensure_ascii=False)}"
+        reasons.append(_("to accept what was not tried, put this line into the change's file: {}").format(line))
+    return reasons
+
+
+def list_advice(report: ChangeVerificationReport) -> list[str]:
+    """List what the change board should know, whatever the decision is."""
+    messages = [finding.message for finding in report.findings if finding.kind is Kind.CAVEAT]
+    names = _list_names(report.findings)
+    unused = [name for name in report.change.accepted if not is_accepted(name, names)]
+    if unused and not report.skipped_steps:
+        messages.append(_("`accept_untried` names what needs no acceptance: {}").format(COMMA.join(unused)))
+    return [*map(mask_secrets, messages)]
+
+
+def list_untested_parts(report: ChangeVerificationReport) -> list[str]:
+    """List what was not applied, not used, or not tried as on Oracle. What needs acceptance comes first."""
+    messages = []
+    for finding in sorted(report.findings, key=lambda finding: not finding.name):
+        if finding.name and is_accepted(finding.name, report.change.accepted):
+            messages.append(_("{} (accepted in the change's file)").format(finding.message))
+        elif finding.kind is Kind.NOT_TRIED:
+            messages.append(finding.message)
+    return [*map(mask_secrets, messages)]
+
+
+def list_accepted(report: ChangeVerificationReport) -> list[str]:
+    """List the names of what was not tried, and what the change's file accepts."""
+    return [name for name in _list_names(report.findings) if is_accepted(name, report.change.accepted)]
+
+
+def _list_names(findings: Sequence[Finding]) -> list[str]:
+    return list(dict.fromkeys(finding.name for finding in findings if finding.name))
+
+
+def _list_briefs(findings: Sequence[Finding]) -> Iterator[str]:
+    """Yield the parts of a GO's first line: what is accepted, the caveats, and the most important untried thing."""
+    if names := _list_names(findings):
+        yield _("accepted without a trial: {}").format(join_first(names))
+    yield from (finding.brief for finding in findings if finding.brief)
+    untried = [finding for finding in findings if finding.kind is Kind.NOT_TRIED]
+    if untried and not any(finding.brief or finding.name for finding in untried):
+        yield COLON.join((NOT_TRIED, untried[0].message))
+
+
+def _describe_causes(decision: Decision) -> Iterator[str]:
+    for cause in decision.causes:
+        is_only_cause = cause.is_refusal and decision.answer != NO_GO
+        yield _("{}: the change cannot be made").format(cause.message) if is_only_cause else cause.message
+    yield from map(_("a measurement is missing: {}").format, decision.missing)
+    if decision.unaccepted:
+        yield COLON.join((NOT_TRIED, SEMICOLON.join(_list_names(decision.unaccepted))))
+
+
+def _name_keys_behind(problem: str, new_keys: Sequence[ForeignKey]) -> Iterator[str]:
+    """Name the table and columns of a violated new key. A copy has other generated names than its source."""
+    if violated := VIOLATED_KEY.search(problem):
+        keys = [key for key in new_keys if key.name == violated[1]]
+        if not keys and violated[1].startswith(GENERATED_NAME):
+            keys = [key for key in new_keys if key.name.startswith(GENERATED_NAME)]
+        if keys:
+            yield _("the change adds the foreign key {}").format(COMMA.join(map(str, keys)))

@@ -1,0 +1,179 @@
+"""Each safeguard of `lab verify`, seen from the answer, on a fake replica."""
+
+import json
+
+import pytest
+import yaml
+
+from lab.core.errors import StepFailed, TimedOut
+from lab.verify import verification
+from lab.verify.findings import Finding
+from lab.verify.json_report import format_report_as_json
+from lab.verify.leftovers import ROWS, SchemaItem
+from lab.verify.steps.trial import Step
+from tests.unit.verify.fake_replica import FakeReplica
+from tests.unit.verify.test_foreign_keys import BARE, INDEXED
+
+KEEPALIVE = "sysctl net/ipv4/tcp_keepalive_time"
+DROP, LOCK = (
+    Finding.needs_acceptance(f"{name} was passed over", name) for name in ("DROP SYNONYM A", "ALTER USER 检验")
+)
+
+
+@pytest.fixture
+def sound(replica: FakeReplica) -> FakeReplica:
+    """The change sets one value on the passive node, and its rollback removes that."""
+    replica.on_apply = lambda: replica.servers["dbserver-b"].update({KEEPALIVE: "60"})
+    replica.on_rollback = lambda: replica.servers["dbserver-b"].clear()
+    return replica
+
+
+def fail(error: Exception):
+    raise error
+
+
+def add_step(monkeypatch: pytest.MonkeyPatch, run, position: int = -2) -> None:
+    steps = list(verification.STEPS)
+    steps.insert(position, Step("the added step", run))
+    monkeypatch.setattr(verification, "STEPS", steps)
+
+
+def test_a_sound_change_goes_through_every_step(sound: FakeReplica) -> None:
+    report = sound.verify()
+    assert (report.decision.answer, report.skipped_steps) == ("GO", [])
+    assert sound.events[:6] == ["build", "serve", "power-loss", "apply", "reboot dbserver-b", "power-loss"]
+    assert sound.events[-1] == "roll back"
+
+
+def test_a_setting_that_a_reboot_undoes_is_harm(sound: FakeReplica) -> None:
+    sound.on_reboot = lambda host: sound.servers[host].clear()
+    assert sound.answer().startswith("NO-GO  the change of sysctl net.ipv4.tcp_keepalive_time does not survive")
+
+
+def test_a_reboot_that_fails_without_the_change_too_is_only_a_doubt(sound: FakeReplica) -> None:
+    sound.on_build = lambda: sound.servers["dbserver-b"].update({"unit a.service": "active"})
+    sound.on_reboot = lambda host: sound.servers[host].pop("unit a.service")
+    assert sound.answer().startswith("CANNOT TELL  a.service does not start after a reboot of dbserver-b; this happens")
+
+
+def test_what_the_rollback_leaves_is_harm(sound: FakeReplica) -> None:
+    sound.on_rollback = lambda: None
+    assert sound.answer().startswith(f"NO-GO  rolling it back leaves dbserver-b: {KEEPALIVE} (new)")
+
+
+def test_a_change_that_did_nothing_is_not_tried(replica: FakeReplica) -> None:
+    assert replica.answer().startswith("CANNOT TELL  the change altered, restarted and rebooted nothing")
+
+
+def test_a_restart_alone_is_work(replica: FakeReplica) -> None:
+    replica.on_apply = lambda: replica.boots.update(["appserver-1"])
+    assert replica.answer().startswith("GO  ")
+
+
+@pytest.mark.parametrize(("action", "place"), [("on_apply", "applying it"), ("on_rollback", "rolling it back")])
+def test_a_server_that_is_left_off_is_harm(sound: FakeReplica, action: str, place: str) -> None:
+    work = getattr(sound, action)
+    setattr(sound, action, lambda: (work(), sound.powered_off.add("appserver-1")))
+    assert sound.answer().startswith(f"NO-GO  appserver-1 is powered off [{place}]")
+
+
+def test_a_foreign_key_that_loses_its_index_is_harm(sound: FakeReplica) -> None:
+    work = sound.on_apply
+    sound.on_build = lambda: sound.foreign_keys.add(INDEXED)
+    sound.on_apply = lambda: (work(), setattr(sound, "foreign_keys", {BARE}))
+    assert sound.answer().startswith("NO-GO  the foreign key EMPLOYEES.EMPLOYEES_GRADE_FK (GRADE) loses its index")
+
+
+@pytest.mark.parametrize(
+    ("action", "error", "first"),
+    [
+        ("on_apply", "ORA-00942: no table", "CANNOT TELL  ORA-00942: no table: the change cannot be made"),
+        ("on_apply", "ORA-01441: too big", "NO-GO  a column is too narrow for the data: ORA-01441"),
+        ("on_rollback", "ORA-00942: no table", "NO-GO  ORA-00942: no table [rolling it back]"),
+    ],
+)
+def test_a_failed_action_comes_first(sound: FakeReplica, action: str, error: str, first: str) -> None:
+    setattr(sound, action, lambda: fail(StepFailed(error)))
+    assert sound.answer().startswith(first)
+
+
+def test_a_step_that_fails_is_a_doubt_and_the_later_ones_are_named(sound: FakeReplica, monkeypatch) -> None:
+    add_step(monkeypatch, lambda trial: fail(TimedOut("no answer")))
+    answer = sound.answer()
+    assert answer.startswith("CANNOT TELL  no answer")
+    assert "not tried: rolling it back; comparing after the rollback" in answer
+
+
+def test_a_step_that_fails_before_the_change_is_an_error(sound: FakeReplica, monkeypatch) -> None:
+    add_step(monkeypatch, lambda trial: fail(TimedOut("no replica")), position=1)
+    with pytest.raises(TimedOut):
+        sound.verify()
+
+
+def test_a_go_needs_a_result_from_every_planned_step(sound: FakeReplica) -> None:
+    report = sound.verify()
+    results = dict(report.results)
+    assert len(results) > 8
+    for name in results:
+        report.results = results | {name: None}
+        assert (report.decision.answer, report.decision.missing) == ("CANNOT TELL", [name])
+
+
+def test_all_untried_things_are_named_with_the_line_that_accepts_them(sound: FakeReplica, monkeypatch) -> None:
+    add_step(monkeypatch, lambda trial: [DROP, LOCK])
+    first, second, *_rest = sound.answer().splitlines()
+    assert first == "CANNOT TELL  not tried: DROP SYNONYM A; ALTER USER 检验"
+    assert sound.events[-1] == "roll back"
+    accepted = tuple(yaml.safe_load(second.partition("the change's file: ")[2])["accept_untried"])
+    answer = sound.answer(accepted=accepted)
+    assert answer.startswith("GO  accepted without a trial: DROP SYNONYM A; ALTER USER 检验")
+    assert "not tried: DROP SYNONYM A was passed over (accepted in the change's file)" in answer
+
+
+def test_the_line_keeps_what_is_accepted_already(sound: FakeReplica, monkeypatch) -> None:
+    add_step(monkeypatch, lambda trial: [DROP, LOCK])
+    values = json.loads(format_report_as_json(sound.verify(accepted=("drop  synonym a", "a typo"))))
+    assert values["reasons"][0] == "not tried: ALTER USER 检验"
+    assert values["reasons"][1].endswith('accept_untried: ["DROP SYNONYM A", "ALTER USER 检验"]')
+    assert values["accepted"] == ["DROP SYNONYM A"]
+    assert values["remarks"] == ["`accept_untried` names what needs no acceptance: a typo"]
+
+
+def test_acceptance_does_not_excuse_harm(sound: FakeReplica, monkeypatch) -> None:
+    add_step(monkeypatch, lambda trial: [DROP])
+    sound.on_rollback = lambda: None
+    assert sound.answer(accepted=(DROP.name,)).startswith("NO-GO  rolling it back leaves")
+
+
+def test_a_go_names_a_part_of_the_change_before_a_limit_of_the_replica(sound: FakeReplica, monkeypatch) -> None:
+    add_step(monkeypatch, lambda trial: [Finding.limit("no standby"), Finding.not_tried("a task")], position=0)
+    assert sound.answer().startswith("GO  not tried: a task\n")
+
+
+def test_rows_that_only_a_later_rehearsal_writes_are_named_and_no_leftover(sound: FakeReplica) -> None:
+    merged, prices = SchemaItem(ROWS, "MERGED"), SchemaItem(ROWS, "PRICES")
+    sound.on_build = lambda: sound.schema.update({merged: "1 a", prices: "1 a"})
+    sound.on_rehearsal = lambda item: item.trigger == "freeze" and sound.schema.update({merged: "2 b"})
+    answer = sound.answer()
+    assert answer.startswith("GO  ")
+    assert "not tried: rows of MERGED were not compared" in answer
+    sound.on_rollback = lambda: (sound.servers["dbserver-b"].clear(), sound.schema.update({prices: "1 b"}))
+    assert sound.verify().leftovers == ["rows of PRICES"]
+
+
+def test_data_that_go_without_a_way_back_are_named(replica: FakeReplica) -> None:
+    form, rows = SchemaItem("COLUMN", "DRUGS.FORM"), SchemaItem(ROWS, "DRUGS")
+    replica.on_build = lambda: replica.schema.update({SchemaItem("TABLE", "DRUGS"): "", form: "", rows: "9 b"})
+    replica.on_apply = lambda: (replica.schema.pop(form), replica.schema.update({rows: "5 a"}))
+    first = replica.answer(is_irreversible=True).splitlines()[0]
+    assert first.startswith("GO  the change has no way back; it removes rows of DRUGS; COLUMN DRUGS.FORM")
+    assert "roll back" not in replica.events
+
+
+@pytest.mark.parametrize(("part", "runs"), [("dbserver-a", 1), ("database", 2)])
+def test_response_times_are_measured_again_only_if_a_playbook_touched_the_database(replica, part, runs) -> None:
+    replica.on_apply = lambda: replica.servers[part].update({"PARAMETER a": "2"})
+    answer = replica.answer(is_irreversible=True)
+    assert answer.startswith("GO  ")
+    assert replica.events.count("serve") == runs
+    assert ("not tried: the response times" in answer) is (runs == 1)
