@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
 from pathlib import Path
 
 import oracledb
@@ -10,10 +9,11 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.core.privacy import mask_data_in_error
-from lab.core.settings import PROJECT, LabSettings
+from lab.core.settings import PROJECT
 from lab.replica.site.export_runner import run_statements_strictly
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.decision import NO_GO, UNDECIDED, ChangeVerificationReport, RehearsalPlan
+from lab.verify.findings import Kind
+from lab.verify.steps.apply import judge_error
 
 from .hospital import hospital_of_its_own
 
@@ -30,7 +30,6 @@ def test_eight_characters_hold_the_names_but_eight_bytes_are_no_go(tmp_path: Pat
         with pytest.raises(StepFailed) as failure:
             run_statements_strictly(connection, change.sql.statements)
     error = mask_data_in_error(failure.value.format_one_line())
-    report = ChangeVerificationReport(change, LabSettings(), RehearsalPlan([]), tmp_path, refused=error)
-    assert report.decision == NO_GO
-    assert report.reasons[0].startswith("a column is too narrow for the data: ORA-01441")
-    assert replace(report, refused="ORA-00942: table or view does not exist").decision == UNDECIDED
+    assert judge_error(error).kind is Kind.HARM
+    assert judge_error(error).message.startswith("a column is too narrow for the data: ORA-01441")
+    assert judge_error("ORA-00942: table or view does not exist").is_refusal
