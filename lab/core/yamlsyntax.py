@@ -34,7 +34,7 @@ def compose_yaml(text: str, where: str = "") -> yaml.Node | None:
         BadInput: It has a syntax error or a repeated key, or is past a limit. The message quotes no value.
     """
     with reporting_yaml_errors(text, where):
-        _require_limits(text)
+        require_limits(text)
         root: yaml.Node | None = yaml.compose(text, LOADER)
         if root:
             _require_sound_keys(root)
@@ -75,7 +75,7 @@ def _list_suspect_lines(text: str, error: yaml.MarkedYAMLError) -> list[tuple[in
     return [line for line in lines if line[0] == start] + lines[-2:]
 
 
-def _require_limits(text: str) -> None:
+def require_limits(text: str) -> None:
     """Raise BadInput as soon as a limit is passed. This reads events, because PyYAML builds nodes by recursion."""
     total = _Size(values=0)
     anchors: dict[str | None, _Size] = {}

@@ -14,7 +14,9 @@ from pydantic import AfterValidator, Field, SecretStr, ValidationInfo
 
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE, WORKING_FOLDER, selected_site_folder
+from lab.core.suffixes import find_file
 from lab.core.text import COLON, SEMICOLON, Text, _
+from lab.core.textfile import read_password_file
 from lab.core.yamlfile import StrictYamlModel, load_yaml_unvalidated, validate_as_type
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import ManualCommand
@@ -199,7 +201,7 @@ class ProductionServerSettings(StrictYamlModel):
             raise BadInput(
                 _("Others can read a password file"), todo=_("Run `chmod 600 {}`").format(shlex.quote(str(file)))
             )
-        return file.read_text(encoding="utf-8").rstrip("\r\n")
+        return read_password_file(file)
 
 
 SERVER_KEYS = ProductionServerSettings.model_fields.keys() - {"name", "group", "groups", "timeouts", "passwords"}
@@ -317,7 +319,7 @@ def _validate_substituted_commands(server: ProductionServerSettings, folder: Pat
     """Raise BadInput if one of a server's own commands replaces nothing."""
     commands = []
     site = folder.absolute().parent  # `lab site check FOLDER` reads a site that is not the selected one
-    plan = read_emergency_plan(site_plan=site / "plan" if (site / "site.yml").is_file() else None)
+    plan = read_emergency_plan(site_plan=site / "plan" if find_file(site / "site.yml").is_file() else None)
     for clause in plan.clauses.values():
         commands += [entry for entry in clause.hand if isinstance(entry, ManualCommand)]
     for start in server.commands:

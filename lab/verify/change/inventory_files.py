@@ -13,6 +13,10 @@ from typing import Any
 
 import yaml
 
+from lab.core.errors import BadInput
+from lab.core.textfile import read_user_file
+from lab.core.yamlsyntax import require_limits
+
 SUFFIXES = (".yml", ".yaml", ".json")  # Ansible also reads a file without one
 MAX_BYTES = 1_000_000
 GROUP_KEYS = {"hosts", "children", "vars"}
@@ -37,7 +41,7 @@ def read_inventory_file(file: Path, *, is_expected: bool) -> InventoryFile:
     with suppress(OSError):
         has_suitable_name = is_expected or file.suffix in ("", ".ini", *SUFFIXES)
         if has_suitable_name and file.is_file() and file.stat().st_size <= MAX_BYTES:
-            text = file.read_text(encoding="utf-8", errors="replace")
+            text = _read_names(file)
             if groups := _load_yaml_groups(text):
                 _read_yaml_groups(groups, "all", inventory)
             elif file.suffix not in SUFFIXES and not text.startswith("#!"):
@@ -45,8 +49,17 @@ def read_inventory_file(file: Path, *, is_expected: bool) -> InventoryFile:
     return inventory
 
 
+def _read_names(file: Path) -> str:
+    """Return a file's text for the names in it, which are ASCII. So no encoding may hide an inventory."""
+    try:
+        return read_user_file(file, allow_gbk=True).text
+    except BadInput:
+        return file.read_text(encoding="ascii", errors="replace")
+
+
 def _load_yaml_groups(text: str) -> dict[str, Any]:
-    with suppress(yaml.YAMLError):
+    with suppress(yaml.YAMLError, BadInput):
+        require_limits(text)
         groups = yaml.load(text, yaml.BaseLoader)  # it builds only strings, whatever the tags
         filled = [group for group in groups.values() if group] if isinstance(groups, dict) else []
         if filled and all(isinstance(group, dict) and group.keys() <= GROUP_KEYS for group in filled):

@@ -22,8 +22,10 @@ from lab.core.yamlfile import (
     load_yaml_unvalidated,
     make_pydantic_validator,
     read_and_validate_yaml,
+    read_site_text,
     validate_as_type,
 )
+from lab.core.yamlvalues import AnsibleValue
 from lab.replica.images.content import list_ansible_roles_for_group
 from lab.replica.site.loader import read_site
 from lab.replica.site.site import Site
@@ -109,7 +111,7 @@ class PlannedProductionChange:
             elif isinstance(part, Migration):
                 texts |= part.scripts
             elif part:
-                texts[part] = part.read_text("utf-8-sig", "replace")
+                texts[part] = read_site_text(part)
         return texts
 
     @property
@@ -237,7 +239,7 @@ class ChangeFile(PlaybookAndSqlPaths):
     """The YAML file that describes a planned production change and its rollback, for `lab verify` to test."""
 
     title: str = Field("", coerce_numbers_to_str=True)
-    variables: Annotated[dict[str, dict[str, Any]], make_pydantic_validator(_validate_variables)] = Field(
+    variables: Annotated[dict[str, dict[str, AnsibleValue]], make_pydantic_validator(_validate_variables)] = Field(
         {}, description="Of roles, by group."
     )
     migration: Annotated[MigrationSection, make_pydantic_validator(_validate_migration)] | None = Field(

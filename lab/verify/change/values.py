@@ -15,9 +15,11 @@ from pathlib import Path
 
 import yaml
 
-from lab.core.errors import StepFailed
+from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import ANSIBLE, RESOURCES
-from lab.core.text import COMMA, _
+from lab.core.text import COMMA, _, labelled
+from lab.core.yamlfile import read_site_text
+from lab.core.yamlsyntax import compose_yaml
 from lab.verify.change.inventory_files import SUFFIXES, InventoryFile, read_inventory_file
 
 GROUP_VARS, HOST_VARS = "group_vars", "host_vars"
@@ -242,8 +244,13 @@ def _read_variables(file: Path) -> yaml.MappingNode | None:
     """
     if _is_vault(file) or not os.access(file, os.R_OK):
         return None
-    with suppress(OSError, yaml.YAMLError):  # its message would quote the values
-        node = yaml.compose(file.read_bytes(), yaml.SafeLoader)
+    try:
+        node = compose_yaml(read_site_text(file))
+    except BadInput as error:
+        raise StepFailed(
+            labelled(_("The values cannot be read"), error.what), where=str(file), todo=error.todo
+        ) from None
+    with suppress(yaml.YAMLError):  # its message would quote the values
         if isinstance(node, yaml.MappingNode):
             yaml.SafeLoader("").flatten_mapping(node)  # `<<` could bring in any key
             return node
