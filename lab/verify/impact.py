@@ -38,41 +38,33 @@ def plan_rehearsals(
 
     The filters and the errors are those of `select_rehearsals_for_change`.
     """
-    fallbacks = []
-    for rehearsal in _find_fallback_rehearsals(change).values():
-        if rehearsal and rehearsal.matches_filters(procedures, trigger):
-            fallbacks.append(rehearsal)
+    offered = collect_rehearsals()
+    labels = read_impact_table().fallbacks if change.can_break_fallbacks else []
+    fallbacks = [item for item in find_rehearsals(labels, offered) if item.matches_filters(procedures, trigger)]
     covered = {rehearsal.procedure for rehearsal in fallbacks}
     selected = select_rehearsals_for_change(change, procedures, trigger, standby=standby)
     scenarios = [rehearsal for rehearsal in selected if rehearsal.procedure not in covered]
     if change.is_only_sql and not procedures:
         scenarios = scenarios[:1]
-    return RehearsalPlan(scenarios, fallbacks=fallbacks)
+    return RehearsalPlan(scenarios, fallbacks=fallbacks, offered=offered, procedures=procedures, trigger=trigger)
 
 
 def describe_missing_fallbacks(change: PlannedProductionChange, site: Site) -> list[str]:
     """Return a message for each fallback that the change could break, but that the site does not offer."""
-    rehearsals = _find_fallback_rehearsals(change)
-    missing = [procedure for procedure, rehearsal in rehearsals.items() if not rehearsal]
+    return describe_fallback_gaps(collect_rehearsals(), site) if change.can_break_fallbacks else []
+
+
+def describe_fallback_gaps(offered: Sequence[Rehearsal], site: Site) -> list[str]:
+    """Return a message for each part of the fallback systems that cannot be rehearsed for this site."""
+    missing = [label[0] for label in read_impact_table().fallbacks if not find_rehearsals([label], offered)]
     messages: list[str] = [_("your site does not offer {}").format(procedure) for procedure in missing]
-    if rehearsals and not site.package:
+    if not site.package:
         if not site.opening:
             messages.append(_("your own scripts for opening the emergency server are not in emergency/"))
         if not site.merge:
             messages.append(_("your own script for the merge is not in emergency/merge.sql"))
         messages.append(_("the import from your own cashiers' PCs cannot be rehearsed"))
     return messages
-
-
-def _find_fallback_rehearsals(change: PlannedProductionChange) -> dict[str, Rehearsal | None]:
-    """Return the rehearsal of each fallback procedure that the change can break; None if the site lacks it."""
-    if not change.can_break_fallbacks:
-        return {}
-    offered = collect_rehearsals()
-    rehearsals = {}
-    for procedure, *label in read_impact_table().fallbacks:
-        rehearsals[procedure] = next((item for item in offered if item.matches_filters([procedure], *label)), None)
-    return rehearsals
 
 
 def rehearsals_for_untested_procedures(rehearsals: Sequence[Rehearsal]) -> list[Rehearsal]:

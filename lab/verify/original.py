@@ -14,6 +14,7 @@ from lab.results.control import mark_noise_harmless
 from lab.results.state_diff import Facts
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.foreign_keys import ForeignKey, query_foreign_keys
+from lab.verify.config_keys import ConfigKeys, read_config_keys
 from lab.verify.leftovers import (
     GONE,
     ConfigSnapshot,
@@ -48,6 +49,7 @@ class OriginalState:
     written_by_workload: set[ItemId] = field(default_factory=set)
     changed_at_once: dict[ItemId, Text] = field(default_factory=dict)
     snapshot: ReplicaSnapshot = field(init=False)
+    config_keys: ConfigKeys = field(init=False)
     foreign_keys: set[ForeignKey] = field(init=False)
     empty_tables: set[str] = field(init=False)
     _starts: Facts = field(init=False)
@@ -63,6 +65,7 @@ class OriginalState:
     def take_snapshot(self) -> None:
         """Read the state with which later ones are compared."""
         self.snapshot = snapshot_replica(self.replica, {})
+        self.config_keys = read_config_keys(self.replica)
         self.foreign_keys = query_foreign_keys(self.replica)
         with connect_as_schema_owner(self.replica) as connection:
             self.empty_tables = find_empty_tables(connection, self.snapshot.schema)

@@ -17,12 +17,21 @@ class RehearsalPlan:
     Attributes:
         scenarios: The rehearsals that the change can affect. Only the first one also runs before the change.
         once: One rehearsal of each further procedure, which takes longer.
-        fallbacks: The rehearsals of the fallback systems, which come first.
+        fallbacks: The rehearsals of the fallback systems, which come first if a change's text calls for them.
+        offered: All rehearsals of the site, from which more are chosen after the change. If empty, the plan is fixed.
+        procedures: The values of `--rehearse`. `trigger` is that of `--trigger`.
     """
 
     scenarios: Sequence[Rehearsal]
     once: Sequence[Rehearsal] = ()
     fallbacks: Sequence[Rehearsal] = ()
+    offered: Sequence[Rehearsal] = ()
+    procedures: Sequence[str] = ()
+    trigger: str | None = None
+
+    def allows(self, rehearsal: Rehearsal) -> bool:
+        """Tell whether a rehearsal passes the command's filters."""
+        return rehearsal.matches_filters(self.procedures, self.trigger)
 
     @property
     def rehearsals(self) -> list[Rehearsal]:

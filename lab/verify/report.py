@@ -48,10 +48,15 @@ class ChangeVerificationReport:
     compared_count: int = 0
 
     def __post_init__(self) -> None:
-        fallbacks = [StepComparison(rehearsal.name, is_fallback=True) for rehearsal in self.programme.fallbacks]
-        self.runs = TrialRuns(fallbacks, [StepComparison(rehearsal.name) for rehearsal in self.programme.rehearsals])
+        self.runs = TrialRuns([], [StepComparison(rehearsal.name) for rehearsal in self.programme.rehearsals])
+        self.set_fallbacks(self.programme.fallbacks)
         if self.programme.scenarios:
             self.runs.compared[0].is_first = True
+
+    def set_fallbacks(self, rehearsals: Sequence[Rehearsal]) -> None:
+        """Plan these rehearsals of the fallback systems. None may have run yet."""
+        self.programme = replace(self.programme, fallbacks=rehearsals)
+        self.runs.fallbacks = [StepComparison(rehearsal.name, is_fallback=True) for rehearsal in rehearsals]
 
     def set_further_rehearsals(self, rehearsals: Sequence[Rehearsal]) -> None:
         """Replace the scenarios after the first one, which must stay because it has run without the change."""

@@ -10,7 +10,19 @@ from lab.core.text import Say
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.programme import RehearsalPlan
 from lab.verify.report import ChangeVerificationReport
-from lab.verify.steps import apply, baseline, build, difference, fallbacks, read, reboot, rehearse, restored, roll_back
+from lab.verify.steps import (
+    apply,
+    baseline,
+    build,
+    choose,
+    difference,
+    fallbacks,
+    read,
+    reboot,
+    rehearse,
+    restored,
+    roll_back,
+)
 from lab.verify.steps.trial import Trial
 
 STEPS = (
@@ -20,11 +32,13 @@ STEPS = (
     baseline.STEP,
     apply.STEP,
     difference.STEP,
+    choose.STEP,
     reboot.STEP,
     rehearse.FIRST_STEP,
     rehearse.FURTHER_STEP,
     roll_back.STEP,
     restored.STEP,
+    fallbacks.LATE_STEP,
 )
 
 

@@ -9,7 +9,6 @@ from lab.results.checkers.cleanup import join_first
 from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
 from lab.verify.checks.foreign_keys import ForeignKey, find_lost_indexes, find_new_keys, query_foreign_keys
 from lab.verify.findings import Finding
-from lab.verify.impact import describe_untested_settings
 from lab.verify.leftovers import DATABASE_SETTINGS, SchemaItem, snapshot_replica
 from lab.verify.report import ChangeVerificationReport
 from lab.verify.steps.trial import Step, Trial
@@ -34,7 +33,6 @@ def examine_difference(trial: Trial) -> Iterator[Finding]:
     in_dictionary = {item for item in changed if not isinstance(item, SchemaItem) and item.part == "database"}
     parts = {i: how for i, how in changed.items() if i not in in_dictionary or i.name.startswith(DATABASE_SETTINGS)}
     yield from describe_untested_parts(change, replica.site, parts, now.schema, replica.settings.engine)
-    yield from map(Finding.not_tried, describe_untested_settings(change))
     if empty := list_altered_empty_tables(changed, original.empty_tables, now.schema):
         message = _("{} has no rows here, so it takes any ALTER; get some with `rows:` in site.yml")
         yield Finding.caveat(

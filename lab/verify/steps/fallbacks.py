@@ -1,4 +1,7 @@
-"""The fallback systems with the change. They come first, because their rehearsals alter the replica's data."""
+"""The fallback systems with the change. Their rehearsals alter the data, so they get a replica of their own.
+
+They come first, or last if only the replica has shown that a playbook alters the schema or its rows.
+"""
 
 from __future__ import annotations
 
@@ -14,6 +17,7 @@ from lab.verify.deployment import apply_change, install_emergency_release, offer
 from lab.verify.findings import Finding, Kind
 from lab.verify.maintenance import simulate_staff
 from lab.verify.replica import make_scenario_without_fault
+from lab.verify.report import ChangeVerificationReport
 from lab.verify.steps.apply import judge_error
 from lab.verify.steps.difference import compare_foreign_keys
 from lab.verify.steps.series import measure_with_change
@@ -22,9 +26,26 @@ from lab.verify.trial_runs import APPLYING
 
 
 def rehearse_fallbacks(trial: Trial) -> Iterator[Finding]:
-    """Make the change, and rehearse the fallback systems."""
-    report, replica = trial.report, trial.replica
+    """Make the change on the new replica, and rehearse the fallback systems."""
     trial.say(_("== the fallback systems come first, with the change"))
+    return _apply_and_rehearse(trial)
+
+
+def may_need_late_fallbacks(report: ChangeVerificationReport) -> bool:
+    """Tell whether only the replica can show if the change alters the schema or its rows."""
+    return bool(report.change.playbook and report.programme.offered) and not report.change.can_break_fallbacks
+
+
+def rehearse_fallbacks_late(trial: Trial) -> Iterator[Finding]:
+    """Build the replica anew and rehearse the fallback systems, if `choose.py` has planned that."""
+    if trial.report.runs.fallbacks:
+        trial.say(_("== the fallback systems, because the playbook alters the schema or its rows"))
+        trial.replica.build()
+        yield from _apply_and_rehearse(trial)
+
+
+def _apply_and_rehearse(trial: Trial) -> Iterator[Finding]:
+    report, replica = trial.report, trial.replica
     replica.runs = report.folder / "after"
     keys = query_foreign_keys(replica)
     if not (error := catch_failure(partial(_apply_without_measuring, trial))):
@@ -56,3 +77,4 @@ def _apply_without_measuring(trial: Trial) -> None:
 
 
 STEP = Step(_("rehearsing the fallback systems"), rehearse_fallbacks, lambda report: bool(report.runs.fallbacks))
+LATE_STEP = Step(_("the fallback systems, if the schema has changed"), rehearse_fallbacks_late, may_need_late_fallbacks)

@@ -10,11 +10,13 @@ from lab.verify import verification
 from lab.verify.findings import Finding
 from lab.verify.json_report import format_report_as_json
 from lab.verify.leftovers import ROWS, SchemaItem
+from lab.verify.steps import roll_back
 from lab.verify.steps.trial import Step
 from tests.unit.verify.fake_replica import FakeReplica
 from tests.unit.verify.test_foreign_keys import BARE, INDEXED
 
 KEEPALIVE = "sysctl net/ipv4/tcp_keepalive_time"
+BEFORE_ROLLBACK = verification.STEPS.index(roll_back.STEP)
 DROP, LOCK = (
     Finding.needs_acceptance(f"{name} was passed over", name) for name in ("DROP SYNONYM A", "ALTER USER 检验")
 )
@@ -32,7 +34,7 @@ def fail(error: Exception):
     raise error
 
 
-def add_step(monkeypatch: pytest.MonkeyPatch, run, position: int = -2) -> None:
+def add_step(monkeypatch: pytest.MonkeyPatch, run, position: int = BEFORE_ROLLBACK) -> None:
     steps = list(verification.STEPS)
     steps.insert(position, Step("the added step", run))
     monkeypatch.setattr(verification, "STEPS", steps)

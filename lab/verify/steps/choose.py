@@ -1,0 +1,59 @@
+"""The further rehearsals, chosen from what the change has altered on the replica."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from lab.core.text import SEMICOLON, _
+from lab.rehearsal.suites.marks import Rehearsal
+from lab.results.checkers.cleanup import join_first
+from lab.verify.config_keys import diff_config_keys, read_config_keys
+from lab.verify.findings import Finding
+from lab.verify.impact import UNTESTED, choose_timing, describe_fallback_gaps
+from lab.verify.impact_table import assess_difference, find_rehearsals, read_impact_table
+from lab.verify.report import ChangeVerificationReport
+from lab.verify.steps.fallbacks import may_need_late_fallbacks
+from lab.verify.steps.trial import Step, Trial
+
+LEFT_OUT = _("--rehearse or --trigger left out these rehearsals, which the change calls for: {}")
+NO_SECOND_SITE = _("{} needs the second site; to get it, add `groups: {{dr: [standby]}}` to the change's file")
+UNKNOWN = _("the lab does not know what {} affects, so it rehearses the default suite for those servers")
+LONGER = _("what has changed calls for more rehearsals: {} instead of {}. In all, this usually takes {} minutes")
+
+
+def choose_rehearsals(trial: Trial) -> Iterator[Finding]:
+    """Replace the predicted rehearsals, except the first. Report those that are called for, but cannot run."""
+    report, original, plan = trial.report, trial.original, trial.report.programme
+    keys = diff_config_keys(original.config_keys, read_config_keys(trial.replica))
+    impact = assess_difference(original.changed_at_once, keys, original.snapshot.servers, trial.replica.topology)
+    yield from (Finding.not_tried(UNTESTED.format(item.variables[0])) for item in impact.known if item.is_untested)
+    needed = impact.select_rehearsals(plan.offered)
+    fallbacks = find_rehearsals(read_impact_table().fallbacks, plan.offered) if impact.alters_schema else []
+    if left_out := [item.name for item in (*fallbacks, *needed) if not plan.allows(item)]:
+        yield Finding.not_tried(LEFT_OUT.format(SEMICOLON.join(left_out)), join_first(left_out))
+    yield from _set_further_rehearsals(report, list(filter(plan.allows, needed)))
+    if impact.alters_schema and may_need_late_fallbacks(report):
+        planned = {item.name for item in plan.rehearsals}
+        report.set_fallbacks([item for item in fallbacks if plan.allows(item) and item.name not in planned])
+        yield from map(Finding.limit, describe_fallback_gaps(plan.offered, trial.replica.site))
+    if impact.unknown:
+        trial.say(UNKNOWN.format(join_first([setting.display_name for setting in impact.unknown])))
+    before, after = (len(each.rehearsals) + len(each.fallbacks) for each in (plan, report.programme))
+    if after > before:
+        trial.say(_("warning: {}").format(LONGER.format(after, before, report.programme.estimated_minutes)))
+
+
+def _set_further_rehearsals(report: ChangeVerificationReport, needed: Sequence[Rehearsal]) -> Iterator[Finding]:
+    """Plan these rehearsals. The second site cannot be added now, because it would not have the change."""
+    plan = report.programme
+    has_options = plan.procedures or plan.trigger or plan.once  # the predicted ones are then what the user asked for
+    further = list(plan.scenarios) if has_options else []
+    for rehearsal in choose_timing(report.change, list(needed)):
+        if rehearsal.standby and not report.settings.standby:
+            yield Finding.needs_acceptance(NO_SECOND_SITE.format(rehearsal.name), rehearsal.procedure)
+        else:
+            further.append(rehearsal.without_optional_runbook())
+    report.set_further_rehearsals(further)
+
+
+STEP = Step(_("choosing the further rehearsals"), choose_rehearsals, lambda report: bool(report.programme.offered))
