@@ -14,6 +14,7 @@ import oracledb
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import StepFailed
+from lab.core.privacy import mask_log
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import SEMICOLON, Say, _
 from lab.replica import provision
@@ -41,6 +42,8 @@ from lab.verify.findings import Finding
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
 ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")
 OBJECTS = "SELECT object_name FROM user_objects"
+CONNECTION_CLOSED = re.compile(r"(Shared c|C)onnection to \S+ closed\.?")  # the connection's line, not the script's
+LAST_LINES = 5
 GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 
 
@@ -165,18 +168,27 @@ def _describe_failed_result(result: Mapping[str, Any]) -> str:
     # If it cannot start the program, Ansible gives the error's number as `rc`, and no name.
     if command and result.get("rc") == errno.ENOENT and str(result.get("msg")).startswith("Error executing command"):
         return MISSING_PROGRAM.format(shlex.split(command)[0] if isinstance(command, str) else command[0])
-    return str(result.get("stderr") or result.get("msg") or result).strip().splitlines()[-1]
+    # `script` and `raw` run on a terminal, which sends their errors to stdout. A mask may need the lines before these.
+    output = mask_log(f"{result.get('stdout', '')}\n{result.get('stderr', '')}".replace("\r\n", "\n"))
+    lines = [line for line in map(str.strip, output.splitlines()) if line and not CONNECTION_CLOSED.fullmatch(line)]
+    return " | ".join(lines[-LAST_LINES:]) or str(result.get("msg") or result).strip().splitlines()[-1]
 
 
 def usual_ansible_settings(playbook: Path) -> dict[str, str]:
-    """Return the environment variables that give a user's playbook the facts and the `become` that it expects.
+    """Return the environment variables that give a user's playbook the facts, `become` and shell that it expects.
 
     The lab's own ansible.cfg gathers no facts, and the servers have no sudo. A playbook with a play for the control
-    machine must ask for facts itself, because they may not be gathered there.
+    machine must ask for facts itself, because they may not be gathered there. On Oracle's usual Linux, /bin/sh is
+    bash, so that a `shell` task can use `source` and `<<<`.
     """
     has_local_play = re.search(rb"\bhosts:.*(localhost|127\.0\.0\.1)|\bconnection: *local", playbook.read_bytes())
     gathering = "explicit" if has_local_play else "smart"
-    return {"ANSIBLE_GATHERING": gathering, "ANSIBLE_INJECT_FACT_VARS": "true", "ANSIBLE_BECOME_METHOD": "su"}
+    return {
+        "ANSIBLE_GATHERING": gathering,
+        "ANSIBLE_INJECT_FACT_VARS": "true",
+        "ANSIBLE_BECOME_METHOD": "su",
+        "ANSIBLE_EXECUTABLE": "/bin/bash",
+    }
 
 
 def _run_playbook(
