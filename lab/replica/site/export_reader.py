@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-import codecs
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cache, cached_property, lru_cache
-from itertools import pairwise
 from pathlib import Path
 
-from lab.core.errors import BadInput
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import COMMA, _
 from lab.replica.site.changesets import split_changesets
+from lab.replica.site.sql_text import read_first_statement, read_sql_text, split_export
 from lab.services.dbclient.script import (
     ACTION,
     BETWEEN,
@@ -34,7 +31,6 @@ SCRIPT_SUFFIX = re.compile(
 )
 BACKUP_SUFFIX = re.compile(r"\.(bak|old|orig|off|disabled|tmp|undo|rollback|\d+)|.*~.*", FLAGS)
 MAX_UNKNOWN_FILE_BYTES = 50_000_000  # a larger one is data, and is not read to find that out
-MAX_DAMAGED_SHARE = 0.05
 # The start of a statement, up to the object that it creates or changes.
 HEAD = re.compile(
     r"(?:(?:CREATE|ALTER|DROP|TRUNCATE|COMMENT\s+ON)\s+"
@@ -44,7 +40,7 @@ HEAD = re.compile(
     rf"\b\s*(?:(?P<owner>{NAME})\s*\.\s*)?(?P<name>{NAME})",
     FLAGS,
 )
-HEADER = re.compile(r"\s*/\*(.*?)\*/", FLAGS)
+MISTYPED_SIGN = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<sign>[^\s!-~\w])')
 COLUMN_COMMENT = re.compile(rf"COMMENT\s+ON\s+COLUMN\b\s*(?:{NAME}\.)?({NAME})\.{NAME}", FLAGS)
 NAMED_CONSTRAINT = re.compile(rf"\s*(?P<verb>ADD|DROP)\b[\s(]*CONSTRAINT\b\s*(?P<name>{NAME})", FLAGS)
 PARENTHESIS = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|[()]', FLAGS)
@@ -61,17 +57,6 @@ ONLY_USING_INDEX = re.compile(r"\s*USING\s+INDEX\b(?!.*\b(DISABLE|NOVALIDATE|DEF
 PRIVATE_VALUES = re.compile(r"\bIDENTIFIED\s+BY\b|\bIMPDP_STATS\b|\bDBMS_STATS\.SET_COLUMN_STATS\b", FLAGS)
 CURRENT_SCHEMA = re.compile(rf"ALTER\s+SESSION\s+SET\s+CURRENT_SCHEMA\s*=\s*(?P<owner>{NAME})\s*$", FLAGS)
 QUALIFIED_NAME = re.compile(rf"{COMMENT_OR_STRING}|(?P<owner>{NAME})(?:\s*\.\s*(?P<name>{NAME}))?", FLAGS)
-# PL/SQL cannot contain DDL, so DDL after a semicolon shows that a `/` line is missing.
-DDL_AFTER_PROGRAM = re.compile(
-    rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;)(?=(?:\s|--[^\n]*|/\*.*?\*/)*+(?:CREATE|ALTER|DROP|GRANT|COMMENT\s+ON)\s)',
-    FLAGS,
-)
-# SQL Developer can export without terminators. Its headings, and DDL at the start of a line, then end a statement.
-HEADING = "\n--  DDL for "
-STATEMENT_START = re.compile(
-    rf'(?P<start>\n(?=-{{56}}\n--  \w[\w ]* for | *(?:CREATE|ALTER|COMMENT ON) ))|{COMMENT_OR_STRING}|"[^"]*"',
-    re.DOTALL,
-)
 DEFAULT_OF_SEQUENCE = re.compile(r"\s(NOPARTITION|NOKEEP|NOSCALE|NOSHARD|GLOBAL)\b", FLAGS)
 NEVER_RUN = {
     _("not part of a schema"): re.compile(
@@ -97,14 +82,6 @@ ROW_MOVEMENT = re.compile(
 )
 # SQL Developer writes months in the language of its PC, and does not name that language.
 CHINESE_DATE = re.compile(r"(?i)(\bTO_(?:DATE|TIMESTAMP(?:_TZ)?)\('\d+- ?\d+\u6708[^']*',\s*'DD-MON-[^']*')\)")
-UTF16_MARKS = ("\udcff\udcfe", "\udcfe\udcff")
-UNDECODED_BYTE = re.compile("[\udc80-\udcff]")
-THREE_BYTE_CHARACTER = re.compile(r"[\u2000-\ud7ff\uff00-\uffef]")  # in UTF-8: Chinese, its punctuation, and symbols
-UNIT_SIGN = re.compile("[°±²³µμ×÷]")
-NOT_LATIN = re.compile(r"[^\x00-\u017f]")
-ACCENTED_LETTERS = re.compile(
-    rb"(?<=[A-Za-z])[\x80-\xff]{1,2}(?![\x80-\xff])|(?<![\x80-\xff])[\x80-\xff](?=[A-Za-z]{2})"
-)
 TYPE_OID = re.compile(r"^\s*OID\s+'[0-9A-F]{32}'", FLAGS)
 PLACEHOLDER = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>\$\{{[\w.:-]+}})", FLAGS)
 # What follows a statement: its terminator, comments, and perhaps a `/`, on which SQL*Plus runs it again.
@@ -241,34 +218,19 @@ class ExportedStatement:
 
 
 def read_export(path: Path, character_set: str, *, has_header: bool = False) -> list[ExportedStatement]:
-    """Read a script in UTF-8, UTF-16 or the site's character set, or else in a guessed encoding. Raises BadInput.
-
-    With `has_header`, the first comment holds values, as in an operation. It then counts for the encoding.
-    """
-    encoding, is_guess = choose_encoding(path, character_set, has_header=has_header)
+    """Read a script's statements. `decode_sql` explains the arguments. Raises BadInput."""
+    text, guess = read_sql_text(path, character_set, has_header=has_header)
     statements = []
-    for statement in _read_statements(path, _read_text(path, encoding)):
-        matters = is_guess and not (statement.sql.isascii() or COMMAND.match(statement.sql))
-        statements.append(replace(statement, guessed_encoding=encoding) if matters else statement)
+    for statement in _read_statements(path, text):
+        matters = guess and not (statement.sql.isascii() or COMMAND.match(statement.sql))
+        statements.append(replace(statement, guessed_encoding=guess) if matters else statement)
     return statements
 
 
-def read_sql_text(path: Path, character_set: str, *, has_header: bool = False) -> str:
-    """Return the whole text of an SQL file, decoded as by `read_export`. Raises BadInput."""
-    return _read_text(path, choose_encoding(path, character_set, has_header=has_header)[0])
-
-
-def find_header(text: str) -> str:
-    """Return the inside of the `/* … */` with which a script begins, or "". Its lines keep their numbers."""
-    header = HEADER.match(text)
-    return "\n" * text.count("\n", 0, header.start(1)) + header[1] if header else ""
-
-
-def _read_text(path: Path, encoding: str = "UTF-8", errors: str = "replace") -> str:
-    try:
-        return path.read_text({"UTF-8": "utf-8-sig", "GBK": "gb18030"}.get(encoding, encoding), errors)
-    except OSError as error:
-        raise BadInput(str(error)) from None
+def add_mistyped_sign(problem: str, sql: str) -> str:
+    """Add to a problem of this SQL its probable cause: a full-width or invisible sign outside strings and comments."""
+    sign = next((token["sign"] for token in MISTYPED_SIGN.finditer(sql) if token["sign"]), None)
+    return _("{}; the SQL has {!r}, which is not ASCII").format(problem, sign) if sign else problem
 
 
 def is_script(path: Path) -> bool:
@@ -278,37 +240,7 @@ def is_script(path: Path) -> bool:
     is_renamed = any(map(SCRIPT_SUFFIX.fullmatch, path.suffixes))  # as in tables.sql.20240101
     if is_renamed or BACKUP_SUFFIX.fullmatch(path.suffix) or path.stat().st_size > MAX_UNKNOWN_FILE_BYTES:
         return False
-    return bool(HEAD.match(next(split_statements(_read_text(path)), "")))
-
-
-def _guess_encoding(path: Path) -> str:
-    """Return the encoding in which nearly all characters are valid. Tools cut long texts in the middle of one."""
-    for encoding, usual_part in (("UTF-8", "UTF-8"), ("GBK", "GB2312")):  # Western text is often valid in all of GBK
-        characters = re.findall(r"[^\x00-\x7f]", _read_text(path, usual_part))
-        if characters.count("\N{REPLACEMENT CHARACTER}") <= MAX_DAMAGED_SHARE * len(characters):
-            return encoding
-    content = path.read_bytes()
-    accented = sum(map(len, ACCENTED_LETTERS.findall(content)))
-    is_chinese = 2 * accented < sum(byte > 127 for byte in content) and _can_decode(content, "gb18030")
-    return "GBK" if is_chinese else "Windows-1252"  # a name may have a character that GB2312 lacks
-
-
-def _has_utf8_and_gbk(text: str) -> bool:
-    """Tell whether one line is clearly UTF-8 and another GBK. Read as GBK, such a file often gives no error."""
-    has_utf8 = has_gbk = False
-    for line in remove_comments(text).split("\n"):
-        is_common_gbk = _can_decode(line.encode(errors="surrogateescape"), "gb2312")
-        if UNDECODED_BYTE.search(line):
-            has_gbk |= is_common_gbk and not THREE_BYTE_CHARACTER.search(line)
-        else:
-            has_utf8 |= not is_common_gbk and len(THREE_BYTE_CHARACTER.findall(line)) > 1
-    return has_utf8 and has_gbk
-
-
-def _can_decode(content: bytes, encoding: str) -> bool:
-    with suppress(UnicodeDecodeError):
-        return bool(content.decode(encoding))
-    return False
+    return bool(HEAD.match(read_first_statement(path)))
 
 
 @lru_cache(maxsize=10_000)  # a command reads its site several times
@@ -323,7 +255,7 @@ def _read_part(path: Path, text: str, line: int) -> list[ExportedStatement]:
     statements = []
     previous = 0
     tail = TAIL.match(text)
-    for sql in _split_export(text):
+    for sql in split_export(text):
         written = sql.removeprefix("BEGIN ").removesuffix("; END;")  # an EXEC has been rewritten
         if tail and (begin := text.find(written, tail.end())) >= 0:
             line += text.count("\n", previous, begin)
@@ -365,48 +297,6 @@ def _adapt_statement(sql: str) -> list[str]:
     if sql[:6].upper() == "INSERT":
         return [CHINESE_DATE.sub(r"\1, 'NLS_DATE_LANGUAGE=''SIMPLIFIED CHINESE''')", sql)]
     return [sql]
-
-
-def choose_encoding(path: Path, character_set: str, *, has_header: bool = False) -> tuple[str, bool]:
-    """Return a script's encoding, and whether that is a guess. See `read_export`. Raises BadInput."""
-    text = _read_text(path, errors="surrogateescape")
-    if text.startswith(UTF16_MARKS):
-        return "UTF-16", False
-    if UNDECODED_BYTE.search(text):  # tools write their headings in the PC's encoding, also above statements in UTF-8
-        text = "\n".join([find_header(text) if has_header else "", *_split_export(text)])
-    if text.isascii():
-        return "UTF-8", False
-    content = path.read_bytes()
-    may_be_gbk = character_set == "ZHS16GBK" and _can_decode(content, "gb18030")
-    if UNDECODED_BYTE.search(text):
-        encoding = "GBK" if may_be_gbk else _guess_encoding(path)
-        if _has_utf8_and_gbk(text) or (encoding, character_set) == ("Windows-1252", "ZHS16GBK"):
-            raise BadInput(
-                _("{} is neither all UTF-8 nor all GBK").format(path.name), todo=_("Save it as UTF-8 with a BOM")
-            )
-        return encoding, not may_be_gbk
-    if content.startswith(codecs.BOM_UTF8):
-        return "UTF-8", False
-    if THREE_BYTE_CHARACTER.search(text):
-        return "UTF-8", may_be_gbk and _can_decode(content, "gb2312")
-    if UNIT_SIGN.sub("", text).isascii():
-        return "UTF-8", may_be_gbk
-    # Some words in GBK are valid UTF-8 too, but are then not Chinese.
-    return ("GBK", True) if may_be_gbk else ("UTF-8", bool(NOT_LATIN.search(text)) and _can_decode(content, "gb2312"))
-
-
-def _split_export(text: str) -> list[str]:
-    text = text.lstrip("?").rstrip("\x1a")  # a damaged byte order mark, and DOS's end mark
-    if HEADING in text:
-        text = STATEMENT_START.sub(lambda token: "\n/\n" if token["start"] else token[0], text)
-    return [part for sql in split_statements(text) for part in _split_at_missing_slashes(sql)]
-
-
-def _split_at_missing_slashes(sql: str) -> Iterable[str]:
-    if not STORED_CODE.match(sql):
-        return [sql]
-    ends = [token.end() for token in DDL_AFTER_PROGRAM.finditer(sql) if token["end"]]
-    return (part for begin, end in pairwise([0, *ends, len(sql)]) for part in split_statements(sql[begin:end]))
 
 
 def remap_owner(

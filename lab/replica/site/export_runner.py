@@ -12,7 +12,7 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import _
-from lab.replica.site.export_reader import FLAGS, HEAD, PASSED_OVER, ExportedStatement, format_notes
+from lab.replica.site.export_reader import FLAGS, HEAD, PASSED_OVER, ExportedStatement, add_mistyped_sign, format_notes
 from lab.replica.site.left_out import LeftOut, list_left_out, list_rejected
 from lab.replica.site.references import OBJECT, SchemaReferences
 from lab.replica.statements import find_invalid_objects
@@ -113,7 +113,9 @@ def predict_error(statement: ExportedStatement) -> str:
     if not (error := mistake(statement.sql)):
         return ""
     shorter = statement.without_storage_clauses()
-    return "" if shorter and not mistake(shorter.sql) else mask_data_in_error(error.text)
+    return (
+        "" if shorter and not mistake(shorter.sql) else add_mistyped_sign(mask_data_in_error(error.text), statement.sql)
+    )
 
 
 def _explain_needless_statement(sql: str) -> str:

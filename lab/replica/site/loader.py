@@ -25,7 +25,7 @@ from lab.replica.site.application import SiteApplicationSettings
 from lab.replica.site.connection import load_site_connection
 from lab.replica.site.dump import DUMP, is_data_pump_file_name, require_safe_importable_dump
 from lab.replica.site.export_order import list_skipped_migrations, order_statements, sort_schema_files
-from lab.replica.site.export_reader import ExportedStatement, choose_encoding, is_script, read_export, remap_owner
+from lab.replica.site.export_reader import ExportedStatement, add_mistyped_sign, is_script, read_export, remap_owner
 from lab.replica.site.export_runner import predict_left_out
 from lab.replica.site.left_out import LeftOut
 from lab.replica.site.locust_imports import find_import_problems, parse_python_file
@@ -37,6 +37,7 @@ from lab.replica.site.operation import (
     read_sql_statements,
 )
 from lab.replica.site.site import Site, SitePlugin
+from lab.replica.site.sql_text import read_sql_text
 from lab.replica.site.values import SiteFile, SiteWorkloadSettings, validate_site_value
 from lab.replica.workload.locust_users import LOCUSTFILE, list_locust_files
 from lab.results.history import LOCUST
@@ -232,7 +233,8 @@ class _SiteLoader:
             if error := mistake(statement):
                 begin, place = statement.split()[:3], statement[error.offset :].split()[:3]
                 at = _("at {!r}").format(" ".join(place)) if place else _("at its end")
-                self.problems.append(_("{}: {} …: {}, {}").format(where, " ".join(begin), error.text, at))
+                problem = _("{}: {} …: {}, {}").format(where, " ".join(begin), error.text, at)
+                self.problems.append(add_mistyped_sign(problem, statement))
 
     def _list_schema_files(self) -> Iterator[Path]:
         """Yield the scripts and Data Pump files. Record a problem for anything else but documents and exports' logs."""
@@ -287,9 +289,9 @@ class _SiteLoader:
         for folder in ("operations", "checks", "emergency"):
             for path in list_by_suffix(self.folder / folder, ".sql"):
                 with suppress(BadInput):  # recorded when the file is loaded
-                    encoding, is_guess = choose_encoding(path, self.character_set, has_header=folder == "operations")
-                    if is_guess:
-                        yield f"{folder}/{path.name}", encoding
+                    file = read_sql_text(path, self.character_set, has_header=folder == "operations")
+                    if file.guessed_encoding:
+                        yield f"{folder}/{path.name}", file.guessed_encoding
 
     def _mark_other_accounts(
         self, statements: Sequence[ExportedStatement], owner: str, exported: str

@@ -14,7 +14,8 @@ from lab.core.errors import BadInput
 from lab.core.text import SEMICOLON, _
 from lab.core.yamlfile import Seconds, StrictYamlModel, validate_as_type
 from lab.core.yamlvalues import parse_yaml
-from lab.replica.site.export_reader import find_header, read_export, read_sql_text
+from lab.replica.site.export_reader import add_mistyped_sign, read_export
+from lab.replica.site.sql_text import find_header, read_sql_text
 from lab.services.dbclient.script import COMMAND, remove_comments_and_strings
 
 BIND = re.compile(r'"[^"]*"|(?<!:):([^\W\d_]\w*)')
@@ -87,7 +88,7 @@ def read_client_operation_file(path: Path, character_set: str) -> ClientOperatio
 
 def _read_sql_operation(path: Path, character_set: str) -> ClientOperation:
     statements = tuple((sql, list_bind_names(sql)) for sql in read_sql_statements(path, character_set, has_header=True))
-    values = _parse_yaml_header(find_header(read_sql_text(path, character_set, has_header=True)))
+    values = _parse_yaml_header(find_header(read_sql_text(path, character_set, has_header=True).text))
     return ClientOperation(
         path.stem,
         values.every,
@@ -141,6 +142,6 @@ def _find_operation_problems(operation: ClientOperation) -> Iterator[str]:
         yield _(":{} is not defined: add it to `binds`").format(bind)
     for bind, value in operation.binds.items():
         if bind not in used:
-            yield _(":{} is never used").format(bind)
+            yield add_mistyped_sign(_(":{} is never used").format(bind), "\n".join(dict(operation.statements)))
         elif not (QUERY.match(value.strip()) if isinstance(value, str) else isinstance(value, list) and value):
             yield _(":{} is neither a SELECT nor a list of values").format(bind)

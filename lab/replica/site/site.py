@@ -25,10 +25,11 @@ from lab.replica.playbook import find_playbook_problem
 from lab.replica.site.application import SiteApplicationSettings
 from lab.replica.site.connection import SiteConnection
 from lab.replica.site.dump import is_data_pump_file_name
-from lab.replica.site.export_reader import ExportedStatement, read_sql_text
+from lab.replica.site.export_reader import ExportedStatement
 from lab.replica.site.left_out import LeftOut, find_unmet_needs
 from lab.replica.site.operation import LEDGER, ClientOperation
 from lab.replica.site.references import SchemaReferences
+from lab.replica.site.sql_text import read_sql_text
 from lab.replica.site.values import SiteWorkloadSettings
 from lab.results.history import LOCUST
 from lab.services.emergency.own import HospitalEmergencySql
@@ -221,7 +222,7 @@ class Site:
             statements = [sql for sql, _binds in operation.statements]
             texts[f"operations/{operation.name}.sql"] = "\n;".join([*queries, *statements])
         for path in self.questions:
-            texts[f"checks/{path.name}"] = read_sql_text(path, self.character_set)
+            texts[f"checks/{path.name}"] = read_sql_text(path, self.character_set).text
         if self.opening or self.merge:
             texts["emergency/"] = "\n;".join([*self.opening, *self.merge])
         if self.workload:

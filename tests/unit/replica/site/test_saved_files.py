@@ -10,6 +10,7 @@ from lab.cli import main
 from lab.core.errors import BadInput
 from lab.replica.site.export_reader import read_export
 from lab.replica.site.loader import check_site, read_site
+from lab.replica.site.operation import read_client_operation_file
 from lab.replica.site.unused_files import list_unused_files
 from tests.unit.replica.site.test_files import make_site
 
@@ -122,6 +123,11 @@ def test_an_unread_file_is_named_beside_the_errors(tmp_path: Path, capsys) -> No
 @pytest.mark.parametrize(
     ("name", "content", "words"),
     [
+        ("schema/a.sql", "COMMIT;".encode("utf-16-le"), "encoding is not UTF-8"),
+        ("schema/a.sql", "COMMIT;".encode("utf-32"), "encoding is not UTF-8"),
+        ("schema/a.sql", "CREATE TABLE a (n DATE)；\nCREATE TABLE b (n DATE);".encode(), "has '；', which is not"),
+        ("checks/a.sql", "SELECT '，' FROM dual WHERE 1 = \u200b1".encode(), r"has '\u200b', which is not"),
+        ("operations/a.sql", OPERATION.format("Li").replace(":name", "：name").encode(), "has '：', which is not"),
         ("tnsnames.ora", f"# 主库。\nHIS =\n{ENTRY[:-1]}）".encode("gbk"), "tnsnames.ora: line 3 has '）'"),
         ("tnsnames.ora", f"HIS ＝ {ENTRY}".encode(), "tnsnames.ora: line 1 has '＝'"),
         ("tnsnames.ora", f"HIS = {ENTRY}".replace(")(", ")\xa0(").encode(), r"HIS: the connect string contains '\xa0'"),
@@ -131,3 +137,10 @@ def test_a_message_names_the_encoding_or_a_mistyped_sign(tmp_path: Path, name: s
     files = {"tnsnames.ora": f"HIS = {ENTRY}".encode(), name: content}
     _site, left_out, problems = check_site(save_site(tmp_path, files, "connect: {string: HIS}"))
     assert words in [*problems, *(item.error for item in left_out)][0]
+
+
+@pytest.mark.parametrize("form", ["-- by Li\n{}", "\ufeff\ufeff{}", "{}\x1a\r\n"])
+def test_what_editors_put_around_an_operation_is_passed_over(tmp_path: Path, form: str) -> None:
+    (tmp_path / "a.sql").write_text(form.format(OPERATION.format("Li")))
+    operation = read_client_operation_file(tmp_path / "a.sql", "AL32UTF8")
+    assert (operation.binds, len(operation.statements)) == ({"name": ["Li"]}, 1)
