@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import tracemalloc
 from pathlib import Path
 
 import pytest
 
 from lab.cli import main
 from lab.core.errors import BadInput
+from lab.replica.images.payload import ensure_application_tarball
 from lab.replica.site.export_reader import read_export
+from lab.replica.site.export_runner import predict_error
 from lab.replica.site.loader import check_site, read_site
 from lab.replica.site.operation import read_client_operation_file
 from lab.replica.site.unused_files import list_unused_files
+from lab.replica.workload.locust_users import list_locust_files
 from tests.unit.replica.site.test_files import make_site
 
 OPERATION = "/*\nevery: 1\nbinds:\n  name: [{}]\n*/\nUPDATE employees SET name = :name;\n"
@@ -144,3 +148,25 @@ def test_what_editors_put_around_an_operation_is_passed_over(tmp_path: Path, for
     (tmp_path / "a.sql").write_text(form.format(OPERATION.format("Li")))
     operation = read_client_operation_file(tmp_path / "a.sql", "AL32UTF8")
     assert (operation.binds, len(operation.statements)) == ({"name": ["Li"]}, 1)
+
+
+def test_a_literal_that_is_too_long_is_named_without_much_memory(tmp_path: Path) -> None:
+    literal = "a" * 500_000
+    (tmp_path / "a.sql").write_text(f"INSERT INTO notes VALUES ('{literal}');")
+    (statement,) = read_export(tmp_path / "a.sql", "AL32UTF8")
+    tracemalloc.start()
+    try:
+        error, start = predict_error(statement), statement.place_and_start
+        peak = tracemalloc.get_traced_memory()[1]
+    finally:
+        tracemalloc.stop()
+    assert (error, start) == ("ORA-01704: string literal too long", "a.sql:1: INSERT INTO notes VALUES ('***')")
+    assert peak < 20 * len(literal)
+
+
+def test_an_archive_and_a_csv_file_may_have_a_suffix_in_capitals(tmp_path: Path) -> None:
+    (tmp_path / "NAMES.CSV").touch()
+    assert list_locust_files(tmp_path) == [tmp_path / "NAMES.CSV"]
+    (tmp_path / "application").mkdir()
+    (tarball := tmp_path / "application/HIS.TAR.GZ").touch()
+    assert ensure_application_tarball(tarball.parent) == tarball
