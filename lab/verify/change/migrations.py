@@ -21,6 +21,7 @@ from lab.replica.docker.execution import run_in_container
 from lab.replica.site.export_order import parse_version
 from lab.replica.site.export_runner import NO_PRIVILEGES
 from lab.replica.site.hospital import SiteReplica
+from lab.replica.site.sql_text import decode_sql
 from lab.replica.statements import require_nothing_newly_invalid
 from lab.verify.change.grantees import Privilege, is_granted, list_granted, query_privileges, temporary_grantees
 from lab.verify.change.tool_container import TIMEOUT_S, TOOL_USER, WORK_FOLDER, temporary_tool_container
@@ -78,7 +79,7 @@ class Migration:
         paths = sorted(path for path in self.folder.rglob("*") if path.is_file() and not path.is_symlink())
         return {path: path.read_bytes() for path in paths}
 
-    @property
+    @cached_property
     def scripts(self) -> dict[Path, str]:
         """The text of each changelog and SQL file, except the Flyway versions that production already has."""
         scripts = {}
@@ -87,7 +88,7 @@ class Migration:
             if version and not self.changelog and parse_version(version[1]) <= parse_version(self.applied):
                 continue
             if path.suffix.lower() == ".sql" or b"databaseChangeLog" in content:
-                scripts[path] = content.decode("utf-8-sig", "replace")
+                scripts[path] = decode_sql(path.name, content).text
         return scripts
 
     @property

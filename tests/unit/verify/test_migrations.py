@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import BadInput
+from lab.verify.change.migrations import Migration
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 
 FILES = "tool/flyway-commandline.jar tool/liquibase.jar tool/ojdbc8.jar db/V1_9__a.sql db/V1.10__b.sql"
@@ -58,3 +59,9 @@ def test_a_linked_migration_is_refused(tmp_path: Path) -> None:
     (tmp_path / "db" / "V2__c.sql").symlink_to("../change.yml")
     with pytest.raises(BadInput, match="symbolic link"):
         read(tmp_path, "tool: tool")
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gbk"])
+def test_a_migration_is_searched_in_its_own_encoding(tmp_path: Path, encoding: str) -> None:
+    (tmp_path / "V2__a.sql").write_text(sql := "ALTER TABLE 急诊科 DROP COLUMN a;", encoding)
+    assert Migration(tmp_path, tmp_path).text == sql
