@@ -177,7 +177,7 @@ def ensure_application_tarball(folder: Path, *, with_empty_folders: bool = True)
     entries = list_application_entries(folder)
     files = [path for path in entries if path.is_symlink() or path.is_file()]
     programs = [path for path in files if path.name != "README.md"]
-    if len(programs) == 1 and programs[0].name.endswith(TARBALLS):
+    if len(programs) == 1 and programs[0].name.lower().endswith(TARBALLS):
         return programs[0]
     version = hash_values(hash_application_folder(folder), with_empty_folders)
     tarball = _ensure_cache_folder("payloads") / f"application-{version}.tar.gz"

@@ -134,7 +134,7 @@ class SiteApplicationSettings(StrictYamlModel):
             return
         if not names:
             raise BadInput(_("the folder is empty"), todo=_("Add your application's files, or a tarball"))
-        if self.start and len(names) == 1 and names[0].endswith(TARBALLS):
+        if self.start and len(names) == 1 and names[0].lower().endswith(TARBALLS):
             return
         for name in filter(None, (self.jar, self.war, *self.templates)):
             if name.startswith("/") or not os.path.isfile(folder / name):

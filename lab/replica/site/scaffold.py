@@ -107,7 +107,7 @@ def _copy_application_atomically(source: Path, target: Path) -> None:
     target.parent.mkdir(parents=True, exist_ok=True)
     with temporary_locked_folder(".application-", target.parent) as temporary:
         copy = temporary / target.name
-        (copy / "lib" if source.is_file() and source.suffix == ".war" else copy).mkdir(parents=True)
+        (copy / "lib" if source.is_file() and source.suffix.lower() == ".war" else copy).mkdir(parents=True)
         if source.is_file():
             shutil.copy(source, copy)
         for path in entries:
@@ -118,11 +118,12 @@ def _copy_application_atomically(source: Path, target: Path) -> None:
 def _propose_start_setting(application: str) -> str:
     """Return the line of site.yml that says how this file, folder or image is started. Raises BadInput."""
     source = Path(application)
-    if source.is_dir() or (source.is_file() and source.name.endswith(TARBALLS)):
+    if source.is_dir() or (source.is_file() and source.name.lower().endswith(TARBALLS)):
         return 'start: "" # the command that runs it in the foreground, e.g. bin/server.sh --port $PORT'
-    if source.is_file() and source.suffix in (".jar", ".war"):
-        return f"{source.suffix[1:]}: {json.dumps(source.name, ensure_ascii=False)}"
-    if source.exists() or application.endswith((".jar", ".war", *TARBALLS)) or application.startswith((".", "/")):
+    if source.is_file() and source.suffix.lower() in (".jar", ".war"):
+        return f"{source.suffix.lower()[1:]}: {json.dumps(source.name, ensure_ascii=False)}"
+    is_archive = application.lower().endswith((".jar", ".war", *TARBALLS))
+    if source.exists() or is_archive or application.startswith((".", "/")):
         raise BadInput(
             _("{} is not an existing jar, war, tarball or folder").format(application),
             todo=_("Check the path; unpack any other archive first"),

@@ -62,7 +62,7 @@ class LocustConfig:
 
 def list_locust_files(site_folder: Path) -> list[Path]:
     """List the locustfile and the files that it can read: the modules and CSV files beside it, and `workload/`."""
-    paths = (path for pattern in ("*.py", "*.csv", "workload/**/*") for path in site_folder.glob(pattern))
+    paths = (path for pattern in ("*.py", "*.[cC][sS][vV]", "workload/**/*") for path in site_folder.glob(pattern))
     return sorted(
         path
         for path in paths
