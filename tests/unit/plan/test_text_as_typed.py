@@ -101,7 +101,7 @@ def test_a_command_is_printed_whole_despite_an_empty_line():
 
 def test_a_command_of_the_plan_keeps_its_spaces():
     run = "grep 'Jan  6' '/备份\u3000一'"
-    assert ManualCommandEntry(run=f"{run}\n").run == run
+    assert ManualCommandEntry.model_validate({"run": f"{run}\n"}).run == run
 
 
 def list_arguments_in_a_terminal(variables, command):
@@ -143,8 +143,9 @@ def test_curl_gets_the_address_of_the_bmc_as_typed():
 
 
 def test_the_path_of_a_sites_playbook_is_one_argument(tmp_path):
-    procedure = replace(PLAN.procedure("3.1-one-node"), own=tmp_path / "St Mary's")
-    playbook = procedure.own / "playbooks" / "3.1-one-node.yml"
+    folder = tmp_path / "St Mary's"
+    procedure = replace(PLAN.procedure("3.1-one-node"), own=folder)
+    playbook = folder / "playbooks" / "3.1-one-node.yml"
     playbook.parent.mkdir(parents=True)
     playbook.write_text("[]")
     assert shlex.split(playbook_command(procedure, "clinic"))[-1] == str(playbook)

@@ -38,7 +38,7 @@ def test_a_dossier_shows_a_clause_as_typed(tmp_path):
     assert f"'{TEXT}" in [row[1] for row in read_csv(folder / "controls.csv")]
     assert any(TEXT in form(folder, f"{number:02}") for number in range(13))
     assert "".join(TEXT.split()) in "".join(printed(folder).split())
-    assert " power-loss" in ElementTree.parse(folder / "run/junit.xml").find("testcase").get("name")
+    assert " power-loss" in ElementTree.parse(folder / "run/junit.xml").find("testcase").attrib["name"]
 
 
 def test_the_calendar_shows_a_title_as_typed(tmp_path, monkeypatch):
@@ -49,4 +49,4 @@ def test_the_calendar_shows_a_title_as_typed(tmp_path, monkeypatch):
     file.write_text(yaml.safe_dump(yaml.safe_load(file.read_text()) | {"title": {"en": title}}))
     assert main(["due", "--calendar", str(tmp_path / "due.ics")]) == 1
     events = Calendar.from_ical((tmp_path / "due.ics").read_bytes()).walk("VEVENT")
-    assert sum(title in event["summary"] for event in events) == 1
+    assert sum(title in str(event["summary"]) for event in events) == 1
