@@ -33,7 +33,6 @@ class EngineCapabilities:
         data_guard_views: Whether V$DATAGUARD_STATS, V$ARCHIVE_DEST_STATUS and the alert log show transport and apply.
         standby_tested: Whether the project has run the standby on this engine itself, and not only on a test double.
         changes_character_set: Whether the lab can give the database another character set than AL32UTF8.
-        reads_oracle_files: Whether it reads sqlnet.ora, listener.ora and the like.
         remaps_code: Whether REMAP_SCHEMA also changes `OWNER.NAME` in views and stored code, which Oracle's does not.
     """
 
@@ -50,7 +49,6 @@ class EngineCapabilities:
     data_guard_views: bool = True
     standby_tested: bool = True
     changes_character_set: bool = False
-    reads_oracle_files: bool = True
     remaps_code: bool = False
 
     @property
@@ -77,7 +75,6 @@ CAPABILITIES = {
         oracle_dumps=False,
         own_grammar=True,
         changes_character_set=True,
-        reads_oracle_files=False,
         remaps_code=True,
         stamp_tables="/opt/oracle/bin/dbstamps",
         verify_files="/opt/oracle/bin/dbverify",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from itertools import groupby
 from typing import NamedTuple
@@ -15,12 +15,14 @@ from lab.core.errors import StepFailed
 from lab.core.text import Text, _
 from lab.rehearsal.readings.snapshots import list_compared_parts, read_servers_and_dictionary
 from lab.replica.database import connect_as_schema_owner
+from lab.replica.docker.changes import get_file_version
 from lab.replica.large_tables import read_group_sums
-from lab.replica.site.application import INSTALL_FOLDER
 from lab.replica.site.hospital import SiteReplica
+from lab.results.control import mark_noise_harmless
 from lab.results.state_diff import DELETED, Facts, diff_replica_snapshots, list_unread_views
 from lab.services.emergency.row_hash import read_columns
 from lab.services.emergency.tables import list_transaction_tables
+from lab.verify.inert import name_inert_file
 
 ROWS = "ROWS"
 
@@ -54,9 +56,6 @@ class Setting:
 ItemId = SchemaItem | Setting
 ConfigSnapshot = Mapping[SchemaItem, str]  # its content, or a checksum
 
-# A rollback need not restore the package manager's records, or the copies that `useradd` keeps.
-BOOKKEEPING = re.compile(r"/var/lib/(dpkg|apt|ucf|python)/|/etc/(ld\.so\.cache|(passwd|group|g?shadow|sub[ug]id)-)$")
-RELEASE_FILE = re.compile(rf"(?:/opt/his/releases|{INSTALL_FOLDER})/([^/.]+)(/|\.unpacked$)")
 PACKAGE_RECORD = re.compile(r"^/var/lib/dpkg/info/([^:]+)(:\w+)?\.(list|md5sums)$")
 STRUCTURE_QUERIES = {
     "COLUMN": """SELECT table_name || '.' || column_name,
@@ -98,6 +97,18 @@ class ReplicaSnapshot(NamedTuple):
     schema: ConfigSnapshot
 
 
+class ServerDifferences(NamedTuple):
+    """What differs between two snapshots of the servers and the data dictionary.
+
+    Attributes:
+        changed: GONE, NEW or CHANGED for all that is not inert. Packages come first.
+        inert: The servers of each inert thing that is worth naming, by its name.
+    """
+
+    changed: dict[Setting, Text]
+    inert: dict[str, list[str]]
+
+
 def snapshot_replica(replica: SiteReplica, expected: Facts) -> ReplicaSnapshot:
     """Read an idle replica, waiting for whatever was up in `expected`. Raise StepFailed if a part cannot be read."""
     servers = read_servers_and_dictionary(replica, expected)
@@ -127,21 +138,32 @@ def find_empty_tables(connection: oracledb.Connection, schema: ConfigSnapshot) -
     return empty
 
 
-def diff_servers(before: Facts, after: Facts, site_version: str = "") -> dict[Setting, Text]:
-    """Map each file, package, setting and database object that differs to GONE, NEW or CHANGED. Packages come first.
+def diff_servers(before: Facts, after: Facts, site_version: str = "", noise: Collection[str] = ()) -> ServerDifferences:
+    """Compare the files, packages, settings and database objects of two snapshots.
 
-    A release that is installed but not in use does not count. `site_version` is that of a site's own application.
+    `site_version` is that of a site's own application. `noise` names what the engine changes by itself.
     """
-    differences = {}
-    for item in diff_replica_snapshots(before, after):
+    changed = {}
+    inert: dict[str, list[str]] = defaultdict(list)
+    for item in diff_replica_snapshots(*mark_noise_harmless(list(noise), before, after)):
         name = PACKAGE_RECORD.sub(r"package \1", item.name)
-        in_use = (after[item.part].get("release"), site_version)
-        is_unused_release = (release := RELEASE_FILE.match(name)) and release[1] not in in_use
-        if not (item.harmless or BOOKKEEPING.match(name) or is_unused_release):
-            is_new = item.before is None and not item.name.startswith("/")  # a file is listed once it differs
-            how = GONE if item.after in (None, DELETED) else NEW if is_new else CHANGED
-            differences[Setting(item.part, name)] = how
-    return dict(sorted(differences.items(), key=lambda entry: not entry[0].name.startswith("package ")))
+        if item.harmless and item.name in noise:
+            continue
+        if name.startswith("/"):
+            inert_name = name_inert_file(name, before[item.part], after[item.part], site_version)
+        elif item.harmless and name == item.name:
+            inert_name = name if name.startswith("COMMENT ") else ""
+        else:
+            inert_name = None
+        if inert_name is None:
+            is_file = item.name.startswith("/")  # a file is listed once it differs from the image
+            value = get_file_version(item.name, after[item.part], before[item.part]) if is_file else item.after
+            how = GONE if value in (None, DELETED) else NEW if item.before is None and not is_file else CHANGED
+            changed[Setting(item.part, name)] = how
+        elif inert_name and item.part not in inert[inert_name]:
+            inert[inert_name].append(item.part)
+    packages_first = sorted(changed.items(), key=lambda entry: not entry[0].name.startswith("package "))
+    return ServerDifferences(dict(packages_first), dict(inert))
 
 
 def diff_schemas(before: ConfigSnapshot, after: ConfigSnapshot) -> dict[SchemaItem, Text]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import time
 from dataclasses import dataclass, field
 
 from lab.core.text import Text
@@ -10,7 +11,6 @@ from lab.rehearsal.readings.control import read_control_result
 from lab.rehearsal.readings.snapshots import without_changes_by_application
 from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica
-from lab.results.control import mark_noise_harmless
 from lab.results.state_diff import Facts
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.foreign_keys import ForeignKey, query_foreign_keys
@@ -21,6 +21,7 @@ from lab.verify.leftovers import (
     ItemId,
     ReplicaSnapshot,
     SchemaItem,
+    ServerDifferences,
     diff_schemas,
     diff_servers,
     find_empty_tables,
@@ -28,7 +29,7 @@ from lab.verify.leftovers import (
     read_schema,
     snapshot_replica,
 )
-from lab.verify.trace import find_harmless_files, find_restarts, read_starts
+from lab.verify.trace import find_restarts, read_starts
 
 logger = logging.getLogger(__name__)
 
@@ -50,6 +51,7 @@ class OriginalState:
     changed_at_once: dict[ItemId, Text] = field(default_factory=dict)
     snapshot: ReplicaSnapshot = field(init=False)
     config_keys: ConfigKeys = field(init=False)
+    snapshot_time: float = field(init=False)
     foreign_keys: set[ForeignKey] = field(init=False)
     empty_tables: set[str] = field(init=False)
     _starts: Facts = field(init=False)
@@ -69,30 +71,31 @@ class OriginalState:
         self.foreign_keys = query_foreign_keys(self.replica)
         with connect_as_schema_owner(self.replica) as connection:
             self.empty_tables = find_empty_tables(connection, self.snapshot.schema)
-        self._starts = read_starts(self.replica) if self.change.playbook else {}
+        self._starts = read_starts(self.replica) if self.change.playbook or self.change.variables else {}
+        self.snapshot_time = time.time()
 
     def compare(self, now: ReplicaSnapshot) -> dict[ItemId, Text]:
         """Return what differs, except a migration tool's history and the rows that the workload writes."""
-        servers = without_changes_by_application(self.replica, self.snapshot.servers, now.servers)
-        if control := read_control_result(self.replica):
-            servers = mark_noise_harmless(control.noise, *servers)
-        application = self.replica.settings.variables.get("appservers", {}).get("app_server_own", {})
         shrunk = find_shrunk_tables(self._schema_as_built, self._schema_after_work, now.schema)
         differences: dict[ItemId, Text] = dict.fromkeys(shrunk, GONE)
-        differences.update(diff_servers(*servers, application.get("version", "")).items())
+        differences.update(self.compare_servers(now).changed.items())
         schema = diff_schemas(self.snapshot.schema, now.schema)
         differences.update((item, how) for item, how in schema.items() if item not in self.written_by_workload)
         history = [table.upper() for table in self.change.migration.history_tables] if self.change.migration else []
         return {item: how for item, how in differences.items() if not any(t in item.name.upper() for t in history)}
 
-    def has_trace(self, now: ReplicaSnapshot) -> bool:
-        """Tell whether the change did something that a rollback need not undo: a restart, or a harmless file."""
-        control = read_control_result(self.replica)
+    def compare_servers(self, now: ReplicaSnapshot) -> ServerDifferences:
+        """Compare the servers and the dictionary, without what the engine and the application alter by themselves."""
         servers = without_changes_by_application(self.replica, self.snapshot.servers, now.servers)
-        traces = [*find_harmless_files(*servers, control.noise if control else ())]
-        traces += find_restarts(self._starts, read_starts(self.replica))
-        logger.debug("the change's only traces: %s", traces)
-        return bool(traces)
+        control = read_control_result(self.replica)
+        application = self.replica.settings.variables.get("appservers", {}).get("app_server_own", {})
+        return diff_servers(*servers, application.get("version", ""), control.noise if control else ())
+
+    def has_restarted(self) -> bool:
+        """Tell whether a playbook or a variable has restarted, reloaded or moved something."""
+        restarts = list(find_restarts(self._starts, read_starts(self.replica)))
+        logger.debug("the change has restarted: %s", restarts)
+        return bool(restarts)
 
     def list_removed_data(self, now: ConfigSnapshot) -> list[str]:
         """Name the tables, columns and rows of master data that are gone."""

@@ -1,19 +1,18 @@
-"""Whether a playbook has done anything on the replica. One that finds nothing to do here was not tried.
+"""Whether a change has done anything on the replica. One that finds nothing to do here was not tried.
 
 Ansible's "changed" does not tell: a script reports it whatever it did.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from lab.core.text import _
 from lab.replica.docker.facts import run_script_and_parse_settings
 from lab.replica.handle import Replica
-from lab.results.state_diff import Facts, diff_replica_snapshots
-from lab.verify.leftovers import BOOKKEEPING
+from lab.results.state_diff import Facts
 
 STARTS = Path(__file__).with_name("starts.sh")
 NOTHING_DONE = _(
@@ -37,10 +36,3 @@ def find_restarts(before: Facts, after: Facts) -> Iterator[str]:
     """
     for server, starts in before.items():
         yield from (f"{server}: {name}" for name, mark in starts.items() if after[server].get(name) != mark)
-
-
-def find_harmless_files(before: Facts, after: Facts, noise: Collection[str]) -> Iterator[str]:
-    """Yield the documents, backup copies and commented files that differ. `noise` is what the engine changes."""
-    for item in diff_replica_snapshots(before, after):
-        if item.harmless and item.name.startswith("/") and item.name not in noise and not BOOKKEEPING.match(item.name):
-            yield f"{item.part}: {item.name}"

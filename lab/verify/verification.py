@@ -22,6 +22,7 @@ from lab.verify.steps import (
     rehearse,
     restored,
     roll_back,
+    unused,
 )
 from lab.verify.steps.trial import Trial
 
@@ -36,6 +37,7 @@ STEPS = (
     reboot.STEP,
     rehearse.FIRST_STEP,
     rehearse.FURTHER_STEP,
+    unused.STEP,
     roll_back.STEP,
     restored.STEP,
     fallbacks.LATE_STEP,

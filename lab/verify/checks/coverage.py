@@ -8,10 +8,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Iterator, Mapping, Set
-from pathlib import PurePath
 
 from lab.core.archives import read_text_of_files_and_archives
-from lab.core.capabilities import CAPABILITIES
 from lab.core.text import COMMA, _
 from lab.replica.site.site import Site
 from lab.services.dbclient.script import remove_comments
@@ -34,8 +32,6 @@ USES = {
 }
 UNUSED = _("no operation uses {}; a site can add one in operations/ with `{}`")
 UNKNOWN = _("the lab cannot see whether any operation depends on {}")
-ORACLE_FILE = re.compile(r"/.*(\.ora|/oratab|/oraInst\.loc|/g?login\.sql)")
-ONLY_ORACLE_READS = _("only Oracle reads {}, and the stand-in does not, so the effect was not tried")
 NO_TRACE = _("the change left no trace in the servers' settings, the schema or the master data")
 
 
@@ -44,19 +40,14 @@ def describe_untested_parts(
     site: Site,
     changed_items: Mapping[ItemId, str],
     snapshot: ConfigSnapshot,
-    engine: str,
 ) -> Iterator[Finding]:
     """Yield a finding for each part of a change that the test workload does not use.
 
     `changed_items` maps each affected database object or setting to "new", "changed" or "gone". `snapshot` is the
     replica's configuration after the change.
     """
-    if not (changed_items or change.programs or change.playbook):  # for a playbook, see trace.py
+    if not (changed_items or change.programs or change.playbook or change.variables):  # for these two, see trace.py
         yield Finding.not_tried(NO_TRACE)
-    unread = [] if CAPABILITIES[engine].reads_oracle_files else sorted(set(_list_oracle_files(changed_items)))
-    if unread:
-        brief = _("only Oracle reads {}").format(COMMA.join(PurePath(name).name for name in unread))
-        yield Finding.not_tried(ONLY_ORACLE_READS.format(COMMA.join(unread)), brief)
     statements = [text for operation in site.operations for text, _ in operation.statements]
     programs = (
         read_text_of_files_and_archives(site.list_release_files(change.programs)).values()
@@ -70,15 +61,8 @@ def describe_untested_parts(
         use = USES.get(thing.kind, "SELECT … FROM {1}").format(thing.name, table, part)
         yield Finding.not_tried(UNUSED.format(thing.display_name, use))
     names = {thing.name for thing in changed_items if change.playbook and isinstance(thing, Setting)}
-    if settings := sorted(names - set(unread)):
+    if settings := sorted(name for name in names if not name.startswith("/")):  # for files, see usage/
         yield Finding.not_tried(UNKNOWN.format(COMMA.join(settings[:5] + ["…"] * (len(settings) > 5))))
-
-
-def _list_oracle_files(changed_items: Iterable[ItemId]) -> Iterator[str]:
-    for item in changed_items:
-        is_for_clients = item.name.startswith("/etc/his/")  # the application's driver reads its tnsnames.ora
-        if ORACLE_FILE.fullmatch(item.name) and not is_for_clients:
-            yield item.name
 
 
 def list_altered_empty_tables(changed_items: Iterable[ItemId], empty: Set[str], after: ConfigSnapshot) -> list[str]:

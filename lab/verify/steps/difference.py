@@ -13,6 +13,7 @@ from lab.verify.leftovers import DATABASE_SETTINGS, SchemaItem, snapshot_replica
 from lab.verify.report import ChangeVerificationReport
 from lab.verify.steps.trial import Step, Trial
 from lab.verify.trace import NOTHING_DONE
+from lab.verify.usage.tracker import UsageTracker
 
 LOST_INDEX = _("the foreign key {} loses its index: Oracle locks the whole table")
 NO_INDEX = _("a new foreign key has no index, so Oracle locks its table when a parent row is deleted: {}")
@@ -24,15 +25,20 @@ def examine_difference(trial: Trial) -> Iterator[Finding]:
     report, replica, original, change = trial.report, trial.replica, trial.original, trial.report.change
     now = snapshot_replica(replica, {})
     changed = original.changed_at_once = original.compare(now)
-    if change.playbook and not (changed or change.programs or original.has_trace(now)):
+    has_release = bool(change.release or change.programs)
+    if not (changed or change.sql or change.migration or has_release or original.has_restarted()):
         yield Finding.doubt(NOTHING_DONE)
+        if inert := original.compare_servers(now).inert:
+            yield Finding.caveat(_("logs, copies and the like are no change: {}").format(join_first(list(inert))))
+    trial.usage = UsageTracker(replica, original.snapshot_time)
+    trial.usage.watch(changed, original.snapshot.servers, now.servers, has_release=has_release)
     if change.is_irreversible and (removed := original.list_removed_data(now.schema)):  # else the rollback shows these
         message = _("the change removes or renames data: {}").format(COMMA.join(removed))
         yield Finding.caveat(message, _("it removes {}").format(join_first(removed)))
     yield from compare_foreign_keys(report, original.foreign_keys, query_foreign_keys(replica))
     in_dictionary = {item for item in changed if not isinstance(item, SchemaItem) and item.part == "database"}
     parts = {i: how for i, how in changed.items() if i not in in_dictionary or i.name.startswith(DATABASE_SETTINGS)}
-    yield from describe_untested_parts(change, replica.site, parts, now.schema, replica.settings.engine)
+    yield from describe_untested_parts(change, replica.site, parts, now.schema)
     if empty := list_altered_empty_tables(changed, original.empty_tables, now.schema):
         message = _("{} has no rows here, so it takes any ALTER; get some with `rows:` in site.yml")
         yield Finding.caveat(

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from lab.core.text import COLON, _
+from lab.core.text import COLON, COMMA, _
+from lab.results.checkers.cleanup import join_first
 from lab.verify.findings import Finding
 from lab.verify.leftovers import ROWS, SchemaItem, Setting, snapshot_replica
 from lab.verify.steps.reboot import reboot_after
@@ -14,6 +15,8 @@ from lab.verify.steps.under_load import blame_unless_overloaded
 from lab.verify.trial_runs import APPLYING, ROLLING_BACK
 
 MAX_LEFTOVERS_SHOWN = 10
+STAYS = _("the rollback leaves {}")
+MAY_STAY = _("the rollback leaves {}; logs, copies and the like may stay")
 
 
 def find_leftovers(trial: Trial) -> Iterator[Finding]:
@@ -41,6 +44,9 @@ def find_leftovers(trial: Trial) -> Iterator[Finding]:
         yield Finding.harm(_("rolling it back leaves {} ({})").format(name, how))
     if leftovers[MAX_LEFTOVERS_SHOWN:]:
         yield Finding.harm(_("and {} more").format(len(leftovers) - MAX_LEFTOVERS_SHOWN))
+    if inert := original.compare_servers(now).inert:
+        places = [f"{name} ({COMMA.join(parts)})" for name, parts in inert.items()]
+        yield Finding.caveat(MAY_STAY.format(join_first(places)), STAYS.format(join_first(list(inert))))
 
 
 STEP = Step(_("comparing after the rollback"), find_leftovers, has_rollback)

@@ -27,6 +27,7 @@ from lab.verify.original import OriginalState
 from lab.verify.reboots import ServerStateTracker
 from lab.verify.replica import TrialReplica
 from lab.verify.report import ChangeVerificationReport
+from lab.verify.usage.tracker import UsageTracker
 
 
 @dataclass(frozen=True)
@@ -40,7 +41,7 @@ class Step:
 
 @dataclass
 class Trial:
-    """What the steps share. Each of the last three attributes is set by one step, for those after it.
+    """What the steps share. Each of the last four attributes is set by one step, for those after it.
 
     Attributes:
         report: The change (`report.change`), the settings, and the results so far.
@@ -50,6 +51,7 @@ class Trial:
         replica: The running replica, from `build`. `replica.exec(server, argv)` runs a command on it.
         original: The replica before the change, and what differs from that, from `baseline`.
         tracker: The servers' state, which reboots them, from `baseline`.
+        usage: Which of the changed files and jobs are used, from `difference`.
     """
 
     report: ChangeVerificationReport
@@ -60,6 +62,7 @@ class Trial:
     replica: TrialReplica = field(init=False)
     original: OriginalState = field(init=False)
     tracker: ServerStateTracker = field(init=False)
+    usage: UsageTracker = field(init=False)
 
     def run(self, steps: Sequence[Step]) -> None:
         """Run the planned steps until the answer is certain. Raise LabError if one fails before the change is made."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import sys
 from collections import Counter
 from contextlib import contextmanager, nullcontext, suppress
@@ -93,6 +94,7 @@ class FakeReplica:
     def build(self) -> None:
         self.servers = {part: {} for part in (*SERVERS, "cluster", "database")}
         self.schema, self.foreign_keys, self.empty_tables = {}, set(), set()
+        self.reads, self.journal, self.records_reads = Counter(), {}, True  # reads by (server, path)
         self.powered_off, self.boots = set(), Counter()
         self.on_build()
 
@@ -120,7 +122,14 @@ class FakeReplica:
     def container(self, host: str) -> SimpleNamespace:
         return SimpleNamespace(attrs={"State": {"Running": host not in self.powered_off}})
 
-    def exec(self, host: str, argv: list[str], **_options: object) -> SimpleNamespace:
+    def exec(self, host: str, argv: list[str], stdin: str = "", **_options: object) -> SimpleNamespace:
+        if argv[0] == "python3":
+            marks = {path: str(self.reads[host, path]) for path in json.loads(stdin)}
+            return SimpleNamespace(stdout=json.dumps({"marks": marks, "is_recorded": self.records_reads}))
+        if "job_runs.sh" in argv:
+            return SimpleNamespace(stdout=self.journal.get(host, ""))
+        if argv[0] == "cat" and argv[1] in self.servers[host]:
+            return SimpleNamespace(stdout=self.servers[host][argv[1]].split(maxsplit=2)[2])  # after mode and owner
         if argv == ["systemctl", "reboot"]:
             self.boots[host] += 1
             self.events.append(f"reboot {host}")

@@ -22,12 +22,11 @@ from lab.verify.original import OriginalState
         ("/var/lib/dpkg/status-old", None),
         ("/etc/passwd-", None),
         ("/etc/passwd", "/etc/passwd"),
-        ("note /etc/corosync/corosync.conf.bak", None),
     ],
 )
 def test_a_difference_is_a_leftover_unless_no_program_uses_it(name: str, left: str | None) -> None:
     differences = diff_servers({"a": {"release": "used"}}, {"a": {"release": "used", name: "x"}}, "v1")
-    assert list(differences) == ([Setting("a", left)] if left else [])
+    assert list(differences.changed) == ([Setting("a", left)] if left else [])
 
 
 @pytest.mark.parametrize(("rows", "lost"), [("100 110 30", 1), ("100 100 99", 1), ("100 110 105", 0), ("100 90 30", 0)])

@@ -2,24 +2,16 @@
 
 from __future__ import annotations
 
-from lab.replica.site.loader import read_site
-from lab.results.state_diff import NOTE
-from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
+from lab.verify.checks.coverage import list_altered_empty_tables
 from lab.verify.deployment import list_ignored_failures
-from lab.verify.leftovers import CHANGED, SchemaItem, Setting
-from lab.verify.trace import find_harmless_files, find_restarts
+from lab.verify.leftovers import SchemaItem
+from lab.verify.trace import find_restarts
 
 
 def test_a_restart_or_a_move_is_a_trace_and_a_start_on_demand_is_not() -> None:
     before = {"dbserver-a": {"cron.service": "1", "dbus.service": "2", "vip on dbserver-a": "30"}}
     after = {"dbserver-a": {"cron.service": "5", "dbus.service": "2", "vip on dbserver-b": "31", "new.service": "3"}}
     assert list(find_restarts(before, after)) == ["dbserver-a: cron.service", "dbserver-a: vip on dbserver-a"]
-
-
-def test_a_harmless_file_is_a_trace_and_the_engines_noise_is_not() -> None:
-    after = {"dbserver-a": {NOTE + name: "1" for name in ("/etc/motd", "/oracle/noise", "/var/lib/dpkg/status-old")}}
-    assert list(find_harmless_files({"dbserver-a": {}}, after, ["/oracle/noise"])) == ["dbserver-a: /etc/motd"]
 
 
 def test_only_a_task_that_failed_everywhere_is_named() -> None:
@@ -36,15 +28,6 @@ def test_only_a_task_that_failed_everywhere_is_named() -> None:
         event("one server", "ok"),
     ]
     assert list_ignored_failures(events) == ["ignored", "never fails", "in a loop"]
-
-
-def test_a_file_that_only_oracle_reads_is_named_on_the_standin() -> None:
-    files = {"dbserver-a": "/etc/oracle/sqlnet.ora", "appserver-1": "/etc/his/tnsnames.ora"}
-    changed = {Setting(*item): CHANGED for item in files.items()}
-    change = PlannedProductionChange()
-    (note,) = describe_untested_parts(change, read_site(None), changed, {}, "standin")
-    assert note.message.startswith("only Oracle reads /etc/oracle/sqlnet.ora, and")
-    assert list(describe_untested_parts(change, read_site(None), changed, {}, "oracle-xe")) == []
 
 
 def test_only_an_altered_table_without_rows_is_named() -> None:
