@@ -13,6 +13,7 @@ from lab.replica.database import connect_as_schema_owner
 from lab.replica.site.hospital import SiteReplica
 from lab.results.state_diff import Facts
 from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.empty_tables import Table, read_tables
 from lab.verify.checks.foreign_keys import ForeignKey, query_foreign_keys
 from lab.verify.config_keys import ConfigKeys, read_config_keys
 from lab.verify.leftovers import (
@@ -53,7 +54,7 @@ class OriginalState:
     config_keys: ConfigKeys = field(init=False)
     snapshot_time: float = field(init=False)
     foreign_keys: set[ForeignKey] = field(init=False)
-    empty_tables: set[str] = field(init=False)
+    empty_tables: dict[str, Table] = field(init=False)
     _starts: Facts = field(init=False)
 
     def __post_init__(self) -> None:
@@ -70,7 +71,8 @@ class OriginalState:
         self.config_keys = read_config_keys(self.replica)
         self.foreign_keys = query_foreign_keys(self.replica)
         with connect_as_schema_owner(self.replica) as connection:
-            self.empty_tables = find_empty_tables(connection, self.snapshot.schema)
+            empty = find_empty_tables(connection, self.snapshot.schema)
+            self.empty_tables = {name: table for name, table in read_tables(connection).items() if name in empty}
         self._starts = read_starts(self.replica) if self.change.playbook or self.change.variables else {}
         self.snapshot_time = time.time()
 

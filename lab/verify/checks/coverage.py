@@ -7,7 +7,7 @@ reach. What is reported was certainly not used; the rest may still lie in a bran
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping, Set
+from collections.abc import Iterator, Mapping
 
 from lab.core.archives import read_text_of_files_and_archives
 from lab.core.text import COMMA, _
@@ -63,13 +63,6 @@ def describe_untested_parts(
     names = {thing.name for thing in changed_items if change.playbook and isinstance(thing, Setting)}
     if settings := sorted(name for name in names if not name.startswith("/")):  # for files, see usage/
         yield Finding.not_tried(UNKNOWN.format(COMMA.join(settings[:5] + ["…"] * (len(settings) > 5))))
-
-
-def list_altered_empty_tables(changed_items: Iterable[ItemId], empty: Set[str], after: ConfigSnapshot) -> list[str]:
-    """List the `empty` tables whose columns, constraints or indexes have changed. They accept any ALTER."""
-    objects = (item for item in changed_items if isinstance(item, SchemaItem))
-    tables = {item.name.partition(".")[0] for item in objects if item.kind in ("COLUMN", "CONSTRAINT", "INDEX")}
-    return sorted(table for table in tables & empty if SchemaItem("TABLE", table) in after)
 
 
 def find_unused_objects(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Set
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
@@ -102,12 +102,12 @@ def _split_into_words(sql: str) -> tuple[str, ...]:
     return tuple(normalize_name(word[0]) if word["name"] else word[0] for word in WORD.finditer(sql))
 
 
-def find_untried_alters(empty: Set[str], before: Mapping[str, Table], after: Mapping[str, Table]) -> Iterator[Finding]:
+def find_untried_alters(empty: Mapping[str, Table], after: Mapping[str, Table]) -> Iterator[Finding]:
     """Yield a finding for each table that was `empty` before the change, and that demands more of its rows after it."""
     by_id = {table.id: table for table in after.values()}
-    for name in sorted(empty & before.keys()):
-        new = after.get(name) or by_id.get(before[name].id)
-        if new and (parts := list(_list_stricter_parts(before[name], new))):
+    for name, old in sorted(empty.items()):
+        new = after.get(name) or by_id.get(old.id)
+        if new and (parts := list(_list_stricter_parts(old, new))):
             yield Finding.needs_acceptance(NO_ROWS.format(name, COMMA.join(parts)), name)
 
 

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Set
 
 from lab.core.text import COMMA, _
+from lab.replica.database import connect_as_schema_owner
 from lab.results.checkers.cleanup import join_first
-from lab.verify.checks.coverage import describe_untested_parts, list_altered_empty_tables
+from lab.verify.checks.coverage import describe_untested_parts
+from lab.verify.checks.empty_tables import find_untried_alters, read_tables
 from lab.verify.checks.foreign_keys import ForeignKey, find_lost_indexes, find_new_keys, query_foreign_keys
 from lab.verify.findings import Finding
 from lab.verify.leftovers import DATABASE_SETTINGS, SchemaItem, snapshot_replica
@@ -39,11 +41,9 @@ def examine_difference(trial: Trial) -> Iterator[Finding]:
     in_dictionary = {item for item in changed if not isinstance(item, SchemaItem) and item.part == "database"}
     parts = {i: how for i, how in changed.items() if i not in in_dictionary or i.name.startswith(DATABASE_SETTINGS)}
     yield from describe_untested_parts(change, replica.site, parts, now.schema)
-    if empty := list_altered_empty_tables(changed, original.empty_tables, now.schema):
-        message = _("{} has no rows here, so it takes any ALTER; get some with `rows:` in site.yml")
-        yield Finding.caveat(
-            message.format(COMMA.join(empty)), _("{} has no rows (see `rows:`)").format(join_first(empty))
-        )
+    with connect_as_schema_owner(replica) as connection:
+        tables = read_tables(connection)
+    yield from find_untried_alters(original.empty_tables, tables)
     has_touched_database = in_dictionary or any(isinstance(item, SchemaItem) for item in changed)
     may_repair = any(run.failures for run in report.runs.latency.before)
     report.runs.latency.is_skipped = change.is_only_playbook and not (has_touched_database or may_repair)

@@ -97,7 +97,7 @@ def test_only_an_alter_that_rows_could_refuse_needs_rows(make_site):
         for table, script in {**scripts, "WARDS": "ALTER TABLE {0} MODIFY id NOT NULL"}.items():
             for sql in script.format(table).split(";"):
                 connection.cursor().execute(sql)
-        findings = list(find_untried_alters(scripts.keys(), before, read_tables(connection)))
+        findings = list(find_untried_alters({table: before[table] for table in scripts}, read_tables(connection)))
     assert [scripts[finding.name] for finding in findings] == COULD_BE_REFUSED
     assert "(COLUMN N); get some with `rows:`" in findings[0].message
 

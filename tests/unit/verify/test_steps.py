@@ -1,18 +1,20 @@
 """Each safeguard of `lab verify`, seen from the answer, on a fake replica."""
 
 import json
+from copy import deepcopy
 
 import pytest
 import yaml
 
 from lab.core.errors import StepFailed, TimedOut
 from lab.verify import verification
+from lab.verify.checks.empty_tables import Column, Rule, Table
 from lab.verify.findings import Finding
 from lab.verify.json_report import format_report_as_json
 from lab.verify.leftovers import ROWS, SchemaItem
 from lab.verify.steps import roll_back
 from lab.verify.steps.trial import Step
-from tests.unit.verify.fake_replica import FakeReplica
+from tests.unit.verify.fake_replica import FakeReplica, replace_everywhere
 from tests.unit.verify.test_foreign_keys import BARE, INDEXED
 
 KEEPALIVE = "sysctl net/ipv4/tcp_keepalive_time"
@@ -139,6 +141,27 @@ def test_the_line_keeps_what_is_accepted_already(sound: FakeReplica, monkeypatch
     assert values["reasons"][1].endswith('accept_untried: ["DROP SYNONYM A", "ALTER USER 检验"]')
     assert values["accepted"] == ["DROP SYNONYM A"]
     assert values["remarks"] == ["`accept_untried` names what needs no acceptance: a typo"]
+
+
+def test_a_new_key_on_a_table_without_rows_needs_acceptance(sound: FakeReplica, monkeypatch) -> None:
+    tables = {}
+    replace_everywhere(monkeypatch, read_tables=lambda _connection: deepcopy(tables))
+
+    def add_tables():
+        column = Column(1, "DATE", is_nullable=True, has_default=False, room=())
+        tables.update(ALLERGIES=Table(1, {"DAY": column}), WARDS=Table(2, {"DAY": column}))
+        sound.empty_tables = {"ALLERGIES"}
+
+    def add_keys():
+        sound.servers["dbserver-b"][KEEPALIVE] = "60"
+        for table in tables.values():
+            table.rules[Rule("U", ("DAY",))] = "ONE_A_DAY"
+
+    sound.on_build, sound.on_apply = add_tables, add_keys
+    answer = sound.answer()
+    assert answer.startswith("CANNOT TELL")
+    assert "rows could refuse (ONE_A_DAY)" in answer
+    assert sound.verify(accepted=("allergies",)).decision.answer == "GO"
 
 
 def test_acceptance_does_not_excuse_harm(sound: FakeReplica, monkeypatch) -> None:

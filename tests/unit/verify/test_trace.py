@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from lab.verify.checks.coverage import list_altered_empty_tables
 from lab.verify.deployment import list_ignored_failures
-from lab.verify.leftovers import SchemaItem
 from lab.verify.trace import find_restarts
 
 
@@ -28,9 +26,3 @@ def test_only_a_task_that_failed_everywhere_is_named() -> None:
         event("one server", "ok"),
     ]
     assert list_ignored_failures(events) == ["ignored", "never fails", "in a loop"]
-
-
-def test_only_an_altered_table_without_rows_is_named() -> None:
-    after = {SchemaItem("TABLE", table): "" for table in ("EMPTY", "FULL", "UNTOUCHED", "NEW")}
-    changed = [SchemaItem("COLUMN", f"{table}.X") for table in ("EMPTY", "FULL", "DROPPED", "NEW")]
-    assert list_altered_empty_tables(changed, {"EMPTY", "UNTOUCHED", "DROPPED"}, after) == ["EMPTY"]
