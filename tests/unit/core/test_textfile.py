@@ -1,6 +1,7 @@
 """Users' files are read in the encodings in which Windows saves them, or refused with the encoding as the cause."""
 
 import codecs
+import re
 from pathlib import Path
 
 import pytest
@@ -8,7 +9,11 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from lab.core.errors import BadInput
-from lab.core.textfile import MAX_BYTES, TextFile, read_user_file
+from lab.core.settings import PROJECT
+from lab.core.textfile import MAX_BYTES, TextFile, read_password_file, read_user_file
+from lab.measure.logon import Account
+from lab.plan.production import ProductionServerSettings
+from lab.sample.cashier.keys import read_key_text
 
 TEXT = "# 门诊收费\nname: 第一人民医院\n"
 
@@ -50,6 +55,37 @@ def test_another_encoding_is_named_as_the_cause(tmp_path, content):
 @given(st.text(st.characters(codec="utf-8", exclude_characters="\0\r\ufeff")), st.sampled_from(["utf-8", "utf-16"]))
 def test_any_password_is_read_as_it_was_saved(tmp_path_factory, password, encoding):
     assert read(tmp_path_factory.getbasetemp(), password.encode(encoding), allow_gbk=True).text == password
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
+def test_each_reader_of_a_secret_gets_the_secret_alone(tmp_path, encoding):
+    (path := tmp_path / "secret").write_text("Xy#7$ü\r\n", encoding=encoding)
+    path.chmod(0o600)
+    server = ProductionServerSettings(name="db1", group="dbservers", ansible_host="db1")
+    assert server.read_password("database", path) == Account("probe", path).password == read_key_text(path) == "Xy#7$ü"
+
+
+@pytest.mark.parametrize("text", ["\n", "probe\nsecret\n"])
+def test_a_password_file_must_have_one_line(tmp_path, text):
+    (tmp_path / "secret").write_text(text)
+    with pytest.raises(BadInput, match="only line"):
+        read_password_file(tmp_path / "secret")
+
+
+@pytest.mark.style
+def test_the_packages_that_read_users_files_do_not_decode_them():
+    """A constant's name in capitals stands for one of the lab's own files."""
+    exceptions = {
+        "replica/site/export_reader.py",  # the reader of SQL
+        "replica/site/locust_imports.py",  # the lab's own files, like the next two
+        "replica/site/scaffold.py",
+        "replica/site/trial_load.py",
+        "verify/change/inventory_files.py",  # it looks for ASCII names in files of any kind
+    }
+    packages = ("measure", "plan", "replica/site", "training/dossier", "training/exercises", "verify/change")
+    decoding = re.compile(r"(?<![A-Z])\.read_text\(|yaml\.(safe_load|compose)\(")
+    paths = [path for package in packages for path in (PROJECT / "lab" / package).rglob("*.py")]
+    assert {str(path.relative_to(PROJECT / "lab")) for path in paths if decoding.search(path.read_text())} <= exceptions
 
 
 def test_a_file_past_the_limit_is_refused(tmp_path):
