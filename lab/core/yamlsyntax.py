@@ -48,6 +48,8 @@ def reporting_yaml_errors(text: str, where: str) -> Iterator[None]:
         try:
             yield
         except yaml.MarkedYAMLError as error:
+            if text.lstrip().startswith("```"):
+                raise describe_yaml_error(_("remove the lines with ``` around it"), error.problem_mark) from None
             if isinstance(error, yaml.scanner.ScannerError | yaml.parser.ParserError):
                 lookalikes.refuse_in_lines(_list_suspect_lines(text, error))
             # The composer's errors, such as a second document, begin in their context.

@@ -53,11 +53,11 @@ def _build(node: yaml.Node, types: Types) -> Any:
         for item in node.value if node.flow_style else ():
             lookalikes.refuse_in_scalar(item, lookalikes.ITEM_IN_BRACKETS)
         return [_build(item, _find_child_types(types, None)) for item in node.value]
-    if node.style:  # type: ignore[attr-defined]
+    takes_text = not types or any(map(_takes_text, types))
+    if node.style and (takes_text or not node.value):  # type: ignore[attr-defined]
         return node.value
-    value = _read_unquoted(node.value, types)
+    value = _read_scalar(node.value, types)
     if isinstance(value, str):
-        takes_text = not types or any(map(_takes_text, types))
         lookalikes.refuse_in_scalar(node, lookalikes.TEXT if takes_text else lookalikes.ANY)
     return value
 
@@ -84,7 +84,7 @@ def _build_by_looks(node: yaml.Node) -> Any:
         raise describe_yaml_error(problem, node.start_mark) from None
 
 
-def _read_unquoted(text: str, types: Types) -> Any:
+def _read_scalar(text: str, types: Types) -> Any:
     if not text or (text in NULLS and (NoneType in types or Any in types)):
         return None
     if str in types:

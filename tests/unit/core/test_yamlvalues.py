@@ -49,6 +49,7 @@ def test_text_stays_as_written(text):
     [
         ("rows", "010", 10),
         ("rows", "08", 8),
+        ("rows", "'20'", 20),
         ("rows", "10_000", 10000),
         ("every", ".5", 0.5),
         ("level", "2", 2),
@@ -182,6 +183,7 @@ def make_aliases(levels: int, first: str, merge: str = "") -> str:
         pytest.param("[" * 65 + "]" * 65, "more than 64 levels", id="nesting"),
         pytest.param("[" * 100_000, "nest", id="nesting that overflows the stack"),
         pytest.param("a: &a " + "[" * 40 + "]" * 40 + "\nb: " + "[" * 40 + "*a" + "]" * 40, "64 levels", id="both"),
+        ("```yaml\na: 1\n```", "line 1: remove the lines with ```"),
         ("a: &a [*a]", "no complete value"),
         ("a: !!bool perhaps", "no valid date or number"),
         ("a: 1\nb: \x1a", "line 2: the control character U.001A"),

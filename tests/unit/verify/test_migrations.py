@@ -25,6 +25,18 @@ def test_applied_versions_are_compared_as_numbers(tmp_path: Path) -> None:
     assert [path.name for path in migration.scripts] == ["V1.10__b.sql"]
 
 
+def test_only_the_variables_of_a_change_are_read_by_ansibles_rules(tmp_path: Path) -> None:
+    more = "back: none\ntitle: 1.10\nvariables: {appservers: {app_server_call_timeout: 010}}"
+    change = read(tmp_path, "tool: tool, applied: 001", back=more)
+    assert (change.title, change.migration.applied) == ("1.10", "001")
+    assert change.variables == {"appservers": {"app_server_call_timeout": 8}}
+
+
+def test_an_applied_version_keeps_its_last_zero(tmp_path: Path) -> None:
+    with pytest.raises(BadInput, match="no new migration"):
+        read(tmp_path, "tool: tool, applied: 1.10")
+
+
 def test_a_file_that_is_edited_later_does_not_count(tmp_path: Path) -> None:
     (tmp_path / "undo.sql").write_text("DROP TABLE a;")
     change = read(tmp_path, "tool: tool, applied: '1.9'", back="back: {sql: undo.sql}")

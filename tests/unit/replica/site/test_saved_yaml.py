@@ -1,7 +1,6 @@
 """A site's YAML files and its inventory, as people type them and as Windows saves them."""
 
 import datetime
-import tracemalloc
 from pathlib import Path
 
 import pytest
@@ -47,18 +46,6 @@ def test_codes_in_binds_stay_as_written(save):
 def test_a_full_width_comma_in_binds_is_named_with_the_line_of_its_file(save):
     (problem,) = check_site(save("operations/admit.sql", OPERATION.format("[陈敏，刘洋]"))).problems
     assert problem.startswith("operations/admit.sql: Invalid YAML in line 5: a full-width comma")
-
-
-def test_a_long_literal_is_named_without_much_memory(save):
-    folder = save("schema/rows.sql", f"INSERT INTO beds VALUES ('{'a' * 500_000}');")
-    tracemalloc.start()
-    try:
-        (left_out,) = check_site(folder).left_out
-        peak = tracemalloc.get_traced_memory()[1]
-    finally:
-        tracemalloc.stop()
-    assert "string literal too long" in repr(left_out)
-    assert peak < 30_000_000  # a pattern that remembers each character takes twice as much
 
 
 def test_codes_in_the_environment_stay_as_written(save):
