@@ -254,7 +254,8 @@ def _list_unrun_parts(events: list[Event]) -> list[str]:
 def _apply_variables(replica: SiteReplica, variables: Variables, change: PlannedProductionChange) -> None:
     """Set the Ansible variables, and rerun the Ansible roles on the server groups that the change affects."""
     replica.change_settings(variables=variables)
-    provision.apply(replica, SITE, tags=("configure", "run"), limit=_format_ansible_limit(replica, *change.variables))
+    tags = ("settings", "configure", "run")  # `settings` marks the tasks that put a variable's value into the image
+    provision.apply(replica, SITE, tags=tags, limit=_format_ansible_limit(replica, *change.variables))
 
 
 def _format_ansible_limit(replica: SiteReplica, *groups: str) -> str:

@@ -20,6 +20,7 @@
     owner: root
     group: root
     mode: "0644"
+  tags: [settings]
   notify: Restart the programs
 
 - name: Create the directory for the HttpServer's unit settings

@@ -15,6 +15,7 @@
     dest: /etc/localtime
     state: link
     force: true
+  tags: [settings]
 
 - name: Remove the old time zone file, which would contradict /etc/localtime
   ansible.builtin.file:
@@ -26,6 +27,7 @@
     dest: /etc/locale.conf
     content: "LANG={{ common_locale }}\n"
     mode: "0644"
+  tags: [settings]
 
 - name: Make the drop-in directory of the journal
   ansible.builtin.file:
@@ -38,6 +40,7 @@
     src: journald.conf.j2
     dest: /etc/systemd/journald.conf.d/50-common.conf
     mode: "0644"
+  tags: [settings]
 
 # One command for all of them: systemd_service would take a call for each.
 - name: Mask the units that this kind of server does not need
