@@ -11,7 +11,7 @@ from lab.verify.deployment import apply_change, offer_packages_of_change
 from lab.verify.findings import Finding
 from lab.verify.reboots import ServerStateTracker
 from lab.verify.steps.trial import Step, Trial
-from lab.verify.steps.under_load import blame_unless_overloaded, modify_under_load
+from lab.verify.steps.under_load import activate_first_node, blame_unless_overloaded, modify_under_load
 from lab.verify.trial_runs import APPLYING
 
 
@@ -19,6 +19,7 @@ def apply_under_load(trial: Trial) -> Iterator[Finding]:
     """Apply the change. Report its error, the servers that it left down, and its parts that did not run."""
     report, replica = trial.report, trial.replica
     offer_packages_of_change(replica, report.change, trial.say)
+    activate_first_node(trial)
     trial.tracker = ServerStateTracker(replica)
     trial.original.take_snapshot()
     trial.is_changed, replica.is_unchanged, replica.runs = True, False, report.folder / "after"

@@ -11,7 +11,7 @@ from lab.verify.findings import Finding
 from lab.verify.measurement import ORACLE_ERROR
 from lab.verify.report import ChangeVerificationReport
 from lab.verify.steps.trial import Step, Trial
-from lab.verify.steps.under_load import blame_unless_overloaded, modify_under_load
+from lab.verify.steps.under_load import activate_first_node, blame_unless_overloaded, modify_under_load
 from lab.verify.trial_runs import ROLLING_BACK
 
 
@@ -25,6 +25,7 @@ def roll_back_under_load(trial: Trial) -> Iterator[Finding]:
         for problem in trial.tracker.describe_servers_left_down(check_units=False):
             raise StepFailed(problem)
 
+    activate_first_node(trial)
     trial.tracker.forget_change()
     error = modify_under_load(trial, ROLLING_BACK, undo)
     if ORACLE_ERROR.search(error):  # no load explains that

@@ -18,7 +18,7 @@ from lab.verify.comparison import CAUSE_AND_PLACE, OVERLOADED
 from lab.verify.findings import Finding
 from lab.verify.maintenance import measure_time_without_redundancy, simulate_staff
 from lab.verify.measurement import measure
-from lab.verify.replica import make_scenario_without_fault, run_at_low_priority
+from lab.verify.replica import make_scenario_without_fault, move_database, run_at_low_priority
 from lab.verify.steps.trial import Trial, catch_failure
 from lab.verify.trial_runs import Modification
 
@@ -40,6 +40,13 @@ def modify_under_load(trial: Trial, name: str, action: Callable[[Mapping[str, st
     run = measure(partial(replica.run_body, body, scenario))
     trial.report.runs.modifications[name] = Modification(run, bool(error), seconds)
     return error
+
+
+def activate_first_node(trial: Trial) -> None:
+    """Move the database to the first node for a playbook. With RAC any node is open, so scripts often use that one."""
+    replica = trial.replica
+    if trial.report.change.playbook or trial.report.change.back_playbook:
+        move_database(replica, replica.topology.group("dbservers")[0].name, replica.session, trial.say)
 
 
 def blame_unless_overloaded(trial: Trial, problem: str, place: str) -> Finding:

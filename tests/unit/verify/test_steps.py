@@ -202,3 +202,9 @@ def test_response_times_are_measured_again_only_if_a_playbook_touched_the_databa
     assert answer.startswith("GO  ")
     assert replica.events.count("serve") == runs
     assert ("not tried: the response times" in answer) is (runs == 1)
+
+
+def test_a_playbook_and_its_rollback_find_the_database_on_the_first_node(sound: FakeReplica, monkeypatch) -> None:
+    replace_everywhere(monkeypatch, move_database=lambda _replica, node, *_: sound.events.append(f"move to {node}"))
+    sound.verify()
+    assert [sound.events[sound.events.index(name) - 1] for name in ("apply", "roll back")] == ["move to dbserver-a"] * 2
