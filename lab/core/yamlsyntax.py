@@ -81,7 +81,7 @@ def require_limits(text: str) -> None:
     """Raise BadInput as soon as a limit is passed. This reads events, because PyYAML builds nodes by recursion."""
     total = _Size(values=0)
     anchors: dict[str | None, _Size] = {}
-    open_collections = [(None, total)]
+    open_collections: list[tuple[str | None, _Size]] = [(None, total)]
     for event in yaml.parse(text, LOADER):
         if isinstance(event, yaml.ScalarEvent):
             size = anchors[event.anchor] = _Size(characters=len(event.value))

@@ -26,7 +26,7 @@ BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, 
 WHOLE_NUMBER = re.compile(r"[-+]?\d(_?\d){0,37}")
 NUMBER = re.compile(r"[-+]?(\d{1,38}\.?\d{0,38}|\.\d{1,38})([eE][-+]?\d{1,2})?")
 PLAIN_DECIMAL = re.compile(r"-?(0|[1-9][0-9]{0,37})(\.[0-9]+)?")  # an Oracle NUMBER has 38 digits
-RESOLVER = yaml.resolver.Resolver()
+RESOLVER: Any = yaml.resolver.Resolver()
 Types = tuple[Any, ...]
 
 
@@ -127,7 +127,7 @@ def _find_child_types(types: Types, key: str | None) -> Types:
     """List the types that the value of a key may have, or with None those of a list's items."""
     children: list[Any] = []
     for kind in types:
-        origin = get_origin(kind)
+        origin: object = get_origin(kind)
         if kind is Any:
             children.append(Any)
         elif origin in (list, tuple) and key is None:
