@@ -15,7 +15,9 @@ from lab.core.text import _
 # Of a date's three parts, with spaces between them.
 ORDERS = ("%Y %m %d", "%d %m %Y", "%m %d %Y", "%d %B %Y", "%d %b %Y", "%B %d %Y", "%b %d %Y")
 MIDNIGHT = re.compile(r"[T ]0?0:00(:00)?$")  # as a spreadsheet adds it
-SEPARATOR = re.compile(r"(?<=\d)(?:st|nd|rd|th)\b|[-/.,年月日号]")
+SEPARATOR = re.compile(
+    r"(?<=\d)(?:st|nd|rd|th)\b|[-/.,\u5e74\u6708\u65e5\u53f7]"
+)  # the Chinese for year, month and day
 
 
 def _read_date(value: object) -> object:
