@@ -57,10 +57,10 @@ def read_user_file(path: Path, *, allow_gbk: bool = False, where: str = "") -> T
     return TextFile(io.StringIO(str(match), newline=None).read(), match.encoding == GBK)
 
 
-def read_password_file(path: Path) -> str:
+def read_password_file(path: Path, *, may_be_empty: bool = False) -> str:
     """Return the only line of a file. Raises BadInput, because a wrong password can lock a real account."""
     password = read_user_file(path).text.strip("\n")
-    if not password or "\n" in password:
+    if not (password or may_be_empty) or "\n" in password:
         todo = _("Write the password as its only line, in UTF-8")
         raise BadInput(_("The password file cannot be used"), where=str(path), todo=todo)
     return password

@@ -201,7 +201,7 @@ class ProductionServerSettings(StrictYamlModel):
             raise BadInput(
                 _("Others can read a password file"), todo=_("Run `chmod 600 {}`").format(shlex.quote(str(file)))
             )
-        return read_password_file(file)
+        return read_password_file(file, may_be_empty=True)
 
 
 SERVER_KEYS = ProductionServerSettings.model_fields.keys() - {"name", "group", "groups", "timeouts", "passwords"}
