@@ -7,14 +7,18 @@ BIN := $(VENV)/bin
 READY := $(VENV)/.ready
 DEVELOPS := $(VENV)/.develops
 SPHINX_READY := $(VENV)/.sphinx
-PYTHON ?= python3
+PYTHON_VERSION := $(shell cat .python-version)
+PYTHON ?= $(if $(shell command -v python$(PYTHON_VERSION)),python$(PYTHON_VERSION),python3)
 RELEASE := $(shell sed -n 's/^version = "\(.*\)"/\1/p' pyproject.toml)
 # Options for `make start` and `make rehearse`, e.g. ARGS="--lang zh".
 ARGS ?=
 # Every program that is started would compile all of its Python anew.
 unexport PYTHONDONTWRITEBYTECODE
-COMPILE = $(BIN)/uv pip compile --quiet --python-version 3.11 --generate-hashes --no-emit-index-url --no-header \
+COMPILE = $(BIN)/uv pip compile --quiet --generate-hashes --no-emit-index-url --no-header \
 	--no-emit-package lab-standin
+FOR_THE_LAB = --universal --python-version $(PYTHON_VERSION)
+# The replica's servers have the Python of Debian 12.
+FOR_SERVERS = --python-version 3.11
 
 .PHONY: docs generate version help setup environment privileges start rehearse test check test-unit test-clients test-containers test-replica test-standin test-setups test-all test-vm rehearse-oracle lint bench lock wheels clean
 
@@ -39,7 +43,7 @@ environment: $(READY) ## Make the Python environment (.venv) with only what the 
 
 # Before anything is installed. If Python is missing or too old, setup.sh says so next.
 privileges: ## Check that this user may run a replica
-	@! $(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || \
+	@! $(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 14))' 2>/dev/null || \
 		$(if $(findstring zh,$(ARGS)),LAB_LANG=zh) $(PYTHON) -B -m lab.core.privileges
 
 NEXT_en = Open the report in a browser. To run the default suite, in 20 to 40 minutes:
@@ -202,13 +206,13 @@ wheels: docs ## Write the lab's and the stand-in's wheels to dist/
 # requirements-dev.lock is the workspace's lock. The others are extracts of it, but for Locust's, which runs on its own.
 UPGRADE ?= --upgrade
 lock: $(DEVELOPS) ## Resolve the dependencies again and write the lock files; UPGRADE= keeps the versions
-	@$(COMPILE) $(UPGRADE) --universal --all-extras --group dev -o requirements-dev.lock pyproject.toml
-	@$(COMPILE) --universal --all-extras --group run -c requirements-dev.lock -o requirements.lock pyproject.toml
-	@$(COMPILE) --universal --group docs -c requirements-dev.lock -o docs/requirements.lock
-	@$(COMPILE) --group standin -c requirements-dev.lock -o lab/standin/image/requirements.lock
-	@$(COMPILE) --group his -c requirements-dev.lock -o lab/sample/his/requirements.lock
-	@$(COMPILE) --group cashier -c requirements-dev.lock -o lab/sample/cashier/requirements.lock
-	@$(COMPILE) $(UPGRADE) --group locust -o lab/services/locust_runner/requirements.lock
+	@$(COMPILE) $(UPGRADE) $(FOR_THE_LAB) --all-extras --group dev -o requirements-dev.lock pyproject.toml
+	@$(COMPILE) $(FOR_THE_LAB) --all-extras --group run -c requirements-dev.lock -o requirements.lock pyproject.toml
+	@$(COMPILE) $(FOR_THE_LAB) --group docs -c requirements-dev.lock -o docs/requirements.lock
+	@$(COMPILE) $(FOR_SERVERS) --group standin -c requirements-dev.lock -o lab/standin/image/requirements.lock
+	@$(COMPILE) $(FOR_SERVERS) --group his -c requirements-dev.lock -o lab/sample/his/requirements.lock
+	@$(COMPILE) $(FOR_SERVERS) --group cashier -c requirements-dev.lock -o lab/sample/cashier/requirements.lock
+	@$(COMPILE) $(UPGRADE) $(FOR_SERVERS) --group locust -o lab/services/locust_runner/requirements.lock
 
 clean: ## Remove the lab of this checkout, its images and the Python environment
 	@if [ -x $(BIN)/lab ]; then $(BIN)/lab down --purge; fi

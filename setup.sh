@@ -7,10 +7,11 @@ python=${PYTHON:-python3}
 cd "$(dirname "$0")"
 
 die() { echo "setup: $1" >&2; exit 2; }
+is_new_enough() { "$1" -c 'import sys; sys.exit(sys.version_info < (3, 14))'; }
 
-command -v "$python" >/dev/null || die "no $python found. Install Python 3.11 or newer, or set PYTHON"
-"$python" -c 'import sys; sys.exit(sys.version_info < (3, 11))' ||
-  die "$("$python" --version) is too old. Install Python 3.11 or newer, or set PYTHON"
+command -v "$python" >/dev/null || die "no $python found. Install Python 3.14 or newer, or set PYTHON"
+is_new_enough "$python" ||
+  die "$("$python" --version) is too old. Install Python 3.14 or newer, or set PYTHON"
 
 [ ! -e "$venv" ] || [ -w "$venv" ] || die "$venv belongs to another user. Run this with sudo, or in a clone of your own"
 
@@ -32,7 +33,7 @@ make_venv() { "$python" -m venv --clear "$venv" >/dev/null 2>&1; }
 report_time() { while read -r -t 20 || [ $? -gt 128 ]; do echo "setup: still working, $SECONDS s so far"; done; }
 exec 3> >(report_time)
 
-if [ -e "$unfinished" ] || ! "$venv/bin/python" -m pip --version >/dev/null 2>&1; then
+if [ -e "$unfinished" ] || ! "$venv/bin/python" -m pip --version >/dev/null 2>&1 || ! is_new_enough "$venv/bin/python"; then
   echo "setup: making the Python environment in $venv"
   if ! make_venv; then
     apt_install python3-venv || die "$python cannot make virtual environments. Run this with sudo, or install python3-venv"

@@ -64,7 +64,7 @@ def needs_reset() -> Event:
 
 
 @pytest.hookimpl(wrapper=True)
-def pytest_collection_modifyitems(items: list[pytest.Function]) -> Generator[None, None, None]:
+def pytest_collection_modifyitems(items: list[pytest.Function]) -> Generator[None]:
     """Run the users of the shared replica last: it stays up to the end, and must not run beside another one."""
     yield
     items.sort(key=lambda item: "replica" in item.fixturenames)

@@ -122,7 +122,7 @@ class PassRecord:
         self._reports: dict[str, dict[str, pytest.TestReport]] = defaultdict(dict)
 
     @pytest.hookimpl(wrapper=True, tryfirst=True)
-    def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> Generator[None, None, None]:
+    def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> Generator[None]:
         """Deselect what has passed. Tests that are not independent are repeated with their whole file."""
         yield
         newest: dict[str, list[bool]] = {}

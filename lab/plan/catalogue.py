@@ -129,7 +129,7 @@ def _has_standby(site: Path) -> bool:
 def _read_is_standby_enabled(site_file: Path, _mtime_for_cache: int) -> bool:
     try:
         return validate_as_type(bool, load_yaml_unvalidated(site_file, dict[str, str])["standby"])
-    except (BadInput, KeyError, TypeError):  # the site's loader reports an invalid file
+    except BadInput, KeyError, TypeError:  # the site's loader reports an invalid file
         return False
 
 

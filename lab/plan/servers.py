@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 from functools import cache
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from lab.core.settings import LabSettings
 from lab.core.topology import Host, read_topology
@@ -25,9 +25,6 @@ class GroupMember(Protocol):
         """The groups that contain it."""
 
 
-Server = TypeVar("Server", bound=GroupMember)
-
-
 @cache
 def list_replica_servers() -> list[Host]:
     """List the servers that every replica has, with those of the second site."""
@@ -42,7 +39,7 @@ def name_replica_servers(patterns: Iterable[str]) -> list[str]:
     return names
 
 
-def select_servers(pattern: str, servers: Sequence[Server]) -> list[Server]:
+def select_servers[Server: GroupMember](pattern: str, servers: Sequence[Server]) -> list[Server]:
     """Return the servers that a pattern selects, in the inventory's order.
 
     A pattern is a group, a part of one as in Ansible (`dbservers[0]`, `dbservers[1:]`), or a server's name.

@@ -296,7 +296,7 @@ def _read_image_tags(replica: SiteReplica) -> tuple[dict[str, str], str]:
     try:
         record = json.loads(_tags_file(replica).read_text())
         return {name: record["hosts"][name] for name in replica.topology.hosts}, record["golden"]
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         raise LabNotRunning(_("Lab {!r} is not up").format(replica.settings.name), todo=_("Run `lab up`")) from None
 
 

@@ -13,13 +13,12 @@ from contextlib import suppress
 from dataclasses import MISSING, Field, dataclass, field, fields
 from functools import cache
 from types import NoneType, UnionType
-from typing import Any, Self, TypeVar, get_args, get_origin, get_type_hints
+from typing import Any, Self, get_args, get_origin, get_type_hints
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import _
 
 ALWAYS_WRITTEN = {"always_written": True}  # the `metadata` of a field that is written even if it equals its default
-Value = TypeVar("Value")
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -70,7 +69,7 @@ class Record:
         return [(definition.name.removesuffix("_"), definition, types[definition.name]) for definition in stored]
 
 
-def require(value: Value | None, where: str) -> Value:
+def require[Value](value: Value | None, where: str) -> Value:
     """Return an optional value that the caller needs. Raises RunDataIncomplete if it was not recorded."""
     if value is None:
         raise invalid_value_error(where)

@@ -26,7 +26,7 @@ from lab.results.history import (
 from lab.results.metadata import RequiredSteps, RunMetadata, list_invalid_keys, parse_metadata, parse_valid_metadata
 from lab.results.records import Record
 from lab.results.run_state import RunState
-from lab.results.timeline import Detail, EntryKind, Kind, TimelineEntry, parse_entry, select_entries
+from lab.results.timeline import EntryKind, Kind, TimelineEntry, parse_entry, select_entries
 
 Row = Mapping[str, Any]
 SCHEMA_WITH_STATES = 3  # run.json's `schema` since which a run has state.json and digests
@@ -122,7 +122,7 @@ class RunData:
         return self.run.required_steps
 
     @overload
-    def timeline_entries(self, *kinds: EntryKind[Detail]) -> list[TimelineEntry[Detail]]: ...
+    def timeline_entries[Detail: Record](self, *kinds: EntryKind[Detail]) -> list[TimelineEntry[Detail]]: ...
 
     @overload
     def timeline_entries(self, *kinds: str) -> list[TimelineEntry]: ...

@@ -313,7 +313,7 @@ def read_stored_run(path: Path) -> StoredRun | None:
         else:
             run = parse_metadata(values)
         return StoredRun(path, run, verdict and sealed.downgrade_if_untrusted(verdict), sealed)
-    except (ValueError, TypeError, RunDataIncomplete, BadInput):
+    except ValueError, TypeError, RunDataIncomplete, BadInput:
         return StoredRun(path, RunMetadata(procedure=path.parent.name), None, sealed)
 
 

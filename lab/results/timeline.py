@@ -4,26 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, Self, cast
+from typing import Any, Generic, Self, TypeVar, cast
 
 from lab.core.errors import RunDataIncomplete
 from lab.results import details, exercise_details
 from lab.results.records import Record, invalid_value_error
 
-if TYPE_CHECKING:  # a plain `TimelineEntry` has any detail; `typing` allows such a default only since Python 3.13
-    from typing_extensions import TypeVar
-
-    Detail_co = TypeVar("Detail_co", bound=Record, covariant=True, default=Record)
-else:
-    from typing import TypeVar
-
-    Detail_co = TypeVar("Detail_co", bound=Record, covariant=True)
-
-Detail = TypeVar("Detail", bound=Record)
+Detail_co = TypeVar("Detail_co", bound=Record, covariant=True, default=Record)
 NO_DETAIL = Record()
 
 
-class EntryKind(str, Generic[Detail]):
+class EntryKind[Detail: Record](str):
     """The `kind` of a timeline entry: a string that also knows the type of the entry's detail."""
 
     detail_type: type[Detail]
@@ -117,7 +108,7 @@ DETAIL_TYPES: Mapping[str, type[Record]] = {
 
 
 @dataclass(frozen=True)
-class TimelineEntry(Generic[Detail_co]):
+class TimelineEntry(Generic[Detail_co]):  # noqa: UP046  inferred, a dataclass's parameter is not covariant
     """One recorded event of a run, such as an injected fault or a runbook step.
 
     `time` is the start and `until` is the end, in seconds since the run began.
@@ -140,7 +131,7 @@ class TimelineEntry(Generic[Detail_co]):
         """Whether the detail has the type that belongs to the entry's kind; see `parse_entry`."""
         return isinstance(self.detail, DETAIL_TYPES.get(self.kind, Record))
 
-    def as_kind(self, kind: EntryKind[Detail]) -> TimelineEntry[Detail]:
+    def as_kind[Detail: Record](self, kind: EntryKind[Detail]) -> TimelineEntry[Detail]:
         """Return the entry with the type of this kind. Raises RunDataIncomplete if its detail does not have it."""
         if not isinstance(self.detail, kind.detail_type):
             raise invalid_value_error(f"timeline.json: {self.kind}, {self.time} s")
@@ -151,7 +142,9 @@ class TimelineEntry(Generic[Detail_co]):
         return {**vars(self), "detail": self.detail.to_json()}
 
 
-def select_entries(entries: Iterable[TimelineEntry], *kinds: EntryKind[Detail]) -> list[TimelineEntry[Detail]]:
+def select_entries[Detail: Record](
+    entries: Iterable[TimelineEntry], *kinds: EntryKind[Detail]
+) -> list[TimelineEntry[Detail]]:
     """Return the entries of these kinds. Raises RunDataIncomplete if one of them has an invalid detail."""
     return [entry.as_kind(kind) for entry in entries for kind in kinds if entry.kind == kind]
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
-from lab.core.text import _
+from lab.core.text import Text, _
 from lab.verify.findings import Finding, Kind
 
 GO, NO_GO, UNDECIDED = _("GO"), _("NO-GO"), _("CANNOT TELL")
@@ -21,7 +21,7 @@ class Decision:
         unaccepted: What was not tried, and prevents a GO until the change's file accepts it.
     """
 
-    answer: str
+    answer: Text
     causes: Sequence[Finding] = ()
     missing: Sequence[str] = ()
     unaccepted: Sequence[Finding] = ()

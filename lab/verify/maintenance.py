@@ -92,7 +92,7 @@ def _is_pair_redundant(replica: Replica) -> bool:
     try:
         node = replica.topology.group("dbservers")[0].name
         return can_cluster_fail_over(replica.exec(node, ["crm_mon", "--output-as=xml"], timeout=5).stdout)
-    except (LabError, ET.ParseError):
+    except LabError, ET.ParseError:
         return False
 
 

@@ -10,7 +10,7 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from docker.errors import DockerException
 
@@ -41,8 +41,6 @@ from lab.results.timeline import Kind
 from lab.verify.latency import MIN_ANSWERS
 from lab.verify.measurement import WITHOUT_FAULT
 
-T = TypeVar("T")
-S = TypeVar("S", bound=Scenario)
 NICENESS = 10
 CPU_SHARES = 4096  # four times Docker's default
 LOAD = 0.4  # of the usual patients, during a failover and while the change is made
@@ -151,7 +149,7 @@ def raise_cpu_priority(replica: SiteReplica) -> None:
             server.update(cpu_shares=CPU_SHARES)
 
 
-def run_in_parallel(*functions: Callable[[], T]) -> list[T]:
+def run_in_parallel[T](*functions: Callable[[], T]) -> list[T]:
     """Run functions in parallel and return their results.
 
     The first error, or Ctrl-C, cancels the others and is raised when they have ended.
@@ -179,7 +177,7 @@ def run_at_low_priority(action: Callable[[], None]) -> None:
         pool.submit(action).result()
 
 
-def reduce_load(scenario: S, seed: int) -> S:
+def reduce_load[S: Scenario](scenario: S, seed: int) -> S:
     """Return a copy of the scenario with less load, so that its failover does not overload two cores.
 
     Each type of operation has to succeed only once. A scenario that forbids failover keeps its full

@@ -109,7 +109,7 @@ def _format_table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> Iterato
         return
     cells = [[local(cell) for cell in row] for row in (head, *rows)]
     widths = [max(map(cell_len, column)) + 2 for column in zip(*cells, strict=True)]
-    lines = ["".join(map(set_cell_size, row, widths)).rstrip() for row in cells]
+    lines = ["".join(map(set_cell_size, row, widths, strict=True)).rstrip() for row in cells]
     yield ""
     console = wide_console()
     if not console.is_terminal or max(map(cell_len, lines)) <= console.width:

@@ -47,7 +47,7 @@ def list_advice(report: ChangeVerificationReport) -> list[str]:
 
 def list_untested_parts(report: ChangeVerificationReport) -> list[str]:
     """List what was not applied, not used, or not tried as on Oracle. What needs acceptance comes first."""
-    messages = []
+    messages: list[str] = []
     for finding in sorted(report.findings, key=lambda finding: not finding.name):
         if finding.name and is_accepted(finding.name, report.change.accepted):
             messages.append(_("{} (accepted in the change's file)").format(finding.message))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any
 
 from lab.results.details import StepDetail
 from lab.results.history import ClientRequestState, LedgerRecord, first_success_per_operation
@@ -13,8 +13,6 @@ from lab.results.run_state import RunState, TableRows
 from lab.results.timeline import Kind, TimelineEntry
 from tests.mutants.mutant import NothingToBreak
 from tests.stored_values import with_detail
-
-Thing = TypeVar("Thing")
 
 
 def with_rows(run: RunData, table: str, rows: Iterable[Row]) -> RunData:
@@ -144,7 +142,7 @@ def record_of(run: RunData, table: str, record: str) -> Row:
     return last(row for row in (run.final or {}).get(table, ()) if row.get("record") == record)
 
 
-def last(things: Iterable[Thing]) -> Thing:
+def last[Thing](things: Iterable[Thing]) -> Thing:
     """Return the last item. Raises NothingToBreak if there is none."""
     items = list(things)
     if not items:
@@ -152,7 +150,7 @@ def last(things: Iterable[Thing]) -> Thing:
     return items[-1]
 
 
-def middle(things: Sequence[Thing]) -> Thing:
+def middle[Thing](things: Sequence[Thing]) -> Thing:
     """Return the middle item. Raises NothingToBreak if there is none."""
     if not things:
         raise NothingToBreak

@@ -54,7 +54,7 @@ def read_control_result(replica: SiteReplica) -> ControlResult | None:
         return None
     try:
         values = json.loads(replica.settings.control_file.read_text(encoding="utf-8"))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ControlResult()
     is_current = values.get("image") == _find_initial_database_image(replica)
     return control_result_from_dict(restored(values, values.get("zh", {})) if is_current else {})

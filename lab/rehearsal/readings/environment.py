@@ -45,7 +45,7 @@ def read_git_state() -> dict[str, str | bool]:
     try:
         commit = _run_git("rev-parse", "HEAD")
         return {"commit": commit, "changed": bool(_run_git("status", "--porcelain"))}
-    except (OSError, subprocess.SubprocessError):
+    except OSError, subprocess.SubprocessError:
         return {}
 
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from contextlib import ExitStack
 from functools import cached_property, wraps
 from pathlib import Path
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from lab.rehearsal.run.burst import BurstRecorder
 from lab.rehearsal.run.clients import Clients, Session
@@ -19,8 +19,6 @@ from lab.rehearsal.run.sampler import DatabaseNodeSampler
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.hospital import SiteReplica
 from lab.results.history import LedgerFileWriter
-
-T = TypeVar("T")
 
 
 class RunContext:
@@ -67,7 +65,7 @@ class RunContext:
         return StaffLedger(history, self.record.now)
 
 
-def once_per_run(create: Callable[[RunContext], T]) -> Callable[[RunContext], T]:
+def once_per_run[T](create: Callable[[RunContext], T]) -> Callable[[RunContext], T]:
     """Make a function return the same object for a whole run. A system keeps its state so, outside the core."""
 
     @wraps(create)

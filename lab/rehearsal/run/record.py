@@ -11,10 +11,10 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from lab.core.text import Say
-from lab.results.records import require
+from lab.results.records import Record, require
 from lab.results.run_data import NodeStateSample
 from lab.results.store import RunFolderWriter
-from lab.results.timeline import Detail, EntryKind, TimelineEntry
+from lab.results.timeline import EntryKind, TimelineEntry
 
 Rows = Mapping[str, Sequence[Mapping[str, Any]]]  # tables for final.json, by name
 
@@ -54,7 +54,7 @@ class RunRecord:
         """Convert a Unix time of this machine or its containers to seconds since the run began."""
         return seconds - time.time() + self.now()
 
-    def add_timeline_entry(
+    def add_timeline_entry[Detail: Record](
         self,
         kind: EntryKind[Detail],
         time: float,

@@ -73,7 +73,7 @@ class DatabaseNodeSampler:
             try:
                 self.last = NodeStateSample(round(begin, 3), scanner.find_nodes_running_database())
                 self.store_sample(self.last)
-            except (LabError, OSError):
+            except LabError, OSError:
                 pass  # no sample: the checker sees the gap
             self._stop.wait(max(0.02, PERIOD_S - (self.now() - begin)))
 
@@ -96,7 +96,7 @@ class DatabaseNodeSampler:
         try:
             result = self.replica.exec(others[0], ["lab-storage", "probe"], timeout=5, check=False)
             open_after = find_nodes_running_database(self.replica)
-        except (LabError, OSError):
+        except LabError, OSError:
             return None
         if open_after != (owner,) or result.status not in (0, 1):
             return None

@@ -192,6 +192,6 @@ def _read_lun_path_states(topology: Topology, container: str) -> dict[str, str]:
     }
     try:
         report = json.loads(run_in_container(container, ["cat", PATHS], timeout=5, check=False).stdout or "{}")
-    except (LabError, ValueError):
+    except LabError, ValueError:
         return {}
     return {by_address.get(path["address"], path["address"]): path["state"] for path in report.get("paths", [])}

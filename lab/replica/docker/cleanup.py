@@ -155,6 +155,6 @@ def remove_unused_cached_images(client: docker.DockerClient, lab: str = "") -> i
             try:
                 client.images.remove(image.id or "", force=False)
                 removed, progress = removed + 1, True
-            except (APIError, NotFound):
+            except APIError, NotFound:
                 continue
     return removed

@@ -184,7 +184,7 @@ def _pid_of_dockerd_started_by_lab() -> int | None:
     try:
         pid = int(PID_FILE.read_text())
         return pid if (PROC / str(pid) / "exe").readlink().name == "dockerd" else None
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

@@ -166,7 +166,7 @@ def _build_nsenter_command(container: str) -> tuple[list[str], dict[str, str]] |
         return None
     try:
         details = _get_docker_client().api.inspect_container(container)
-    except (DockerException, OSError):
+    except DockerException, OSError:
         return None
     state, config = details["State"], details["Config"]
     members = _find_cgroup_procs_file(state["Pid"])

@@ -86,7 +86,7 @@ def _read_lock_owner(path: Path) -> dict[str, Any]:
     """Read the holder's PID and command from a lock file; empty if there is none."""
     try:
         return dict(json.loads(path.read_text()))
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return {}
 
 

@@ -58,7 +58,7 @@ def _remove_orphaned_images(client: docker.DockerClient) -> int:
             try:
                 client.images.remove(tag)
                 removed += 1
-            except (APIError, ImageNotFound):  # something runs from it, or was built upon it
+            except APIError, ImageNotFound:  # something runs from it, or was built upon it
                 continue
     return removed
 

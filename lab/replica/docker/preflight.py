@@ -207,7 +207,7 @@ def count_free_inotify_instances() -> int | None:
     """
     try:
         limit = int(INOTIFY_LIMIT.read_text())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
     return limit - sum(_count_inotify_instances(process) for process in Path("/proc").glob("[0-9]*"))
 

@@ -61,7 +61,7 @@ def read_secrets(path: Path) -> Secrets:
         raise BadInput(
             _("The lab's secrets cannot be read"), where=str(path), todo=_("Run `lab down` and `lab up`")
         ) from None
-    except (OSError, ValueError, yaml.YAMLError):
+    except OSError, ValueError, yaml.YAMLError:
         loaded = None
     # New passwords would not open the existing database.
     if not (isinstance(loaded, dict) and loaded.get("oracle_password") and loaded.get("his_password")):

@@ -123,7 +123,7 @@ def read_emergency_server_status(topology: Topology, *, verify: bool = False) ->
     host, command = topology.group("emergency")[0], ["lab-emergency", "status", *(["--verify"] if verify else [])]
     try:
         report = json.loads(run_in_container(host.container, command, check=False).stdout)
-    except (LabError, ValueError):
+    except LabError, ValueError:
         return None
     texts = restored(report["concerns"], report["zh"]) if report["current"] or report["alarm"] else []
     stage = report["alarm"]["stage"] if report["alarm"] else "stored"
@@ -173,7 +173,7 @@ def http_get(topology: Topology, appserver: str, path: str, **headers: str) -> t
             connection.request("GET", path, headers=headers)
             response = connection.getresponse()
             return response.status, response.read()
-        except (OSError, HTTPException):
+        except OSError, HTTPException:
             return 0, b""
 
 

@@ -154,5 +154,5 @@ def run_in_temp_container(
 def _read_json_or_none(path: Path) -> object:
     try:
         return json.loads(path.read_text())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None

@@ -195,7 +195,7 @@ def read_unhealed_faults_file(replica: Replica) -> list[tuple[str, str]]:
     """Read the faults that were injected and not yet healed from faults.json, as (fault, host) pairs."""
     try:
         entries = json.loads(_unhealed_faults_file_path(replica).read_text(encoding="utf-8"))
-    except (FileNotFoundError, ValueError):
+    except FileNotFoundError, ValueError:
         return []
     faults = load_fault_definitions(replica.settings.site)
     return [(name, host) for name, host in entries if name in faults and host in replica.topology.hosts]

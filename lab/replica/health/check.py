@@ -4,11 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
-from typing import TypeVar
 
 from lab.core.problems import Code, Problem
 
-T = TypeVar("T")
 Problems = Iterator[Problem]
 CheckFunction = Callable[..., Problems]
 PAIR, STANDBY, APPSERVERS = ("dbservers",), ("standby",), ("appservers", "standby_appservers")
@@ -63,7 +61,7 @@ class Check:
 CHECKS: dict[CheckFunction, Check] = {}
 
 
-def require_inventory_value(value: T | None, key: str) -> T:
+def require_inventory_value[T](value: T | None, key: str) -> T:
     """Return `value`, which was read from the inventory variable `key`.
 
     Raises:

@@ -19,7 +19,7 @@ from lab.plan.clause import ManualCommand
 from lab.plan.procedure import Procedure
 from lab.plan.production import ProductionServerSettings
 from lab.plan.servers import select_servers
-from lab.replica.health.check import STANDBY, HealthCheckAborted, T, require_inventory_value
+from lab.replica.health.check import STANDBY, HealthCheckAborted, require_inventory_value
 from lab.replica.site.hospital import SiteReplica
 from lab.results.metadata import RunMetadata
 
@@ -59,7 +59,7 @@ class HealthCheckTarget:
         """The time-out in seconds for requests to the server's BMC or database."""
         return 5 if self.replica else 10
 
-    def compute_once(self, key: object, compute: Callable[[], T]) -> T:
+    def compute_once[T](self, key: object, compute: Callable[[], T]) -> T:
         """Return the value cached under `key`. On first use, call `compute` and cache its result."""
         with self._lock:
             if key not in self._answers:

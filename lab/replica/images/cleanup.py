@@ -73,7 +73,7 @@ def remove_obsolete_images(
         try:
             client.images.remove(tag)
             removed.append(tag)
-        except (APIError, ImageNotFound):
+        except APIError, ImageNotFound:
             continue
     return removed
 

@@ -34,7 +34,7 @@ def read_measured_gib(site: Site, engine: str) -> int | None:
     """Return the result of an earlier `load_on_temporary_server` for this schema, or None if there is none."""
     try:
         return int(_result_path(site, engine).read_text())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

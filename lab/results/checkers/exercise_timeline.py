@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 from lab.results.exercise_details import ChecklistDetail, InjectAnswerDetail, LevelChangeDetail
 from lab.results.metadata import ExerciseSetting
-from lab.results.records import invalid_value_error
-from lab.results.timeline import Detail, EntryKind, Kind, TimelineEntry, select_entries
+from lab.results.records import Record, invalid_value_error
+from lab.results.timeline import EntryKind, Kind, TimelineEntry, select_entries
 
 REPAIR, TO_EMERGENCY, TO_PAPER = "3", "3 to 2", "2 to 1"  # what an outage calls for
 HUMAN_PHASES = ("detect", "decide", "declare", "switch", "announce")
@@ -69,7 +69,7 @@ class ExerciseTimeline:
     marks: Sequence[TimelineEntry]
     setting: ExerciseSetting
 
-    def marks_of_kind(self, kind: EntryKind[Detail]) -> list[TimelineEntry[Detail]]:
+    def marks_of_kind[Detail: Record](self, kind: EntryKind[Detail]) -> list[TimelineEntry[Detail]]:
         """Return the timeline events of one kind."""
         return select_entries(self.marks, kind)
 

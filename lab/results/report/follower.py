@@ -35,7 +35,7 @@ def _is_run_in_progress(run_folder: Path, lab_name: str) -> bool:
         written = time.time() - (run_folder / "history.jsonl").stat().st_mtime < STALE_AFTER_S
         metadata = RunMetadata.from_json(json.loads(read_file(run_folder / "run.json")))
         return written and (metadata.state, metadata.lab) == (RUNNING, lab_name)
-    except (OSError, ValueError, RunDataIncomplete, BadInput):
+    except OSError, ValueError, RunDataIncomplete, BadInput:
         return False
 
 

@@ -196,7 +196,7 @@ def _find_file_changes_since_signing(path: Path, files: Mapping[str, bytes]) -> 
     try:
         changed = [name for name in SEALED_FILES if sealed["sha256"].get(name) != current.get(name)]
         yield from describe_changes_since_signing(sealed["outline"], summarise_run_files(files)) if changed else ()
-    except (KeyError, TypeError, AttributeError):
+    except KeyError, TypeError, AttributeError:
         yield _("the seal cannot be read")
         return
     for name in changed:

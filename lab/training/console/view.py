@@ -8,7 +8,7 @@ import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from lab.core.errors import LabError
 from lab.core.ownership import read_file
@@ -29,13 +29,12 @@ from lab.training.drills import words
 from lab.training.drills.drill import get_drill_by_name
 from lab.training.drills.state import DrillState
 
-T = TypeVar("T")
 # events of a drill
 PUBLIC_EVENT_KINDS = ("idle", "served", "engineer", "repaired", "wasted", "told", "power-on", "power-off")
 
 
 @dataclass
-class TimedCache(Generic[T]):
+class TimedCache[T]:
     """A thread-safe cache that calls `ask` at most once every `seconds`."""
 
     ask: Callable[[], T]
@@ -164,7 +163,7 @@ def _build_department_status(name: str, group: ClientGroupStats, patients_per_se
 def _read_timeline_events(run_folder: Path) -> list[tuple[float, str]]:
     try:
         marks = [parse_entry(values) for values in json.loads(read_file(run_folder / "timeline.json"))]
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return []
     return [
         (mark.time, _describe_timeline_entry(mark))

@@ -84,7 +84,7 @@ class PersonalDataPseudonymiser:
         if name == "answer" and str(value).startswith("{"):  # a column that holds JSON, or a participant's text
             try:
                 return json.dumps(self.pseudonymise_fields(json.loads(value)))
-            except (ValueError, RecursionError):
+            except ValueError, RecursionError:
                 return self.pseudonym_for(value)
         return value
 

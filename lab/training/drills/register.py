@@ -91,7 +91,7 @@ def _read_old_register(warn: Say) -> Iterator[dict[str, Any]]:
         try:
             if line.strip():
                 yield _parse_register_line(line)
-        except (RunDataIncomplete, ValueError, TypeError, AttributeError, OverflowError, OSError, RecursionError):
+        except RunDataIncomplete, ValueError, TypeError, AttributeError, OverflowError, OSError, RecursionError:
             warn(LEFT_OUT.format(f"{path}:{number}", _("the line is damaged")))
 
 

@@ -97,7 +97,7 @@ class DrillState:
         """
         try:
             return from_bilingual_json((self.folder / "drill.json").read_bytes())
-        except (OSError, ValueError):
+        except OSError, ValueError:
             return {}
 
     def update_drill_json(self, **values: Any) -> None:

@@ -188,6 +188,6 @@ async def _read_json_body(request: Request) -> Values:
             raise ValueError
         values = dict(**json.loads(content))
         json.dumps(values, ensure_ascii=False, allow_nan=False).encode()  # the ledger must be able to hold it
-    except (ValueError, TypeError, RecursionError, ClientDisconnect):
+    except ValueError, TypeError, RecursionError, ClientDisconnect:
         raise BadInput(format_message("refused.request")) from None
     return values

@@ -145,7 +145,7 @@ class AnsibleProject:
         settings = configparser.ConfigParser(inline_comment_prefixes=(";",), interpolation=None, strict=False)
         try:
             settings.read(file, encoding="utf-8")
-        except (configparser.Error, UnicodeError):  # its text would quote the file
+        except configparser.Error, UnicodeError:  # its text would quote the file
             raise StepFailed(
                 _("{} cannot be read").format(file), todo=_("Check it with `ansible-config dump`")
             ) from None

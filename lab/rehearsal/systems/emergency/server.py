@@ -149,7 +149,7 @@ class EmergencyServer:
         """Return the start time of the last nightly copy; empty before the first."""
         try:
             return str(json.loads(self._read_state_file("progress.json"))["began"])
-        except (LabError, ValueError):
+        except LabError, ValueError:
             return ""
 
     def deactivate_without_merging_data(self) -> bool:

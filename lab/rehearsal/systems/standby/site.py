@@ -87,7 +87,7 @@ class StandbySite:
         }
         try:
             self._run_playbook("dr-failover", {**staff, **(steps or {})}, **variables)
-        except (LabError, AssertionError):
+        except LabError, AssertionError:
             with suppress(LabError):  # the playbook's error is the one to report
                 if find_primary_site(self.context.replica.topology) == DR:
                     record_losses_once()

@@ -172,7 +172,7 @@ async def _insistent_timeout(seconds: float) -> AsyncIterator[None]:
     timer = task.get_loop().call_later(seconds, cancel)
     try:
         yield
-    except (asyncio.CancelledError, oracledb.Error):
+    except asyncio.CancelledError, oracledb.Error:
         if cancellations:
             raise TimeoutError from None
         raise

@@ -105,7 +105,7 @@ async def _query_rac(server: HealthCheckTarget, settings: RacSettings, logon: Da
 def _resolve_host_name(name: str) -> list[str]:
     try:
         return sorted({str(entry[4][0]) for entry in socket.getaddrinfo(name, None)})
-    except (OSError, UnicodeError):
+    except OSError, UnicodeError:
         return []
 
 

@@ -244,7 +244,7 @@ def test_the_pool_recovers_from_a_backlog_on_a_slow_database(clients: int, logon
             try:
                 async with connections.acquire(deadline), asyncio.timeout_at(deadline):
                     await asyncio.sleep(work_s * (10 if now() - began < 3 else 1))
-            except (TimeoutError, RetryableNotExecutedError):
+            except TimeoutError, RetryableNotExecutedError:
                 failed_after_s.append(now() - began)
                 await asyncio.sleep(0.2)
 
