@@ -1,6 +1,6 @@
 """The keys of the services' configuration files. A snapshot has only one hash for a whole file.
 
-A key can be the first word of any line, so it may be secret: never show or store one.
+A key can be the first word of any line, so it may be secret: show or store only those that match READABLE_KEY.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from lab.replica.docker.changes import hash_with_salt, without_comments
 from lab.replica.handle import Replica
 from lab.verify.leftovers import Setting
 
-ConfigKeys = Mapping[Setting, Mapping[str, str]]  # for each file, the hash of each key's lines
+ConfigKeys = Mapping[Setting, Mapping[str, str]]  # for each file, each key's values or their hash
 FILES = r"/etc/(haproxy/haproxy\.cfg|corosync/corosync\.conf|lab-engine\.env|his/ce\.env|systemd/system[./].*)"
 # The access times stay as they are, because they show which files the servers' programs have read.
 PRINT_FILES = [
@@ -22,6 +22,10 @@ PRINT_FILES = [
     *("-exec", "dd", "iflag=noatime", "status=none", "if={}", ";"),
 ]
 KEY = re.compile(r"(no )?((timeout|option|acl) )?[\w.-]*")  # HAProxy has keys of several words
+# These keys hold times and sizes.
+READABLE_KEY = re.compile(
+    r"check|timeout [a-z-]+|maxconn|retries|token|consensus|[A-Z_]+_(TIMEOUT|SIZE|EVERY|LOOKS)|[A-Za-z]+Sec"
+)
 HAPROXY_CHECK = re.compile(r" (?:check\b|(?:inter|fastinter|downinter|fall|rise) \S+)")
 
 
@@ -39,7 +43,10 @@ def read_config_keys(replica: Replica) -> ConfigKeys:
 
 
 def parse_config_keys(text: str) -> dict[str, str]:
-    """Return a hash of the lines of each key. The options for HAProxy's checks of a server have the key `check`."""
+    """Return the values of each readable key, with tabs between them, and a hash of the lines of each other key.
+
+    The options for HAProxy's checks of a server have the key `check`.
+    """
     lines: dict[str, list[str]] = defaultdict(list)
     for words in map(str.split, without_comments(text.encode()).decode().splitlines()):
         line = " ".join(words)
@@ -48,7 +55,10 @@ def parse_config_keys(text: str) -> dict[str, str]:
             line = HAPROXY_CHECK.sub("", line)
         if not line.startswith("["):  # the heading of a unit's section
             lines[key[0] if (key := KEY.match(line)) else ""].append(line)
-    return {key: hash_with_salt(repr(values).encode()) for key, values in lines.items()}
+    keys = {key: hash_with_salt(repr(values).encode()) for key, values in lines.items()}
+    for key in filter(READABLE_KEY.fullmatch, lines):
+        keys[key] = "\t".join(line.removeprefix(key).strip(" :=") for line in lines[key])
+    return keys
 
 
 def diff_config_keys(before: ConfigKeys, after: ConfigKeys) -> dict[Setting, list[str]]:

@@ -6,7 +6,7 @@ import json
 
 from lab.verify.report import ChangeVerificationReport
 from lab.verify.trial_runs import APPLYING, ROLLING_BACK
-from lab.verify.wording import list_accepted, list_advice, list_reasons, list_untested_parts
+from lab.verify.wording import list_accepted, list_advice, list_changed, list_reasons, list_untested_parts
 
 
 def format_report_as_json(report: ChangeVerificationReport) -> str:
@@ -15,6 +15,7 @@ def format_report_as_json(report: ChangeVerificationReport) -> str:
     applied, rolled_back = map(runs.modifications.get, (APPLYING, ROLLING_BACK))
     values = {
         "change": report.change.title,
+        "changed": list_changed(report),
         "engine": report.settings.engine,
         "decision": report.decision.answer,
         "reasons": list_reasons(report),

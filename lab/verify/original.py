@@ -52,6 +52,7 @@ class OriginalState:
     changed_at_once: dict[ItemId, Text] = field(default_factory=dict)
     snapshot: ReplicaSnapshot = field(init=False)
     config_keys: ConfigKeys = field(init=False)
+    config_keys_at_once: ConfigKeys = field(init=False)
     snapshot_time: float = field(init=False)
     foreign_keys: set[ForeignKey] = field(init=False)
     empty_tables: dict[str, Table] = field(init=False)

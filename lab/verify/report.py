@@ -32,6 +32,7 @@ class ChangeVerificationReport:
     Attributes:
         folder: The folder in which the runs are stored.
         results: The findings of each planned step, by its name. None if the step has not run.
+        changed: What differed just after the change, in plain words. None if that was not examined.
         new_keys: The foreign keys that the change adds.
         leftovers: The names of what the rollback did not restore.
         compared_count: The number of settings and database objects compared after the rollback.
@@ -43,6 +44,7 @@ class ChangeVerificationReport:
     folder: Path = field(default_factory=create_comparison_folder)
     results: dict[str, list[Finding] | None] = field(default_factory=dict)
     runs: TrialRuns = field(init=False)
+    changed: list[str] | None = None
     new_keys: list[ForeignKey] = field(default_factory=list)
     leftovers: list[str] = field(default_factory=list)
     compared_count: int = 0

@@ -1,31 +1,18 @@
-"""The comparison for people: lines for the terminal, and one page for the change board."""
+"""The comparison for people: lines for the terminal, and the tables and notes that the page shows too."""
 
 from __future__ import annotations
 
-import math
-from bisect import bisect
 from collections.abc import Iterator, Sequence
-from contextlib import suppress
-from datetime import datetime
-from pathlib import Path
-from statistics import mean
 
-import jinja2
 import rich.text
 from rich.cells import cell_len, set_cell_size
 
-from lab.core.errors import RunDataIncomplete
-from lab.core.privacy import mask_secrets
-from lab.core.text import COLON, COMMA, SEMICOLON, _, local, reader_language
+from lab.core.text import COLON, COMMA, SEMICOLON, _, local
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.systems.emergency.day import INCLUDED_PROCEDURES
-from lab.results.history import ClientRequestState
 from lab.results.report.table import wide_console
-from lab.results.run_data import load_run_data
-from lab.results.store import write_atomically
 from lab.verify.comparison import FENCING_MARGIN_S, SERIES_NAMES, StepComparison, outage_margin_s
 from lab.verify.latency import OperationLatency
-from lab.verify.measurement import Measurement
 from lab.verify.report import ChangeVerificationReport
 from lab.verify.trial_runs import ROLLING_BACK
 from lab.verify.wording import NOT_TRIED, list_advice, list_reasons, list_untested_parts
@@ -42,7 +29,6 @@ LATENCY_HEAD = (
 MISSING = "-"  # in place of a figure that was not measured
 NOTE = _("note")
 SECONDS = _("{:.1f} s")
-LEAD_S, POINTS = 2, 120  # of the curves: seconds before the fault, and points on each
 
 
 def format_report_for_terminal(report: ChangeVerificationReport) -> Iterator[str]:
@@ -53,51 +39,13 @@ def format_report_for_terminal(report: ChangeVerificationReport) -> Iterator[str
     answer = local(report.decision.answer)
     yield from (f"{answer}  {local(reason)}" for reason in list_reasons(report))
     yield from (local(COLON.join((NOTE, text))) for text in list_advice(report))
-    yield from _format_table(HEAD, list(_comparison_table_rows(report)))
+    yield from _format_table(HEAD, list(comparison_table_rows(report)))
     differing = [operation for operation in report.runs.latency.operations if operation.differs]
-    yield from _format_table(LATENCY_HEAD, list(_latency_table_rows(differing)))
+    yield from _format_table(LATENCY_HEAD, list(latency_table_rows(differing)))
     yield ""
-    yield from (local(COLON.join((NOT_TRIED, text))) for text in _list_untested_items(report))
-    notes = (*_describe_sensitivity(report), _describe_test_conditions(report))
+    yield from (local(COLON.join((NOT_TRIED, text))) for text in list_untested_items(report))
+    notes = (*describe_sensitivity(report), describe_test_conditions(report))
     yield from (local(COLON.join((NOTE, text))) for text in notes)
-
-
-def write_decision_html(report: ChangeVerificationReport, hospital_name: str) -> Path:
-    """Write the result of `lab verify` to the file decision.html, and return the file's path.
-
-    The page is in the user's language and needs no other files.
-    """
-    pages = jinja2.Environment(loader=jinja2.PackageLoader("lab.verify", "."), autoescape=True, finalize=local)
-    tried = (step for step in report.runs.compared if step.after)
-    shown = max(tried, key=lambda step: (bool(step.reason_to_reject), bool(step.without_change)), default=None)
-    span = math.ceil(max(4, *(seconds or 0 for seconds in shown.medians_s)) + 2) if shown else 0
-    page = pages.get_template("decision.html.j2").render(
-        _=_,
-        report=report,
-        answer=report.decision.answer,
-        reasons=list_reasons(report),
-        advice=list_advice(report),
-        rollback=report.runs.modifications.get(ROLLING_BACK),
-        hospital=hospital_name,
-        language=reader_language(),
-        date=f"{datetime.now():%Y-%m-%d %H:%M}",
-        head=HEAD,
-        rows=list(_comparison_table_rows(report)),
-        latency_head=LATENCY_HEAD,
-        latency_rows=list(_latency_table_rows(report.runs.latency.operations)),
-        sensitivity=list(_describe_sensitivity(report)),
-        scripts=[(path.name, mask_secrets(text)) for path, text in report.change.script_texts.items()],
-        not_tried=list(_list_untested_items(report)),
-        conditions=_describe_test_conditions(report),
-        shown=shown,
-        lead=LEAD_S,
-        span=span,
-        curves=[_mean_cumulative_successes_curve(runs, span) for runs in (shown.without_change, shown.after)]
-        if shown
-        else [],
-    )
-    write_atomically(path := report.folder / "decision.html", page)
-    return path
 
 
 def _format_table(head: Sequence[str], rows: Sequence[Sequence[str]]) -> Iterator[str]:
@@ -128,7 +76,8 @@ def _format_figure(template: str, value: float | None) -> str:
     return MISSING if value is None else template.format(value)
 
 
-def _latency_table_rows(operations: Sequence[OperationLatency]) -> Iterator[tuple[str, ...]]:
+def latency_table_rows(operations: Sequence[OperationLatency]) -> Iterator[tuple[str, ...]]:
+    """Yield the cells below LATENCY_HEAD for each operation."""
     for operation in operations:
         unclear = operation.inconclusive_reason and _("cannot tell")
         yield (
@@ -141,7 +90,8 @@ def _latency_table_rows(operations: Sequence[OperationLatency]) -> Iterator[tupl
         )
 
 
-def _comparison_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str, ...]]:
+def comparison_table_rows(report: ChangeVerificationReport) -> Iterator[tuple[str, ...]]:
+    """Yield the cells below HEAD for each rehearsal, for the change and for its rollback."""
     rehearsals = (*report.runs.fallbacks, *report.runs.compared)
     rows = [(step, _describe_comparison_outcome(step)) for step in rehearsals if step.after]
     rows += [
@@ -174,23 +124,25 @@ def _describe_comparison_outcome(step: StepComparison) -> str:
     return _("not slower") if step.baseline else _("works")
 
 
-def _describe_sensitivity(report: ChangeVerificationReport) -> Iterator[str]:
+def describe_sensitivity(report: ChangeVerificationReport) -> Iterator[str]:
     """Say how small a delay the comparison could see, and where it saw none."""
     rehearsed = [step for step in (*report.runs.compared, *report.runs.fallbacks) if step.after]
     for step in rehearsed:
         if step.baseline and step.baseline.fenced_s is not None:
-            message = _("{} shows a delay of {:.1f} s in the outage, or of {:.1f} s until fencing")
+            message = _("{}: the smallest delay that this test can detect is {:.1f} s, or {:.1f} s until fencing")
             yield message.format(step.name, outage_margin_s(step.baseline), FENCING_MARGIN_S)
         elif step.baseline:
-            yield _("{} shows a delay of {:.1f} s in the outage").format(step.name, outage_margin_s(step.baseline))
+            message = _("{}: the smallest delay that this test can detect is {:.1f} s")
+            yield message.format(step.name, outage_margin_s(step.baseline))
     if not all(step.baseline for step in rehearsed):
         yield _("a rehearsal without a figure before the change was only held to its limits")
 
 
-def _list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:
+def list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:
+    """Yield all that was not tried. What needs acceptance, or has it, comes first."""
+    yield from list_untested_parts(report)
     if report.skipped_steps:
         yield _("; ").join(report.skipped_steps)
-    yield from list_untested_parts(report)
     rehearsed = {item.procedure for item in (*report.programme.fallbacks, *report.programme.rehearsals)}
     rehearsed |= {INCLUDED_PROCEDURES.get(name, name) for name in rehearsed}
     if others := [
@@ -199,7 +151,8 @@ def _list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:
         yield _("the procedures {} (--all)").format(COMMA.join(others))
 
 
-def _describe_test_conditions(report: ChangeVerificationReport) -> str:
+def describe_test_conditions(report: ChangeVerificationReport) -> str:
+    """Name the engine, the size and the timings for which the answer holds."""
     settings = report.settings
     timings = [
         f"{name} = {value}" for name, value in settings.variables.get("dbservers", {}).items() if "timing" in name
@@ -207,21 +160,3 @@ def _describe_test_conditions(report: ChangeVerificationReport) -> str:
     runs = report.runs.latency.before
     load = [_("CPU pressure not measured")] if runs and all(run.cpu_pressure is None for run in runs) else []
     return COMMA.join((_("engine {}, size {}").format(settings.engine, settings.size), *timings, *load))
-
-
-def _mean_cumulative_successes_curve(runs: Sequence[Measurement], duration_s: float) -> list[float]:
-    """Return the points of a chart: the cumulative number of successful operations, averaged over the runs.
-
-    The points are evenly spaced from LEAD_S seconds before the fault to `duration_s` seconds after it.
-    There are no points if no run got as far as its fault.
-    """
-    served = []
-    for run in runs:
-        with suppress(RunDataIncomplete):
-            run_data = load_run_data(Path(run.folder))
-            begin = run_data.faults[0].time - LEAD_S
-            served.append(
-                sorted(r.time - begin for r in run_data.history if r.phase is ClientRequestState.OK and r.time >= begin)
-            )
-    moments = ((LEAD_S + duration_s) * step / (POINTS - 1) for step in range(POINTS))
-    return [mean(bisect(times, moment) for times in served) for moment in moments] if served else []

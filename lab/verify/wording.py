@@ -10,6 +10,7 @@ from lab.core.privacy import mask_secrets
 from lab.core.text import COLON, COMMA, SEMICOLON, _
 from lab.results.checkers.cleanup import join_first
 from lab.verify.change.planned import NO_WAY_BACK
+from lab.verify.changed import describe_plan
 from lab.verify.checks.foreign_keys import GENERATED_NAME, ForeignKey
 from lab.verify.decision import GO, NO_GO, Decision, is_accepted
 from lab.verify.findings import Finding, Kind
@@ -17,6 +18,14 @@ from lab.verify.report import ChangeVerificationReport
 
 NOT_TRIED = _("not tried")
 VIOLATED_KEY = re.compile(r"ORA-0229[12]: [^(]*\([^.]*\.([^)]+)\)")
+
+
+def list_changed(report: ChangeVerificationReport) -> list[str]:
+    """List what has changed on the replica. If nothing was seen there, list what the change's file says."""
+    if report.changed:
+        return report.changed
+    planned = describe_plan(report.change, report.settings)
+    return planned if report.changed is None else [_("no lasting difference in settings, programs or data"), *planned]
 
 
 def list_reasons(report: ChangeVerificationReport) -> list[str]:

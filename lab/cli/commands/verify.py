@@ -42,9 +42,10 @@ from lab.verify.impact import (
     with_needed_standby,
 )
 from lab.verify.json_report import format_report_as_json
+from lab.verify.page import write_decision_html
 from lab.verify.programme import RehearsalPlan
 from lab.verify.report import ChangeVerificationReport
-from lab.verify.text_report import format_report_for_terminal, write_decision_html
+from lab.verify.text_report import format_report_for_terminal
 from lab.verify.verification import verify_change
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.

@@ -59,12 +59,16 @@ class FileAttributesAndContent(NamedTuple):
 FilePairs = Iterator[tuple[str, FileAttributesAndContent | None, FileAttributesAndContent | None]]
 
 
+class SaltedHash(str):
+    """A hash, which means nothing to a reader. Only its type tells it from a number of eight digits."""
+
+
 def hash_with_salt(content: bytes) -> str:
     """Return a short hash of `content`, using a random salt that is different in each process.
 
     The salt prevents anyone from guessing a password from a hash in the saved results.
     """
-    return hashlib.blake2s(content, key=SALT, digest_size=4).hexdigest()
+    return SaltedHash(hashlib.blake2s(content, key=SALT, digest_size=4).hexdigest())
 
 
 def is_harmless_file(path: str) -> bool:

@@ -128,7 +128,7 @@ class PlannedProductionChange:
             (_("migrations in {}"), self.migration.folder if self.migration else None),
             (_("release {}"), self.programs),
         )
-        settings = [mask_secrets(f"{group}: {name} = {value}") for group, name, value in self._variables_for_display]
+        settings = [mask_secrets(f"{group}: {name} = {value}") for group, name, value in self.variables_for_display]
         settings += [_("package {}").format(Path(package).name) for package in self.packages]
         names = {**self.hosts, **{name: ", ".join(members) or "-" for name, members in self.groups.items()}}
         settings += [_("{} on the replica: {}").format(*item) for item in names.items()]
@@ -144,11 +144,12 @@ class PlannedProductionChange:
         steps: list[str] = [_("Install the former release")] if self.programs or not self.description_lines else []
         steps += [_("Run {}").format("liquibase rollback-count")] if self.has_liquibase_rollback else []
         steps += [_("Run {}").format(path.name) for path in (self.back_sql, self.back_playbook) if path]
-        steps += [_("On {}, restore {}").format(group, name) for group, name, _unused in self._variables_for_display]
+        steps += [_("On {}, restore {}").format(group, name) for group, name, _unused in self.variables_for_display]
         return steps
 
     @property
-    def _variables_for_display(self) -> list[tuple[str, str, Any]]:
+    def variables_for_display(self) -> list[tuple[str, str, Any]]:
+        """The group, name and value of each variable, without passwords and without what installs a release."""
         hidden = ("app_server_own", "app_server_database_user") if self.programs else ()
         settings = ((group, *item) for group, values in self.variables.items() for item in values.items())
         return [

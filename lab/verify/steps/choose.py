@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from lab.core.text import SEMICOLON, _
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.cleanup import join_first
-from lab.verify.config_keys import diff_config_keys, read_config_keys
+from lab.verify.config_keys import diff_config_keys
 from lab.verify.findings import Finding
 from lab.verify.impact import UNTESTED, choose_timing, describe_fallback_gaps
 from lab.verify.impact_table import assess_difference, find_rehearsals, read_impact_table
@@ -24,7 +24,7 @@ LONGER = _("what has changed calls for more rehearsals: {} instead of {}. In all
 def choose_rehearsals(trial: Trial) -> Iterator[Finding]:
     """Replace the predicted rehearsals, except the first. Report those that are called for, but cannot run."""
     report, original, plan = trial.report, trial.original, trial.report.programme
-    keys = diff_config_keys(original.config_keys, read_config_keys(trial.replica))
+    keys = diff_config_keys(original.config_keys, original.config_keys_at_once)
     impact = assess_difference(original.changed_at_once, keys, original.snapshot.servers, trial.replica.topology)
     yield from (Finding.not_tried(UNTESTED.format(item.variables[0])) for item in impact.known if item.is_untested)
     needed = impact.select_rehearsals(plan.offered)

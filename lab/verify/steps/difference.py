@@ -7,9 +7,11 @@ from collections.abc import Iterator, Set
 from lab.core.text import COMMA, _
 from lab.replica.database import connect_as_schema_owner
 from lab.results.checkers.cleanup import join_first
+from lab.verify.changed import describe_difference
 from lab.verify.checks.coverage import describe_untested_parts
 from lab.verify.checks.empty_tables import find_untried_alters, read_tables
 from lab.verify.checks.foreign_keys import ForeignKey, find_lost_indexes, find_new_keys, query_foreign_keys
+from lab.verify.config_keys import read_config_keys
 from lab.verify.findings import Finding
 from lab.verify.leftovers import DATABASE_SETTINGS, SchemaItem, snapshot_replica
 from lab.verify.report import ChangeVerificationReport
@@ -27,6 +29,9 @@ def examine_difference(trial: Trial) -> Iterator[Finding]:
     report, replica, original, change = trial.report, trial.replica, trial.original, trial.report.change
     now = snapshot_replica(replica, {})
     changed = original.changed_at_once = original.compare(now)
+    original.config_keys_at_once = read_config_keys(replica)
+    keys = (original.config_keys, original.config_keys_at_once)
+    report.changed = describe_difference(original.changed_at_once, (original.snapshot, now), keys, replica.site.owner)
     has_release = bool(change.release or change.programs)
     if not (changed or change.sql or change.migration or has_release or original.has_restarted()):
         yield Finding.doubt(NOTHING_DONE)

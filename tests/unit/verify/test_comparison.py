@@ -176,7 +176,7 @@ def test_a_run_that_was_late_only_once_is_named() -> None:
 
 def test_the_answer_says_how_small_a_delay_it_can_see() -> None:
     answer = "\n".join(format_report_for_terminal(decide(parse("5/3 | 5/3 | 5"))))
-    assert "power-loss shows a delay of 1.5 s in the outage, or of 0.5 s until fencing" in answer
+    assert "power-loss: the smallest delay that this test can detect is 1.5 s, or 0.5 s until fencing" in answer
     assert "only held to its limits" in answer
 
 

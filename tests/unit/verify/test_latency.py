@@ -14,7 +14,8 @@ from lab.rehearsal.runner import RunResult
 from lab.results.verdict import Finding, Outcome, Verdict
 from lab.verify.latency import LatencyComparison, estimate_shift
 from lab.verify.measurement import WITHOUT_FAULT, Measurement, read_measurement
-from lab.verify.text_report import format_report_for_terminal, write_decision_html
+from lab.verify.page import write_decision_html
+from lab.verify.text_report import format_report_for_terminal
 from tests.stored_values import make_state
 from tests.unit.verify.test_comparison import decide, parse
 

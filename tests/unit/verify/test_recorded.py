@@ -24,9 +24,10 @@ from lab.core.settings import PROJECT, LabSettings
 from lab.rehearsal.run.scenario import Scenario
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.decision import NO_GO
+from lab.verify.page import write_decision_html
 from lab.verify.programme import RehearsalPlan
 from lab.verify.report import ChangeVerificationReport
-from lab.verify.text_report import format_report_for_terminal, write_decision_html
+from lab.verify.text_report import format_report_for_terminal
 from lab.verify.wording import list_reasons
 
 RECORDINGS = Path(__file__).with_name("recorded")

@@ -26,12 +26,13 @@ from lab.verify.change.sql import read_change_script
 from lab.verify.comparison import Series
 from lab.verify.deployment import ansible_task_error_message
 from lab.verify.findings import Finding
+from lab.verify.page import write_decision_html
 from lab.verify.programme import RehearsalPlan
 from lab.verify.replica import NICENESS, run_at_low_priority
 from lab.verify.report import ChangeVerificationReport
 from lab.verify.steps import build
 from lab.verify.steps import series as steps
-from lab.verify.text_report import format_report_for_terminal, write_decision_html
+from lab.verify.text_report import format_report_for_terminal
 from lab.verify.trial_runs import APPLYING, ROLLING_BACK, Modification
 from lab.verify.wording import list_reasons
 from tests.unit.verify.test_comparison import POWER, SERVED, decide, make_run, parse

@@ -1,0 +1,99 @@
+"""The page for the change board."""
+
+from __future__ import annotations
+
+import math
+from bisect import bisect
+from collections.abc import Sequence
+from contextlib import suppress
+from datetime import datetime
+from pathlib import Path
+from statistics import mean
+
+import jinja2
+
+from lab.core.errors import RunDataIncomplete
+from lab.core.privacy import mask_secrets
+from lab.core.text import _, local, reader_language
+from lab.results.history import ClientRequestState
+from lab.results.run_data import load_run_data
+from lab.results.store import write_atomically
+from lab.verify.decision import GO, NO_GO
+from lab.verify.measurement import Measurement
+from lab.verify.report import ChangeVerificationReport
+from lab.verify.text_report import (
+    HEAD,
+    LATENCY_HEAD,
+    comparison_table_rows,
+    describe_sensitivity,
+    describe_test_conditions,
+    latency_table_rows,
+    list_untested_items,
+)
+from lab.verify.trial_runs import ROLLING_BACK
+from lab.verify.wording import list_advice, list_changed, list_reasons
+
+MEANINGS = {
+    GO: _("The trial on a copy of the system found no reason to stop this change."),
+    NO_GO: _("Do not make this change: it did harm in the trial on a copy of the system."),
+}
+UNDECIDED = _("Do not approve it yet: the trial on a copy of the system could not show that it is safe.")
+LEAD_S, POINTS = 2, 120  # of the curves: seconds before the fault, and points on each
+
+
+def write_decision_html(report: ChangeVerificationReport, hospital_name: str) -> Path:
+    """Write the result of `lab verify` to the file decision.html, and return the file's path.
+
+    The page is in the user's language and needs no other files.
+    """
+    pages = jinja2.Environment(loader=jinja2.PackageLoader("lab.verify", "."), autoescape=True, finalize=local)
+    tried = (step for step in report.runs.compared if step.after)
+    shown = max(tried, key=lambda step: (bool(step.reason_to_reject), bool(step.without_change)), default=None)
+    span = math.ceil(max(4, *(seconds or 0 for seconds in shown.medians_s)) + 2) if shown else 0
+    page = pages.get_template("decision.html.j2").render(
+        _=_,
+        report=report,
+        answer=report.decision.answer,
+        meaning=MEANINGS.get(report.decision.answer, UNDECIDED),
+        changed=list_changed(report),
+        reasons=list_reasons(report),
+        advice=list_advice(report),
+        rollback=report.runs.modifications.get(ROLLING_BACK),
+        hospital=hospital_name,
+        language=reader_language(),
+        date=f"{datetime.now():%Y-%m-%d %H:%M}",
+        head=HEAD,
+        rows=list(comparison_table_rows(report)),
+        latency_head=LATENCY_HEAD,
+        latency_rows=list(latency_table_rows(report.runs.latency.operations)),
+        sensitivity=list(describe_sensitivity(report)),
+        scripts=[(path.name, mask_secrets(text)) for path, text in report.change.script_texts.items()],
+        not_tried=list(list_untested_items(report)),
+        conditions=describe_test_conditions(report),
+        shown=shown,
+        lead=LEAD_S,
+        span=span,
+        curves=[_mean_cumulative_successes_curve(runs, span) for runs in (shown.without_change, shown.after)]
+        if shown
+        else [],
+    )
+    write_atomically(path := report.folder / "decision.html", page)
+    return path
+
+
+def _mean_cumulative_successes_curve(runs: Sequence[Measurement], duration_s: float) -> list[float]:
+    """Return the points of a chart: the cumulative number of successful operations, averaged over the runs.
+
+    The points are evenly spaced from LEAD_S seconds before the fault to `duration_s` seconds after it.
+    There are no points if no run got as far as its fault.
+    """
+    served = []
+    for run in runs:
+        with suppress(RunDataIncomplete):
+            run_data = load_run_data(Path(run.folder))
+            begin = run_data.faults[0].time - LEAD_S
+            served.append(
+                sorted(r.time - begin for r in run_data.history if r.phase is ClientRequestState.OK and r.time >= begin)
+            )
+    moments = ((LEAD_S + duration_s) * step / (POINTS - 1) for step in range(POINTS))
+    return [mean(bisect(times, moment) for times in served) for moment in moments] if served else []
