@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import codecs
 import io
+import json
 import math
 from dataclasses import dataclass
 from pathlib import Path
@@ -64,6 +65,11 @@ def read_password_file(path: Path, *, may_be_empty: bool = False) -> str:
         todo = _("Write the password as its only line, in UTF-8")
         raise BadInput(_("The password file cannot be used"), where=str(path), todo=todo)
     return password
+
+
+def decode_for_search(content: bytes) -> str:
+    """Return any file, even a program, as text in which to look for names. Only Unicode and ASCII are right in it."""
+    return content.decode(json.detect_encoding(content), errors="replace")
 
 
 def describe_other_encoding(where: str) -> BadInput:

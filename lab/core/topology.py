@@ -15,6 +15,7 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import ANSIBLE, LabSettings, merge_ansible_group_variables
 from lab.core.text import _
+from lab.core.textfile import read_user_file
 from lab.core.yamlsyntax import LOADER
 
 INVENTORY_FILE = ANSIBLE / "inventory" / "lab" / "hosts.yml"
@@ -260,8 +261,8 @@ def _parse_inventory(source: Path) -> dict[str, Any]:
             todo = _("Move its values to the groups and hosts in {}").format(source.name)
             raise BadInput(_("The lab does not read this folder"), where=str(folder), todo=todo)
     try:
-        document = yaml.load(source.read_text(), LOADER)
-    except (OSError, yaml.YAMLError) as error:
+        document = yaml.load(read_user_file(source).text, LOADER)
+    except yaml.YAMLError as error:
         raise BadInput(_("The inventory cannot be read"), where=f"{source}: {error}") from None
     if not isinstance(document, dict) or "children" not in (document.get("all") or {}):
         raise BadInput(_("The inventory has no groups"), where=str(source), todo=_("Add `all: children:`"))

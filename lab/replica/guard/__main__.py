@@ -14,7 +14,7 @@ from pathlib import Path
 from ansible.cli.playbook import main
 from ansible.errors import AnsibleError
 
-from lab.replica.guard.review import PlaybookSafetyChecker
+from lab.replica.guard.review import PlaybookSafetyChecker, describe_error
 from lab.replica.guard.runtime import restrict_ansible_to_lab_containers
 from lab.replica.guard.task_list import PlaybookTaskLister
 
@@ -24,14 +24,14 @@ if sys.argv[1] == "--review":
     try:
         PlaybookSafetyChecker(Path(sys.argv[2])).check()
     except AnsibleError as error:
-        print(error)
+        print(describe_error(error))
         sys.exit(1)
 elif sys.argv[1] == "--tasks":
     lister, tasks, problem = PlaybookTaskLister(*map(Path, sys.argv[2:])), list[object](), ""
     try:
         lister.check()
     except AnsibleError as error:
-        problem = str(error)
+        problem = describe_error(error)
     with suppress(AnsibleError):  # the rest of the playbook can only be read when it runs
         tasks += lister.list_tasks()
     answer = {"problem": problem, "tasks": tasks, "unmatched": lister.unmatched_patterns}

@@ -24,6 +24,13 @@ LOOKUP = re.compile(r"""(?<![\w.>])(?:lookup|query|q)\s*\(\s*\\?["']([\w.]+)\\?[
 EXPRESSION = re.compile(r"{#.*?#}|({[{%].*?[%}]})", re.DOTALL)  # outside comments
 
 
+def describe_error(error: AnsibleError) -> str:
+    """Return Ansible's message, or the cause if that is a file's encoding, of which Ansible names only a symptom."""
+    if isinstance(error.__cause__, UnicodeError):
+        return f"The encoding of {error.obj.path} is not UTF-8, which Ansible needs. Save it as UTF-8"
+    return str(error)
+
+
 class PlaybookSafetyChecker:
     """A static check that a playbook, its roles and its includes cannot act outside the replica."""
 
@@ -75,6 +82,7 @@ class PlaybookSafetyChecker:
             self._validate_plugins_and_load_vars(Path(task._role.get_role_path()))
         _require_safe_ansible_lookups(str(task.get_ds()))
         if action == "template" and (template := self._find_file_used_by_task(task, "src")):
+            # Decoded as Ansible does, so that no byte order mark can hide a lookup.
             _require_safe_ansible_lookups("".join(EXPRESSION.findall(template.read_text(errors="replace"))))
 
     def _validate_plugins_and_load_vars(self, folder: Path) -> None:

@@ -9,10 +9,13 @@ from contextlib import suppress
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from pathlib import Path
+from typing import cast
 
 import yaml
 
 from lab.core.errors import BadInput
+from lab.core.textfile import read_user_file
+from lab.core.yamlsyntax import LOADER, require_limits
 from lab.replica.site.export_order import read_called_name
 from lab.replica.site.export_reader import SCRIPT_SUFFIX, read_export
 from lab.verify.against.git import list_differing_files, resolve_commit, run_git
@@ -127,8 +130,11 @@ def _list_possible_file_names(node: yaml.Node | None) -> Iterator[str]:
 
 def _parse_yaml(path: Path) -> yaml.Node | None:
     """Return the structure of a YAML file, whatever tags it has. Return None for any other file."""
-    with suppress(yaml.YAMLError):
-        return yaml.compose(path.read_bytes(), yaml.SafeLoader) if path.suffix in YAML_SUFFIXES else None
+    if path.suffix.lower() in YAML_SUFFIXES:
+        with suppress(yaml.YAMLError, BadInput):  # it is then named as no valid change
+            text = read_user_file(path, allow_gbk=True).text
+            require_limits(text)
+            return cast("yaml.Node | None", yaml.compose(text, LOADER))
     return None
 
 

@@ -14,7 +14,7 @@ from typing import Any
 import yaml
 
 from lab.core.errors import BadInput
-from lab.core.textfile import read_user_file
+from lab.core.textfile import decode_for_search
 from lab.core.yamlsyntax import require_limits
 
 SUFFIXES = (".yml", ".yaml", ".json")  # Ansible also reads a file without one
@@ -41,20 +41,12 @@ def read_inventory_file(file: Path, *, is_expected: bool) -> InventoryFile:
     with suppress(OSError):
         has_suitable_name = is_expected or file.suffix in ("", ".ini", *SUFFIXES)
         if has_suitable_name and file.is_file() and file.stat().st_size <= MAX_BYTES:
-            text = _read_names(file)
+            text = decode_for_search(file.read_bytes())  # no encoding may hide an inventory
             if groups := _load_yaml_groups(text):
                 _read_yaml_groups(groups, "all", inventory)
             elif file.suffix not in SUFFIXES and not text.startswith("#!"):
                 _read_ini(text, "hosts" if is_expected else "", inventory)
     return inventory
-
-
-def _read_names(file: Path) -> str:
-    """Return a file's text for the names in it, which are ASCII. So no encoding may hide an inventory."""
-    try:
-        return read_user_file(file, allow_gbk=True).text
-    except BadInput:
-        return file.read_text(encoding="ascii", errors="replace")
 
 
 def _load_yaml_groups(text: str) -> dict[str, Any]:

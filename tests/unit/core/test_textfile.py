@@ -2,12 +2,14 @@
 
 import codecs
 import re
+import zipfile
 from pathlib import Path
 
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from lab.core.archives import read_text_of_files_and_archives
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
 from lab.core.textfile import MAX_BYTES, TextFile, read_password_file, read_user_file
@@ -96,3 +98,14 @@ def test_a_file_past_the_limit_is_refused(tmp_path):
 def test_a_missing_file_is_named(tmp_path):
     with pytest.raises(BadInput, match=r"cannot be read \(tnsnames.ora: No such file"):
         read_user_file(tmp_path / "file", where="tnsnames.ora")
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "gbk"])
+def test_settings_of_an_application_are_found_in_each_encoding(tmp_path: Path, encoding: str) -> None:
+    content = "ReadTimeout=0\n# 门诊\n".encode(encoding)
+    (tmp_path / "plain").write_bytes(content)
+    with zipfile.ZipFile(tmp_path / "his.jar", "w") as jar:
+        jar.writestr("packed", content)
+    texts = read_text_of_files_and_archives({path.name: path for path in tmp_path.iterdir()})
+    first_lines = {name: text.splitlines()[0] for name, text in texts.items()}
+    assert first_lines == {"plain": "ReadTimeout=0", "packed": "ReadTimeout=0"}

@@ -214,3 +214,10 @@ def test_a_change_is_refused_by_name_before_anything_is_built(named: str, task: 
 )
 def test_the_labs_own_playbooks_pass_the_review(path: Path) -> None:
     assert find_playbook_problem(path) == ""
+
+
+@pytest.mark.parametrize("encoding", ["utf-16", "gbk"])
+def test_file_of_tasks_in_another_encoding_is_named_with_the_cause(tmp_path: Path, encoding: str) -> None:
+    (tmp_path / "tasks.yml").write_text("- {name: 门诊, command: 'true'}\n", encoding)
+    problem = find_playbook_problem(Path(play(tmp_path, {"import_tasks": "tasks.yml"})))
+    assert f"The encoding of {tmp_path}/tasks.yml is not UTF-8" in problem
