@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
+from ansible._internal._task import TaskContext
 from ansible.executor.task_executor import TaskExecutor
 from ansible.plugins.loader import PluginLoader, lookup_loader
 from ansible.plugins.strategy import StrategyBase
@@ -78,7 +79,7 @@ def _require_task_inside_lab(executor: Any, variables: Any, templar: Any) -> Non
     rules.require_allowed_action(task, local=local)
     if local and rules.strip_collection_prefix(task.action) not in rules.LOCAL_ACTIONS:
         _sanitize_and_validate_local_task(
-            task, variables, _resolve_ansible_variable(task, executor._job_vars, "lab_name")
+            task, variables, _resolve_ansible_variable(task, TaskContext.current().task_vars, "lab_name")
         )
 
 
