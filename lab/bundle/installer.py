@@ -16,7 +16,9 @@ import zlib
 from pathlib import Path
 from typing import IO, Any
 
-MANIFEST, IMAGES = "manifest.json", "images.tar.gz"
+MANIFEST, IMAGES, PYTHON = "manifest.json", "images.tar.gz", "python.tar.gz"
+INTERPRETER = "bin/python3"  # in PYTHON
+OLDEST_PYTHON = (3, 10)  # for this file; the lab runs on the bundle's own
 COMMAND = Path("/usr/local/bin/lab")
 OLDEST_GLIBC = (2, 28)
 REQUIRED_PROGRAMS = ("docker", "ip", "nsenter")
@@ -66,11 +68,11 @@ def format_contents(manifest: Any) -> str:
 
 def require_matching_machine(manifest: Any) -> None:
     """Raise BundleError if the bundle cannot be installed on this machine. Nothing is changed."""
-    machine, python = f"{platform.system()} {platform.machine()}", "{}.{}".format(*sys.version_info)
+    machine = f"{platform.system()} {platform.machine()}"
     if machine != manifest["machine"]:
         raise BundleError(f"The bundle is for {manifest['machine']}, not {machine}. Create one on such a machine")
-    if python not in manifest["pythons"]:
-        raise BundleError(f"The bundle is not for Python {python}. Run it with {' or '.join(manifest['pythons'])}")
+    if sys.version_info < OLDEST_PYTHON:
+        raise BundleError("This Python is too old for the installer. Run it with {}.{} or newer".format(*OLDEST_PYTHON))
     library, version = platform.libc_ver()
     if library != "glibc" or tuple(map(int, version.split(".")[:2])) < OLDEST_GLIBC:
         raise BundleError("The bundle needs glibc {}.{} or newer. Use the virtual machine".format(*OLDEST_GLIBC))
@@ -87,7 +89,7 @@ def require_matching_machine(manifest: Any) -> None:
 
 def install(bundle: Path, manifest: Any, prefix: Path, extra: str) -> None:
     """Install the lab in a folder of its own below `prefix`. The command `lab` is switched to it last."""
-    identity = hashlib.sha256(json.dumps([manifest, extra, sys.version]).encode()).hexdigest()[:12]
+    identity = hashlib.sha256(json.dumps([manifest, extra]).encode()).hexdigest()[:12]
     environment, unpacked = prefix / f"{manifest['version']}-{identity}", prefix / ".unpacked-bundle"
     os.umask(0o022)  # the files' modes are part of the images' hashes
     prefix.mkdir(parents=True, exist_ok=True)
@@ -165,7 +167,7 @@ def _install_debian_packages(manifest: Any, repository: Path) -> None:
 
 
 def _install_wheels(unpacked: Path, environment: Path, extra: str) -> None:
-    """Make the Python environment with the bundle's own uv, because a stock Debian has no pip."""
+    """Make the Python environment with the bundle's own Python and uv, because a stock Debian has neither."""
     print("installing the Python packages", flush=True)
     shutil.rmtree(environment, ignore_errors=True)
     with zipfile.ZipFile(next(unpacked.glob("wheels/uv-*.whl"))) as wheel:
@@ -173,7 +175,10 @@ def _install_wheels(unpacked: Path, environment: Path, extra: str) -> None:
     os.chmod(program, 0o755)
     uv = (program, "--quiet", "--offline", "--no-config", "--cache-dir", unpacked / "cache")
     todo = f"Check the disk space in {environment.parent}"
-    _run(todo, *uv, "venv", "--no-project", "--python", sys.executable, environment)
+    python = environment / "python"
+    python.mkdir(parents=True)
+    _run(todo, "tar", "-xzf", unpacked / PYTHON, "-C", python, "--no-same-owner", "--no-same-permissions")
+    _run(todo, *uv, "venv", "--no-project", "--allow-existing", "--python", python / INTERPRETER, environment)
     wheels = ("--no-index", "--find-links", unpacked / "wheels", f"failover-lab[{extra}]")
     _run(todo, *uv, "pip", "install", "--python", environment / "bin/python", *wheels)
     (unpacked / "libraries").rename(environment / "lab-libraries")

@@ -23,7 +23,6 @@ from lab.replica.images.apt import SUITE, AptConfig
 from lab.replica.images.installer import PIP, make_pip_environment
 from lab.replica.images.payload import PIP_PLATFORMS, PROCESSOR
 
-PYTHONS = ("3.11", "3.12", "3.13", "3.14")
 DEBIAN_SUITES = ("bookworm", "trixie")
 DEFAULT_SOURCES = f"deb [signed-by={DEBIAN_KEYRING}] http://deb.debian.org/debian {SUITE} main\n"
 WRITTEN_BY_PIP = ("INSTALLER", "RECORD", "REQUESTED", "direct_url.json", "uv_cache.json")
@@ -43,17 +42,11 @@ def run_program(*command: object, **options: Any) -> str:
     return str(result.stdout)
 
 
-def download_wheels(folder: Path, scratch: Path) -> None:
-    """Download the locked dependencies for every Python in PYTHONS. pip checks them against the lock's hashes."""
-    entries = re.split(r"(?m)^(?=\w)", (RESOURCES / "requirements.lock").read_text())
+def download_wheels(folder: Path) -> None:
+    """Download the locked dependencies for this Python. pip checks them against the lock's hashes."""
     options = ["--quiet", "--no-deps", "--require-hashes", "--only-binary=:all:", f"--dest={folder}"]
     options += [f"--platform={name}_{PROCESSOR}" for name in PIP_PLATFORMS]
-    lock, environment = scratch / "requirements.lock", make_pip_environment()
-    for python in PYTHONS:
-        lock.write_text("".join(entries))
-        run_program(*PIP, "download", *options, f"--python-version={python}", "-r", lock, env=environment)
-        for_one_python = {path.name.split("-")[0].lower() for path in folder.glob("*-cp3*-cp3*.whl")}
-        entries = [entry for entry in entries if entry.split("==")[0].replace("-", "_") in for_one_python]
+    run_program(*PIP, "download", *options, "-r", RESOURCES / "requirements.lock", env=make_pip_environment())
 
 
 def write_own_wheels(folder: Path, scratch: Path) -> None:

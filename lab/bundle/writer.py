@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import gzip
 import json
+import platform
 import re
 import shutil
 import zipfile
@@ -14,7 +15,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from lab.bundle import installer, packages, scan
+from lab.bundle import installer, interpreter, packages, scan
 from lab.core.errors import BadInput, MachineNotReady
 from lab.core.settings import PROJECT, LabSettings
 from lab.core.text import Say, _
@@ -72,6 +73,7 @@ def write_archive(target: Path, folder: Path, manifest: Mapping[str, Any]) -> No
 
 def _collect_files(replica: SiteReplica, folder: Path, scratch: Path, say: Say) -> dict[str, Any]:
     """Fill `folder` with the bundle's files, and return the manifest without checksums."""
+    interpreter.write_tarball(folder / installer.PYTHON, interpreter.list_files())
     tags = [*provision.prepare_image_store(replica, say).build_shared_images(), ensure_java_image(replica.client, say)]
     versions = {f"image {tag}": _read_image_packages(tag) for tag in tags}
     tags += _list_application_images(replica.settings)
@@ -82,7 +84,7 @@ def _collect_files(replica: SiteReplica, folder: Path, scratch: Path, say: Say) 
     say(_("downloading the packages, and packing the images"))
     with temporary_apt_config() as apt, ThreadPoolExecutor() as pool:
         images = pool.submit(_save_images, tags, folder, scratch, secrets)
-        wheels = pool.submit(packages.download_wheels, folder / "wheels", scratch)
+        wheels = pool.submit(packages.download_wheels, folder / "wheels")
         downloads = {
             suite: pool.submit(packages.download_debian_packages, suite, apt, folder / "debian" / suite, scratch)
             for suite in packages.DEBIAN_SUITES
@@ -94,11 +96,11 @@ def _collect_files(replica: SiteReplica, folder: Path, scratch: Path, say: Say) 
         versions |= {f"debian/{suite}": download.result() for suite, download in downloads.items()}
         images.result()
         wheels.result()
+    versions["python"] = {"python": platform.python_version()}
     versions["wheels"] = dict(path.name.split("-")[:2] for path in folder.glob("wheels/*.whl"))
     return {
         "version": versions["wheels"]["failover_lab"],
         "machine": f"Linux {PROCESSOR}",
-        "pythons": packages.PYTHONS,
         "images": tags,
         "contents": [
             {"part": part, "name": name, "version": version}

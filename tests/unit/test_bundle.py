@@ -3,18 +3,20 @@
 import io
 import json
 import platform
+import shutil
 import subprocess
 import sys
 import tarfile
 import zipfile
 from importlib.metadata import version
+from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
 
-from lab.bundle import installer, packages, scan
+from lab.bundle import installer, interpreter, packages, scan
 from lab.bundle.writer import write_archive
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, MachineNotReady
 from lab.core.settings import LabSettings
 from lab.replica.docker import labels, orphans
 from lab.replica.images import cleanup, payload
@@ -22,7 +24,6 @@ from lab.replica.images.content import add_file_to_tar, hash_values
 
 MANIFEST = {
     "machine": f"Linux {platform.machine()}",
-    "pythons": ["{}.{}".format(*sys.version_info)],
     "contents": [{"part": "wheels", "name": "click", "version": "8.5"}],
 }
 PASSWORD = "a-password-of-this-lab"
@@ -64,9 +65,32 @@ def test_a_flipped_bit_is_refused(tmp_path):
     assert_refused(bundle, "damaged")
 
 
-@pytest.mark.parametrize(("change", "reason"), [({"machine": "Linux vax"}, "vax"), ({"pythons": ["2.7"]}, "2.7")])
-def test_a_bundle_for_another_machine_is_refused(tmp_path, change, reason):
-    assert_refused(write_bundle(tmp_path, **change), reason)
+def test_a_bundle_for_another_machine_is_refused(tmp_path):
+    assert_refused(write_bundle(tmp_path, machine="Linux vax"), "vax")
+
+
+def test_a_python_that_is_too_old_for_the_installer_is_refused(monkeypatch):
+    monkeypatch.setattr(installer, "sys", Mock(version_info=(3, 9, 2)))
+    with pytest.raises(installer.BundleError, match="3.10 or newer"):
+        installer.require_matching_machine(MANIFEST)
+
+
+def test_a_python_that_needs_a_library_of_its_system_is_not_bundled(tmp_path):
+    (tmp_path / "bin").mkdir()
+    shutil.copy(shutil.which("bash"), tmp_path / "bin/python{}.{}".format(*sys.version_info))
+    with pytest.raises(MachineNotReady, match="needs libtinfo"):
+        interpreter.list_files(tmp_path)
+
+
+@pytest.mark.thorough
+def test_the_bundled_python_runs_in_another_folder_and_has_no_installed_package(tmp_path):
+    interpreter.write_tarball(tmp_path / installer.PYTHON, interpreter.list_files())
+    shutil.unpack_archive(tmp_path / installer.PYTHON, moved := tmp_path / "moved")
+    program = "import ctypes, lzma, sqlite3, ssl; print(open('/proc/self/maps').read())"
+    loaded = subprocess.check_output([moved / installer.INTERPRETER, "-Ic", program], text=True)
+    assert str(moved) in loaded
+    assert str(Path(sys.base_prefix).resolve()) not in loaded
+    assert not list(moved.rglob("site-packages"))
 
 
 def test_a_system_without_apt_must_have_docker(monkeypatch, tmp_path):
@@ -120,7 +144,7 @@ def test_an_installed_distribution_is_packed_again(tmp_path):
 
 def test_the_installer_names_the_documentation_of_the_newest_installation(tmp_path, capsys):
     for release, name in enumerate(["html/index.html", "html/index.html", "docs/index.md"]):
-        page = tmp_path / f"{release}/lib/python3.11/site-packages/lab/_resources" / name
+        page = tmp_path / f"{release}/lib/python3.14/site-packages/lab/_resources" / name
         page.parent.mkdir(parents=True)
         page.touch()
         installer.link_documentation(tmp_path / str(release), tmp_path / "documentation")
