@@ -66,7 +66,7 @@ class Application(BaseHTTPRequestHandler):
 def config(tmp_path: Path) -> Iterator[LocustConfig]:
     RECEIVED.clear()
     image = ensure_base_image(connect(), print)
-    libraries = str(ensure_python_libraries_folder(RUNNER / "requirements.lock"))
+    libraries = str(ensure_python_libraries_folder(RUNNER / "requirements.lock", image))
     with ThreadingHTTPServer(("127.0.0.1", 0), Application) as server:
         threading.Thread(target=server.serve_forever).start()
         servers, hosts = {"one": f"http://127.0.0.1:{server.server_port}"}, ["his.example.org", "192.0.2.7"]
@@ -170,3 +170,9 @@ def test_the_trial_names_the_mistake(config: LocustConfig, task: str, message: s
     write_task(config, task)
     with pytest.raises(BadInput, match=message):
         require_locustfile_works(replace(config, servers=dict.fromkeys("ab", config.servers["one"])), read_stored_keys)
+
+
+def test_the_libraries_have_bytecode_for_the_containers_python(config: LocustConfig) -> None:
+    program = ["python3", "-c", "import sys; print(end=sys.implementation.cache_tag)"]
+    tag = connect().containers.run(config.image, program, remove=True, network_mode="none").decode()
+    assert {path.name.split(".")[-2] for path in Path(config.libraries).glob("locust/__pycache__/*")} == {tag}

@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-import compileall
 import gzip
 import io
 import json
+import os
 import platform
 import re
 import shutil
+import subprocess
 import sys
 import tarfile
 import tempfile
@@ -151,15 +152,21 @@ def ensure_python_libraries_tarball(requirements_file: Path) -> Path:
     return tarball
 
 
-def ensure_python_libraries_folder(requirements_file: Path) -> Path:
-    """Return a cached folder with the unpacked result of `ensure_python_libraries_tarball`. Raises StepFailed."""
+def ensure_python_libraries_folder(requirements_file: Path, image: str) -> Path:
+    """Return a cached folder with the unpacked result of `ensure_python_libraries_tarball`. Raises StepFailed.
+
+    Its bytecode is for the Python in `image`, whose containers cannot write their own. Without it they start slower.
+    """
     tarball = ensure_python_libraries_tarball(requirements_file)
     folder = tarball.with_name(tarball.name.removesuffix(".tar.gz"))
     if not folder.exists():
         with tempfile.TemporaryDirectory(dir=folder.parent) as directory:
             unpacked = Path(directory, "libraries")
             shutil.unpack_archive(tarball, unpacked)
-            compileall.compile_dir(unpacked, quiet=2, rx=re.compile("/tests/"))
+            command = ["docker", "run", "--rm", "--pull=never", "--network=none", f"--user={os.geteuid()}"]
+            command += [f"--volume={unpacked}:/libraries", "--entrypoint=python3", image]
+            command += ["-m", "compileall", "-qq", "-x", "/tests/", "/libraries"]
+            subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True)
             with suppress(OSError):  # another lab was faster
                 unpacked.rename(folder)
     return folder

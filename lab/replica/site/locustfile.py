@@ -30,10 +30,11 @@ def build_locust_config(
     replica: Replica, folder: Path, settings: SiteWorkloadSettings, servers: Mapping[str, str]
 ) -> LocustConfig:
     """Return the settings for running the locustfile in `folder`. Raises StepFailed if Locust cannot be fetched."""
+    image = replica.container(next(iter(servers))).attrs["Image"]
     return LocustConfig(
         folder=str(folder),
-        image=replica.container(next(iter(servers))).attrs["Image"],
-        libraries=str(ensure_python_libraries_folder(RUNNER / "requirements.lock")),
+        image=image,
+        libraries=str(ensure_python_libraries_folder(RUNNER / "requirements.lock", image)),
         labels=docker_labels_for_lab_object(replica.settings, "workload"),
         servers=servers,
         users=settings.users,
