@@ -11,6 +11,7 @@ import socket
 from collections.abc import Callable
 from pathlib import Path
 
+import certifi
 import pytest
 import yaml
 
@@ -171,15 +172,19 @@ def test_unevaluated_expressions_are_not_refused(tmp_path: Path) -> None:
     assert find_playbook_problem(Path(play(tmp_path, {"block": tasks}))) == ""
 
 
-def test_the_labs_own_power_role_reaches_no_real_bmc(run: Run, tmp_path: Path) -> None:
+@pytest.mark.parametrize("is_ours", [False, True])
+def test_the_labs_own_power_role_reaches_only_the_labs_own_bmc(run: Run, tmp_path: Path, is_ours: bool) -> None:
     with socket.create_server(("127.0.0.1", 0)) as bmc:
-        values = {"address": f"127.0.0.1:{bmc.getsockname()[1]}", "system": "1", "password": "x", "authority": "/x"}
+        address, docker = f"127.0.0.1:{bmc.getsockname()[1]}", tmp_path / "docker"
+        if is_ours:
+            docker.write_text(docker.read_text().replace(" in ", f" in inspect*ours-a) echo {address}; exit;; ", 1))
+        values = {"address": address, "system": "1", "password": "x", "authority": certifi.where(), "answer_timeout": 1}
         variables = {f"server_power_{name}": value for name, value in values.items()}
         task = {"include_role": {"name": "server_power", "tasks_from": "preflight"}, "vars": variables}
         (tmp_path / "ours.ini").write_text("ours-a ansible_connection=docker lab_name=ours")
         (output,) = run(f"{play(tmp_path, task, 'ours-a')} -i ours.ini")
-        assert "is not an address of this lab" in output
-        assert not select.select([bmc], [], [], 0)[0]
+        assert ("is not an address of this lab" not in output) == is_ours, output
+        assert bool(select.select([bmc], [], [], 0)[0]) == is_ours, output
 
 
 @pytest.mark.parametrize(
