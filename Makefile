@@ -8,7 +8,6 @@ READY := $(VENV)/.ready
 DEVELOPS := $(VENV)/.develops
 SPHINX_READY := $(VENV)/.sphinx
 PYTHON_VERSION := $(shell cat .python-version)
-PYTHON ?= $(if $(shell command -v python$(PYTHON_VERSION)),python$(PYTHON_VERSION),python3)
 RELEASE := $(shell sed -n 's/^version = "\(.*\)"/\1/p' pyproject.toml)
 # Options for `make start` and `make rehearse`, e.g. ARGS="--lang zh".
 ARGS ?=
@@ -20,31 +19,34 @@ FOR_THE_LAB = --universal --python-version $(PYTHON_VERSION)
 # The replica's servers have the Python of Debian 12.
 FOR_SERVERS = --python-version 3.11
 
-.PHONY: docs generate version help setup environment privileges start rehearse test check test-unit test-clients test-containers test-replica test-standin test-setups test-all test-vm rehearse-oracle lint bench lock wheels clean
+.PHONY: docs generate version help python setup environment privileges start rehearse test check test-unit test-clients test-containers test-replica test-standin test-setups test-all test-vm rehearse-oracle lint bench lock wheels clean
 
 help: ## Show this list
 	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sed -E 's/:[^#]*## /\t/' | expand -t 16
 
+python: ## Install the Python that the lab needs, beside the system's, if it is missing
+	@bash setup.sh --python
+
 setup: $(DEVELOPS) ## Make the Python environment (.venv), with what tests and linters need
 
 $(READY): requirements.lock pyproject.toml lab/standin/pyproject.toml setup.sh
-	@PYTHON=$(PYTHON) bash setup.sh $(VENV)
+	@bash setup.sh $(VENV)
 	@touch $@
 
 $(DEVELOPS): requirements-dev.lock $(READY)
-	@PYTHON=$(PYTHON) bash setup.sh $(VENV) requirements-dev.lock
+	@bash setup.sh $(VENV) requirements-dev.lock
 	@touch $@ $(SPHINX_READY)
 
 $(SPHINX_READY): docs/requirements.lock $(READY)
-	@PYTHON=$(PYTHON) bash setup.sh $(VENV) docs/requirements.lock
+	@bash setup.sh $(VENV) docs/requirements.lock
 	@touch $@
 
 environment: $(READY) ## Make the Python environment (.venv) with only what the lab needs
 
-# Before anything is installed. If Python is missing or too old, setup.sh says so next.
+# Before anything is installed, so with the system's Python, if that can run lab.core.
 privileges: ## Check that this user may run a replica
-	@! $(PYTHON) -c 'import sys; sys.exit(sys.version_info < (3, 14))' 2>/dev/null || \
-		$(if $(findstring zh,$(ARGS)),LAB_LANG=zh) $(PYTHON) -B -m lab.core.privileges
+	@! python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || \
+		$(if $(findstring zh,$(ARGS)),LAB_LANG=zh) python3 -B -m lab.core.privileges
 
 NEXT_en = Open the report in a browser. To run the default suite, in 20 to 40 minutes:
 NEXT_zh = 请用浏览器打开报告。运行标准演练（20 到 40 分钟）：

@@ -65,7 +65,7 @@ module FailoverLab
     if [ -e /opt/lab-bundle ]; then
       [ -e /opt/lab-bundle.installed ] || { python3 /opt/lab-bundle install; sync; touch /opt/lab-bundle.installed; }
     elif [ -e /vagrant/lab/cli ]; then
-      make --silent -C /vagrant environment
+      make --silent -C /vagrant python environment
       [ -e /usr/local/bin/lab ] || ln -sf /vagrant/.venv/bin/lab /usr/local/bin/lab
     elif [ ! -e /usr/local/bin/lab ]; then
       echo 'The lab is not installed: this box has no bundle, and this folder is no git checkout of the lab.' \

@@ -1,22 +1,24 @@
 #!/usr/bin/env bash
 # Make or repair the Python environment in $1 from the lock file $2. Safe to run again after any interruption.
+# `setup.sh --python` only installs the Python that .python-version names, if it is missing.
 set -euo pipefail
 venv=${1:-.venv}
 lock=${2:-requirements.lock}
-python=${PYTHON:-python3}
 cd "$(dirname "$0")"
+version=$(<.python-version)
 
 die() { echo "setup: $1" >&2; exit 2; }
-is_new_enough() { "$1" -c 'import sys; sys.exit(sys.version_info < (3, 14))'; }
+is_new_enough() { "$1" -c 'import sys; sys.exit(sys.version_info < (3, 14))' 2>/dev/null; }
 
-command -v "$python" >/dev/null || die "no $python found. Install Python 3.14 or newer, or set PYTHON"
-is_new_enough "$python" ||
-  die "$("$python" --version) is too old. Install Python 3.14 or newer, or set PYTHON"
-
-[ ! -e "$venv" ] || [ -w "$venv" ] || die "$venv belongs to another user. Run this with sudo, or in a clone of your own"
-
-# Its being there means that an installation was cut off: what that left cannot be trusted.
-unfinished=$venv/.unfinished
+find_python() {
+  local name candidates=("python$version" python3)
+  mapfile -t -O 2 candidates < <(compgen -c python3. | grep -xE 'python3\.[0-9]+' | sort -uV)
+  [ -z "${PYTHON:-}" ] || candidates=("$PYTHON")
+  for name in "${candidates[@]}"; do
+    if is_new_enough "$name"; then echo "$name"; return; fi
+  done
+  die "${PYTHON:+PYTHON=$PYTHON does not fit: }the lab needs Python $version. To install it, run: sudo make python"
+}
 
 apt_install() {
   [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || return 1
@@ -27,27 +29,61 @@ apt_install() {
     { echo "$output" >&2; return 1; }
 }
 
-make_venv() { "$python" -m venv --clear "$venv" >/dev/null 2>&1; }
+make_venv() { # PYTHON
+  if ! "$1" -m venv --clear "$venv" >/dev/null 2>&1; then
+    apt_install python3-venv || die "$1 cannot make virtual environments. Run this with sudo, or install python3-venv"
+    "$1" -m venv --clear "$venv" >/dev/null 2>&1 || die "$1 still cannot make virtual environments. Set PYTHON to one that can"
+  fi
+}
+
+install() { "$venv/bin/python" -I lab/replica/images/installer.py "$@"; }
+
+install_uv() {
+  awk '/^uv==/ { found = 1 } found { print } found && !/\\$/ { exit }' requirements.lock >"$venv/uv.lock"
+  install --require-hashes -r "$venv/uv.lock" || die "uv could not be installed. See pip's message above"
+}
+
+# Debian 12 and 13 have no package of it. The system's python3 stays as it is.
+install_python() {
+  ! is_new_enough "python$version" || return 0
+  export UV_PYTHON_INSTALL_DIR=${UV_PYTHON_INSTALL_DIR:-/opt/uv-python} UV_PYTHON_BIN_DIR=${UV_PYTHON_BIN_DIR:-/usr/local/bin}
+  [ -w "$UV_PYTHON_BIN_DIR" ] || die "$UV_PYTHON_BIN_DIR cannot be written. Run: sudo make python"
+  echo "setup: installing Python $version in $UV_PYTHON_INSTALL_DIR"
+  umask 022
+  venv=$(mktemp -d)
+  trap 'rm -rf "$venv"' EXIT
+  make_venv python3
+  install_uv
+  "$venv/bin/uv" python install --quiet --no-config --no-cache --system-certs "$version" ||
+    die "Python $version could not be installed. Without access to github.com, set UV_PYTHON_INSTALL_MIRROR"
+}
 
 # Downloads print nothing, and can take minutes. The loop ends with this script, which holds its input open.
 report_time() { while read -r -t 20 || [ $? -gt 128 ]; do echo "setup: still working, $SECONDS s so far"; done; }
 exec 3> >(report_time)
 
+if [ "$venv" = --python ]; then
+  install_python
+  exit
+fi
+
+[ ! -e "$venv" ] || [ -w "$venv" ] || die "$venv belongs to another user. Run this with sudo, or in a clone of your own"
+
+# Its being there means that an installation was cut off: what that left cannot be trusted.
+unfinished=$venv/.unfinished
+
 if [ -e "$unfinished" ] || ! "$venv/bin/python" -m pip --version >/dev/null 2>&1 || ! is_new_enough "$venv/bin/python"; then
+  python=$(find_python)
   echo "setup: making the Python environment in $venv"
-  if ! make_venv; then
-    apt_install python3-venv || die "$python cannot make virtual environments. Run this with sudo, or install python3-venv"
-    make_venv || die "$python still cannot make virtual environments. Set PYTHON to one that can"
-  fi
+  make_venv "$python"
 fi
 touch "$unfinished"
 
-install() { "$venv/bin/python" -P lab/replica/images/installer.py "$@"; }
-
 echo "setup: installing the packages of $lock"
-awk '/^uv==/ { found = 1 } found { print } found && !/\\$/ { exit }' requirements.lock >"$venv/uv.lock"
-install --require-hashes -r "$venv/uv.lock" || die "uv could not be installed. See pip's message above"
-install --require-hashes -r "$lock" || die "the locked packages could not be installed. See pip's message above"
+install_uv
+advice="See pip's message above"
+[ -e "$venv/bin/python$version" ] || advice="Some have wheels only for Python $version. To install it, run: sudo make python"
+install --require-hashes -r "$lock" || die "the locked packages could not be installed. $advice"
 # The distribution's earlier name, which owns the same command.
 "$venv/bin/uv" pip uninstall -q --python "$venv/bin/python" lab
 rm -rf lab.egg-info

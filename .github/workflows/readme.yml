@@ -28,9 +28,8 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - name: Provide the Python that the README asks for (Ubuntu 22.04 has 3.10)
-        if: startsWith(matrix.image, 'ubuntu-22.04')
-        run: sudo ln -s "$RUNNER_TOOL_CACHE"/Python/3.12.*/*/bin/python3.12 /usr/local/bin/python3
+      - name: Provide the Python that the README asks for
+        run: sudo make python
       - run: sudo make start
       - run: sudo make test
         if: ${{ !cancelled() }}

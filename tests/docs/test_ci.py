@@ -226,7 +226,7 @@ def test_actionlint_passes() -> None:
 def test_a_job_warns_of_undecided_only_when_asked(tmp_path: Path, option, answer, github, status) -> None:
     """With a `lab` that prints its site and its arguments."""
     script = f"""
-    mkdir -p .ci .venv/bin; cp {PROJECT}/.ci/job .ci; echo environment: >Makefile
+    mkdir -p .ci .venv/bin; cp {PROJECT}/.ci/job .ci; echo python environment: >Makefile
     echo 'shift; exec "$@"' >.venv/bin/sudo; echo 'echo $LAB_SITE $*; exit {answer}' >.venv/bin/lab
     chmod +x .venv/bin/*; .ci/job changes main{option}"""
     environment = {"PATH": f"{tmp_path}/.venv/bin:{os.environ['PATH']}", "GITHUB_ACTIONS": github}

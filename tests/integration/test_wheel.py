@@ -77,9 +77,9 @@ def test_what_goes_into_images_and_sites_is_as_in_the_checkout(package) -> None:
 
 @pytest.mark.parametrize("platform", ["x86_64-pc-windows-msvc", "x86_64-manylinux_2_17"])
 def test_the_core_resolves_from_wheels_alone(environment, platform: str) -> None:
-    command = [sys.executable, "-m", "uv", "-q", "pip", "compile", "-", "--only-binary=:all:", "--python-version=3.11"]
+    command = [sys.executable, "-m", "uv", "-q", "pip", "compile", "-", "--only-binary=:all:"]
     wheels = "\n".join(map(str, environment.glob("dist/*.whl")))
-    command.append(f"--python-platform={platform}")
+    command += [f"--python={sys.executable}", f"--python-platform={platform}"]
     subprocess.run(command, input=wheels, text=True, cwd=environment, env=make_pip_environment(), check=True)
 
 
