@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator, Mapping, Set
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property, partial
 from pathlib import Path
+from typing import Any
 
 import oracledb
 
@@ -32,11 +33,14 @@ MAIN_CLASSES = {
     "liquibase": "liquibase.integration.commandline.LiquibaseCommandLine",
 }
 HISTORY_TABLES = {"flyway": ("flyway_schema_history",), "liquibase": ("DATABASECHANGELOG", "DATABASECHANGELOGLOCK")}
+# The position, and the file, author and id. What runs repeatedly has no file here, because most of its text is old.
 EXECUTED_QUERIES = {
-    "flyway": """SELECT "installed_rank" FROM "flyway_schema_history"
+    "flyway": """SELECT "installed_rank", CASE WHEN "version" IS NOT NULL THEN "script" END FROM "flyway_schema_history"
                  WHERE "type" NOT IN ('BASELINE', 'SCHEMA', 'TABLE')""",
-    "liquibase": "SELECT orderexecuted FROM databasechangelog WHERE exectype IN ('EXECUTED', 'RERAN')",
+    "liquibase": """SELECT orderexecuted, CASE exectype WHEN 'EXECUTED' THEN filename END, author, id
+                    FROM databasechangelog WHERE exectype IN ('EXECUTED', 'RERAN')""",
 }
+CHANGESET = re.compile(r'(?=<changeSet\s|\bchangeSet"?\s*:|--\s*changeset\s)', re.IGNORECASE)
 LAST_UPDATE_SIZE_QUERY = """SELECT COUNT(*) FROM databasechangelog WHERE deployment_id =
     (SELECT deployment_id FROM databasechangelog ORDER BY orderexecuted DESC FETCH FIRST 1 ROW ONLY)"""
 START_SCRIPT = ShellScript(__file__, "migrations.sh")
@@ -55,6 +59,7 @@ class Migration:
         applied: The Flyway version or Liquibase tag that production already has. If it is empty, the tool's history
             table in the replica decides what is new.
         config: The tool's configuration file.
+        new_sql: The text of each migration or changeset that ran for the first time. `apply_migration` sets it.
     """
 
     tool: Path
@@ -62,6 +67,7 @@ class Migration:
     changelog: str = ""
     applied: str = ""
     config: Path | None = None
+    new_sql: list[str] = field(default_factory=list, compare=False)
 
     @property
     def tool_name(self) -> str:
@@ -96,6 +102,19 @@ class Migration:
         """All of `scripts` as one text."""
         return "\n;".join(self.scripts.values())
 
+    def find_sql(self, file: str | None, author: str = "", changeset_id: str = "") -> Iterator[str]:
+        """Yield the text of an entry in the history table, and of the SQL files that it names."""
+        start = rf"""(\bid"?\s*[=:]|changeset\s[^:\n]*:)\s*["']?{re.escape(changeset_id)}["'\s,]"""
+        for path, text in self.scripts.items():
+            if file and (path == self.folder / file or re.search(rf"logicalFilePath\W+{re.escape(file)}", text)):
+                _head, *changesets = CHANGESET.split(text) if self.changelog else [text]
+                for part in [each for each in changesets if author in each and re.search(start, each)]:
+                    names = re.findall(r"""\bpath"?\s*[=:]\s*["']?([^"'\s]+)""", part)
+                    called = {(parent / name).resolve() for name in names for parent in (path.parent, self.folder)}
+                    yield from (part, *(sql for other, sql in self.scripts.items() if other in called))
+                if not changesets:
+                    yield text
+
 
 def apply_migration(replica: SiteReplica, migration: Migration) -> list[Finding]:
     """Run the new migrations as the schema's owner. Return findings about the accounts that the replica lacks.
@@ -115,12 +134,13 @@ def apply_migration(replica: SiteReplica, migration: Migration) -> list[Finding]
             run_tool("update")
         else:
             run_tool("migrate", "-baselineOnMigrate=true", f"-baselineVersion={migration.applied or 0}")
-        if _query_executed_migrations(cursor, migration) <= executed_before:
+        if not (executed := sorted(_query_executed_migrations(cursor, migration) - executed_before)):
             what = _("{} ran no migration in the hospital's schema").format(migration.tool_name.title())
             raise StepFailed(what, where=migration.folder.name, todo=_("Check the files' names and `applied`"))
         revoked = privileges - query_privileges(cursor, grantees)
-    is_all_new = migration.applied and not migration.changelog  # otherwise a GRANT in the scripts may be years old
-    findings = _describe_revoked(revoked, migration.text if is_all_new else "", replica.site.owner)
+    migration.new_sql[:] = [sql for _position, *entry in executed for sql in migration.find_sql(*entry)]
+    own_sql = [] if migration.changelog else migration.new_sql  # a changeset's GRANT may be that of its rollback
+    findings = _describe_revoked(revoked, own_sql, replica.site.owner)
     return findings + ([Finding.not_tried(NO_PRIVILEGES.format(COMMA.join(grantees)))] if grantees else [])
 
 
@@ -130,12 +150,12 @@ def roll_back_liquibase(replica: SiteReplica, migration: Migration) -> list[Find
         privileges = query_privileges(cursor, grantees)
         run_tool("rollback-count", f"--count={cursor.execute(LAST_UPDATE_SIZE_QUERY).fetchone()[0]}")
         revoked = privileges - query_privileges(cursor, grantees)
-    return _describe_revoked(revoked, migration.text, replica.site.owner)
+    return _describe_revoked(revoked, migration.new_sql, replica.site.owner)
 
 
-def _describe_revoked(revoked: Set[Privilege], own_sql: str, owner: str) -> list[Finding]:
+def _describe_revoked(revoked: Set[Privilege], own_sql: list[str], owner: str) -> list[Finding]:
     """Name what the tool took from accounts that the replica lacks, except what `own_sql` has granted."""
-    granted = list_granted(own_sql, owner)
+    granted = list_granted("\n;".join(own_sql), owner)
     message = _("{} was not tried, because the replica lacks that account")
     lost = sorted(privilege for privilege in revoked if not is_granted(privilege, granted))
     names = ("REVOKE {} ON {} FROM {}".format(*privilege) for privilege in lost)
@@ -182,11 +202,11 @@ def _table_exists(cursor: oracledb.Cursor, table: str) -> bool:
     return bool(cursor.execute("SELECT 1 FROM user_tables WHERE table_name = :1", [table]).fetchall())
 
 
-def _query_executed_migrations(cursor: oracledb.Cursor, migration: Migration) -> set[int]:
-    """Return the positions, in the tool's history table, of the migrations that have been run."""
+def _query_executed_migrations(cursor: oracledb.Cursor, migration: Migration) -> set[tuple[Any, ...]]:
+    """Return the entries, in the tool's history table, of the migrations that have been run."""
     if not _table_exists(cursor, migration.history_tables[0]):
         return set()
-    return {position for (position,) in cursor.execute(EXECUTED_QUERIES[migration.tool_name])}
+    return set(cursor.execute(EXECUTED_QUERIES[migration.tool_name]))
 
 
 def _run_tool(replica: SiteReplica, migration: Migration, container: str, *command: str) -> None:

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from math import inf
 from typing import NamedTuple
@@ -12,7 +13,8 @@ from typing import NamedTuple
 import oracledb
 
 from lab.core.text import COMMA, _
-from lab.services.dbclient.script import COMMENT_OR_STRING, NAME, normalize_name
+from lab.services.dbclient.script import COMMENT_OR_STRING, NAME, normalize_name, remove_comments
+from lab.verify.change.migrations import CHANGESET
 from lab.verify.findings import Finding
 
 TABLES = "SELECT object_name, object_id FROM user_objects WHERE object_type = 'TABLE' AND temporary = 'N'"
@@ -26,6 +28,22 @@ UNIQUE_INDEXES = "SELECT table_name, index_name FROM user_indexes WHERE uniquene
 INDEX_COLUMNS = "SELECT index_name, column_position, column_name FROM user_ind_columns"
 INDEX_EXPRESSIONS = "SELECT index_name, column_position, column_expression FROM user_ind_expressions"
 WORD = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>{NAME})|\S")
+# The ends of statements. Stored code counts as one, because it does not run when it is created.
+BETWEEN_STATEMENTS = re.compile(
+    r";|^\s*/\s*$|\bCREATE\s+(?:OR\s+REPLACE\s+)?(?:\w+ABLE\s+)?(?:PROCEDURE|FUNCTION|PACKAGE|TRIGGER)\b"
+    r".*?(?:^\s*/\s*$|\Z)",
+    re.IGNORECASE | re.DOTALL | re.MULTILINE,
+)
+# These leave no trace on a table without rows. {0} is the table and {1} the column, in SQL or in a changelog.
+FILLS = r'(UPDATE|INTO)\s+(\S+\.)?"?{0}.*\bSET\b.*{1}|(<update\s|\bupdate"?:)(?=.*{0}).*{1}'
+SETS_DEFAULT_LATER = r'TABLE\s+(\S+\.)?"?{0}.*\bMODIFY\b.*{1}(\([^)]*\)|[^,])*\bDEFAULT\b|addDefaultValue(?=.*{0}).*{1}'
+CONDITION = "SELECT search_condition FROM user_constraints WHERE constraint_name = :1"
+# The stand-in's dictionary spells IN and LIKE as PostgreSQL does. A condition that cannot be run counts as untried.
+RESPELLINGS = {
+    r"(?<=\()(?:\(ARRAY\[(.*?)\]\)|ARRAY\[(.*?)\])": r"\1\2",
+    r"!~~": "NOT ~~",
+    r"~~ like_escape\(('(?:[^']|'')*'), ''\)": r"LIKE \1",
+}
 NO_ROWS = _("{} has no rows here, so it takes an ALTER that rows could refuse ({}); get some with `rows:` in site.yml")
 
 
@@ -35,7 +53,7 @@ class Column(NamedTuple):
     position: int
     type: str
     is_nullable: bool
-    has_default: bool
+    default: str
     room: tuple[float, ...]
 
 
@@ -70,8 +88,8 @@ def read_tables(connection: oracledb.Connection) -> dict[str, Table]:
         for table, name, position, kind, nullable, default, size, characters, digits, scale in cursor.execute(COLUMNS):
             if table in tables:
                 room = (size, characters or 0, (digits or inf) - (scale or 0), inf if scale is None else scale)
-                has_default = (default or "NULL").strip().upper() != "NULL"
-                column = Column(position, re.sub(r"\(\d+\)", "", kind), nullable == "Y", has_default, room)
+                value = "" if (default or "NULL").strip().upper() == "NULL" else default
+                column = Column(position, re.sub(r"\(\d+\)", "", kind), nullable == "Y", value, room)
                 tables[table].columns[name] = column
         for table, name, rule in _read_rules(cursor, tables):
             if table in tables:
@@ -102,22 +120,40 @@ def _split_into_words(sql: str) -> tuple[str, ...]:
     return tuple(normalize_name(word[0]) if word["name"] else word[0] for word in WORD.finditer(sql))
 
 
-def find_untried_alters(empty: Mapping[str, Table], after: Mapping[str, Table]) -> Iterator[Finding]:
-    """Yield a finding for each table that was `empty` before the change, and that demands more of its rows after it."""
-    by_id = {table.id: table for table in after.values()}
+def find_untried_alters(
+    connection: oracledb.Connection, empty: Mapping[str, Table], scripts: Iterable[str]
+) -> Iterator[Finding]:
+    """Yield a finding for each table that was `empty` before the change, and that demands more of its rows now.
+
+    `scripts` are the texts of the change. Raises oracledb.Error.
+    """
+    after = read_tables(connection)
+    names = {table.id: name for name, table in after.items()}
+    parts = (remove_comments(part) for text in scripts for part in CHANGESET.split(text))
+    statements = [sql for part in parts for sql in BETWEEN_STATEMENTS.split(part)]
     for name, old in sorted(empty.items()):
-        new = after.get(name) or by_id.get(old.id)
-        if new and (parts := list(_list_stricter_parts(old, new))):
-            yield Finding.needs_acceptance(NO_ROWS.format(name, COMMA.join(parts)), name)
+        now = name if name in after else names.get(old.id)
+        if now and (stricter := list(_list_stricter_parts(connection, (name, now), old, after[now], statements))):
+            yield Finding.needs_acceptance(NO_ROWS.format(name, COMMA.join(stricter)), name)
 
 
-def _list_stricter_parts(old: Table, new: Table) -> Iterator[str]:
+def _list_stricter_parts(
+    connection: oracledb.Connection, names: tuple[str, str], old: Table, new: Table, statements: Sequence[str]
+) -> Iterator[str]:
+    """Name the columns and rules that rows could refuse. `names` are the table's, before and after the change."""
+
+    def has_statement(template: str, column: str) -> bool:
+        pattern = template.format(rf"\b({'|'.join(map(re.escape, names))})\b", rf"\b{re.escape(column)}\b")
+        return any(re.search(pattern, sql, re.IGNORECASE | re.DOTALL) for sql in statements)
+
     old_names = _match_columns(old, new)
+    values = {}  # what old rows get in each new column; empty for NULL
     for name, column in new.columns.items():
         if name in old_names:
             is_stricter = _is_stricter(column, old.columns[old_names[name]])
         else:
-            is_stricter = not (column.is_nullable or column.has_default)
+            values[name] = "" if has_statement(SETS_DEFAULT_LATER, name) else column.default
+            is_stricter = has_statement(FILLS, name) or not (column.is_nullable or values[name])
         if is_stricter:
             yield f"COLUMN {name}"
     for rule, name in new.rules.items():
@@ -126,12 +162,26 @@ def _list_stricter_parts(old: Table, new: Table) -> Iterator[str]:
             continue  # the column's own NOT NULL
         if columns.keys() & old_names.keys():
             is_met = _follows_from(rule._replace(words=tuple(old_names.get(word, word) for word in rule.words)), old)
-        elif any(column.has_default for column in columns.values()):
-            is_met = rule.kind == "C"  # all rows get the same value, which can be a duplicate or lack its parent
-        else:
-            is_met = "IS NOT NULL" not in " ".join(rule.words)
+        elif rule.kind == "C":
+            is_met = _passes_check(connection, names[1], name, {column: values[column] for column in columns})
+        else:  # all rows get the same value, which can be a duplicate or lack its parent
+            is_met = not (any(map(values.get, columns)) or {"NVL", "COALESCE"} & set(rule.words))
         if not is_met:
             yield name
+
+
+def _passes_check(connection: oracledb.Connection, table: str, check: str, values: Mapping[str, str]) -> bool:
+    """Ask the database whether a check allows these values. The outer join gives them their columns' types."""
+    row = ", ".join(
+        f'NVL(t."{name}", {value}\n) "{name}"' if value else f't."{name}"' for name, value in values.items()
+    )
+    with connection.cursor() as cursor, suppress(oracledb.DatabaseError):
+        ((condition,),) = cursor.execute(CONDITION, [check])
+        for pattern, oracle_text in RESPELLINGS.items():
+            condition = re.sub(pattern, oracle_text, condition)
+        query = f'SELECT 1 FROM (SELECT {row} FROM dual LEFT JOIN "{table}" t ON 1 = 0) WHERE NOT ({condition}\n)'
+        return not cursor.execute(query).fetchall()
+    return False
 
 
 def _match_columns(old: Table, new: Table) -> dict[str, str]:

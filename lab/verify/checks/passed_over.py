@@ -38,8 +38,11 @@ def describe_untried_sql(
     own = _OwnThings(new_objects, owner)
     earlier = change.sql.statements if change.sql else ()
     if is_rollback and change.migration:
-        for path, text in change.migration.scripts.items():
-            earlier += tuple(ExportedStatement(path, sql) for sql in split_statements(text))
+        for path, text in change.migration.scripts.items():  # a repeatable migration may create an object too
+            for sql in split_statements(text):
+                own.add_object(ExportedStatement(path, sql))
+        for text in change.migration.new_sql:
+            earlier += tuple(ExportedStatement(change.migration.folder, sql) for sql in split_statements(text))
             own.privileges |= list_granted(text, owner)  # a changelog has them inside XML or YAML
     rollback = change.back_sql.statements if change.back_sql and is_rollback else ()
     untried = {}
@@ -84,7 +87,11 @@ class _OwnThings:
         elif head := OUTSIDE.match(_to_plain_words(statement, self.owner)):
             if head["verb"] == "CREATE" or self._is_synonym_of_own_object(head):
                 self.things.add((head["kind"], head["name"]))
-        elif statement.verb == "CREATE" and statement.subject[1] in self.new_objects:
+        else:
+            self.add_object(statement)
+
+    def add_object(self, statement: ExportedStatement) -> None:
+        if statement.verb == "CREATE" and statement.subject[1] in self.new_objects:
             self.things.add(("OBJECT", statement.subject[1].upper()))
 
     def covers(self, statement: ExportedStatement) -> bool:

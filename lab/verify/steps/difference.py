@@ -9,7 +9,7 @@ from lab.replica.database import connect_as_schema_owner
 from lab.results.checkers.cleanup import join_first
 from lab.verify.changed import describe_difference
 from lab.verify.checks.coverage import describe_untested_parts
-from lab.verify.checks.empty_tables import find_untried_alters, read_tables
+from lab.verify.checks.empty_tables import find_untried_alters
 from lab.verify.checks.foreign_keys import ForeignKey, find_lost_indexes, find_new_keys, query_foreign_keys
 from lab.verify.config_keys import read_config_keys
 from lab.verify.findings import Finding
@@ -47,8 +47,8 @@ def examine_difference(trial: Trial) -> Iterator[Finding]:
     parts = {i: how for i, how in changed.items() if i not in in_dictionary or i.name.startswith(DATABASE_SETTINGS)}
     yield from describe_untested_parts(change, replica.site, parts, now.schema)
     with connect_as_schema_owner(replica) as connection:
-        tables = read_tables(connection)
-    yield from find_untried_alters(original.empty_tables, tables)
+        untried = list(find_untried_alters(connection, original.empty_tables, change.script_texts.values()))
+    yield from untried
     has_touched_database = in_dictionary or any(isinstance(item, SchemaItem) for item in changed)
     may_repair = any(run.failures for run in report.runs.latency.before)
     report.runs.latency.is_skipped = change.is_only_playbook and not (has_touched_database or may_repair)

@@ -7,8 +7,10 @@ from unittest.mock import Mock, patch
 
 import pytest
 
+from lab.services.dbclient.script import split_statements
 from lab.verify.change import migrations
-from lab.verify.change.planned import read_planned_change_file
+from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
+from lab.verify.change.sql import read_change_script
 from lab.verify.checks.empty_tables import find_untried_alters, read_tables
 from lab.verify.deployment import apply_change, roll_back
 
@@ -58,6 +60,16 @@ COULD_BE_REFUSED = [
     "ALTER TABLE {0} ADD n NUMBER CHECK (n IS NOT NULL)",
     "CREATE UNIQUE INDEX {0}_ix ON {0} (UPPER(code))",
     "ALTER TABLE {0} RENAME TO {0}_new; ALTER TABLE {0}_new ADD UNIQUE (code)",
+    "ALTER TABLE {0} ADD n VARCHAR2(4); UPDATE {0} SET n = code",
+    "ALTER TABLE {0} ADD n NUMBER; UPDATE staff.{0} t SET t.n = fee; CREATE UNIQUE INDEX {0}_ix ON {0} (n)",
+    "ALTER TABLE {0} ADD n NUMBER CHECK (n > 0); BEGIN EXECUTE IMMEDIATE 'update {0} set n = fee'; END;",
+    "ALTER TABLE {0} ADD n NUMBER REFERENCES {0};"
+    " MERGE INTO {0} t USING wards w ON (t.id = w.id) WHEN MATCHED THEN UPDATE SET n = w.id",
+    "ALTER TABLE {0} ADD n NUMBER; ALTER TABLE {0} MODIFY n NOT NULL",
+    "ALTER TABLE {0} ADD n NUMBER; ALTER TABLE {0} MODIFY (n NUMBER(6,2) DEFAULT 0 NOT NULL)",
+    "ALTER TABLE {0} ADD n NUMBER DEFAULT 0 CHECK (n > 0)",
+    "ALTER TABLE {0} ADD n NUMBER CHECK (NVL(n, 0) > 0)",
+    "ALTER TABLE {0} ADD n NUMBER; CREATE UNIQUE INDEX {0}_ix ON {0} (NVL(n, 0))",
 ]
 SOUND = [
     "ALTER TABLE {0} ADD (a NUMBER UNIQUE, b NUMBER REFERENCES {0}, c NUMBER CHECK (c > 0))",
@@ -68,6 +80,48 @@ SOUND = [
     "ALTER TABLE {0} RENAME COLUMN code TO sign; ALTER TABLE {0} RENAME CONSTRAINT {0}_c TO {0}_d",
     "ALTER TABLE {0} DROP COLUMN op_key; ALTER TABLE {0} DROP PRIMARY KEY",
     "DROP TABLE {0}; CREATE TABLE {0}_new (n NUMBER); ALTER TABLE {0}_new MODIFY n NOT NULL",
+    "ALTER TABLE {0} ADD n NUMBER; CREATE INDEX {0}_ix ON {0} (n); UPDATE {0} SET fee = 1; COMMENT ON TABLE {0} IS 'n'",
+    "ALTER TABLE {0} ADD n NUMBER; ALTER TABLE {0} MODIFY n DEFAULT 1; ALTER TABLE {0} ADD UNIQUE (n)",
+    "ALTER TABLE {0} ADD n NUMBER DEFAULT 1; ALTER TABLE {0} MODIFY n NOT NULL",
+    "ALTER TABLE {0} ADD n VARCHAR2(4) DEFAULT 'new' CHECK (n IN ('new', 'old') AND n NOT IN ('a', 'b'))",
+    "ALTER TABLE {0} ADD n NUMBER(1) DEFAULT 0 NOT NULL CHECK (n IN (0, 1) AND n BETWEEN 0 AND 9)",
+    "ALTER TABLE {0} ADD n VARCHAR2(40) CHECK (n LIKE '%@%' AND LENGTH(n) > 3)",
+    "ALTER TABLE {0} ADD (a DATE, b CHAR(1)); ALTER TABLE {0} ADD CHECK (b <> 'Y' OR a IS NOT NULL)",
+    "ALTER TABLE {0} ADD n NUMBER /* UPDATE {0} SET n = 1 */;"
+    " CREATE PROCEDURE {0}_p AS BEGIN UPDATE {0} SET n = 1; END;",
+]
+
+HISTORY = """CREATE TABLE databasechangelog (orderexecuted NUMBER, exectype VARCHAR2(9), filename VARCHAR2(99),
+  author VARCHAR2(9), id VARCHAR2(9), deployment_id NUMBER);
+CREATE TABLE "flyway_schema_history" ("installed_rank" NUMBER, "version" VARCHAR2(9), "type" VARCHAR2(9),
+  "script" VARCHAR2(99));"""
+CHANGESET = "INSERT INTO databasechangelog VALUES (1, 'EXECUTED', '{}', 'dba', '{}', 1)"
+MIGRATION = """INSERT INTO "flyway_schema_history" VALUES ({}, '{}', 'SQL', '{}')"""
+OLD, NEW = "GRANT SELECT ON wards TO lis", "GRANT UPDATE ON wards TO lis"
+REVOKES = ["REVOKE SELECT ON wards FROM lis", "REVOKE UPDATE ON wards FROM lis"]
+XML = '<changeSet id="{}" author="dba">{}</changeSet>'
+# The files, and the entries that the tool adds to its history table.
+FOLDERS = [
+    (
+        {"V1__a.sql": OLD, "R__b.sql": OLD, "U2__c.sql": OLD, "V2__c.sql": NEW},
+        [MIGRATION.format(2, 2, "V2__c.sql"), MIGRATION.format(3, "", "R__b.sql")],
+    ),
+    ({"log.sql": f"--changeset dba:12\n{OLD};\n--changeset dba:1\n{NEW};"}, [CHANGESET.format("log.sql", 1)]),
+    (
+        {
+            "log.yml": f"databaseChangeLog:\n- changeSet: {{id: 1, author: dba, changes: [sql: {OLD}]}}\n"
+            f"- changeSet:\n    id: '2'\n    author: dba\n    changes: [sql: {NEW}]"
+        },
+        [CHANGESET.format("log.yml", 2)],
+    ),
+    (
+        {
+            "log.xml": "<databaseChangeLog>" + XML.format(1, '<sqlFile path="new.sql"/>'),
+            "old.xml": "<databaseChangeLog>" + XML.format(1, f"<sql>{OLD}</sql>"),
+            "new.sql": NEW,
+        },
+        [CHANGESET.format("log.xml", 1)],
+    ),
 ]
 
 
@@ -94,28 +148,62 @@ def test_only_an_alter_that_rows_could_refuse_needs_rows(make_site):
     database = load(make_site, "\n".join(map(EMPTY.format, scripts)))
     with database.connect() as connection:
         before = read_tables(connection)
-        for table, script in {**scripts, "WARDS": "ALTER TABLE {0} MODIFY id NOT NULL"}.items():
-            for sql in script.format(table).split(";"):
+        texts = [*(script.format(table) for table, script in scripts.items()), "ALTER TABLE wards MODIFY id NOT NULL"]
+        for text in texts:
+            for sql in split_statements(text):
                 connection.cursor().execute(sql)
-        findings = list(find_untried_alters({table: before[table] for table in scripts}, read_tables(connection)))
+        findings = list(find_untried_alters(connection, {table: before[table] for table in scripts}, texts))
     assert [scripts[finding.name] for finding in findings] == COULD_BE_REFUSED
     assert "(COLUMN N); get some with `rows:`" in findings[0].message
 
 
+def tool_that_runs(database, statements):
+    def run(*_arguments):
+        with database.connect() as connection:
+            for sql in statements:
+                connection.cursor().execute(sql)
+
+    return patch.multiple(migrations, _run_tool=run, temporary_tool_container=lambda *_: nullcontext())
+
+
+@pytest.mark.thorough
+def test_a_changelog_that_fills_a_new_column_needs_rows(make_site):
+    with load(make_site, EMPTY.format("t")).connect() as connection:
+        before = {"T": read_tables(connection)["T"]}
+        connection.cursor().execute("ALTER TABLE t ADD n NUMBER")
+        add = XML.format(2, '<addColumn tableName="t"><column name="n"/></addColumn>')
+        old, fill = (XML.format(1, f'<update tableName="t"><column name="{name}"/></update>') for name in ("fee", "n"))
+        assert not list(find_untried_alters(connection, before, [old + add]))
+        assert list(find_untried_alters(connection, before, [add + fill]))
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize(("files", "entries"), FOLDERS)
+def test_a_rollback_may_revoke_only_what_a_new_migration_granted(make_site, tmp_path, files, entries):
+    database = load(make_site, HISTORY + MIGRATION.format(1, 1, "V1__a.sql") + ";")
+    replica = Mock(database=database, site=database.site, secrets={"oracle_password": database.administrator})
+    (folder := tmp_path / "db").mkdir()
+    for name, text in {**files, "back.sql": ";".join([*REVOKES, ""])}.items():
+        (folder / name).write_text(text)
+    migration = migrations.Migration(tmp_path, folder, next((name for name in files if "log" in name), ""))
+    with tool_that_runs(database, [NEW, *entries, "COMMIT"]):
+        migrations.apply_migration(replica, migration)
+    back = read_change_script(folder / "back.sql", database.site)
+    for script in (back, None) if migration.changelog else (back,):
+        with tool_that_runs(database, REVOKES):
+            findings = roll_back(replica, PlannedProductionChange("", migration=migration, back_sql=script), {})
+        assert [finding.name for finding in findings if finding.name] == ["REVOKE SELECT ON WARDS FROM LIS"]
+
+
 @pytest.mark.thorough
 def test_a_tools_revoke_from_a_missing_account_counts_only_if_it_ran(make_site, tmp_path):
-    database = load(make_site, "CREATE TABLE databasechangelog (orderexecuted NUMBER, exectype VARCHAR2(9));")
+    database = load(make_site, HISTORY)
     replica = Mock(database=database, site=database.site, secrets={"oracle_password": database.administrator})
     old = ["GRANT SELECT, DELETE ON wards TO lis", "REVOKE DELETE ON wards FROM lis"]
-    new = ["REVOKE SELECT ON wards FROM lis", "INSERT INTO databasechangelog VALUES (1, 'EXECUTED')", "COMMIT"]
+    new = ["REVOKE SELECT ON wards FROM lis", CHANGESET.format("log.sql", "raw"), "COMMIT"]
     (folder := tmp_path / "db").mkdir()
     (folder / "log.sql").write_text(";\n".join(old + new))
 
-    def run_new_changesets(*_arguments):
-        with database.connect() as connection:
-            for sql in new:
-                connection.cursor().execute(sql)
-
-    with patch.multiple(migrations, _run_tool=run_new_changesets, temporary_tool_container=lambda *_: nullcontext()):
+    with tool_that_runs(database, new):
         findings = migrations.apply_migration(replica, migrations.Migration(tmp_path, folder, "log.sql"))
     assert [finding.name for finding in findings] == ["REVOKE SELECT ON WARDS FROM LIS", ""]

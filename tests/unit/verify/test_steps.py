@@ -148,7 +148,7 @@ def test_a_new_key_on_a_table_without_rows_needs_acceptance(sound: FakeReplica, 
     replace_everywhere(monkeypatch, read_tables=lambda _connection: deepcopy(tables))
 
     def add_tables():
-        column = Column(1, "DATE", is_nullable=True, has_default=False, room=())
+        column = Column(1, "DATE", is_nullable=True, default="", room=())
         tables.update(ALLERGIES=Table(1, {"DAY": column}), WARDS=Table(2, {"DAY": column}))
         sound.empty_tables = {"ALLERGIES"}
 
