@@ -31,10 +31,10 @@ STATES = {NEW: _("{}: new"), CHANGED: _("{}: changed"), GONE: _("{}: removed")}
 # The first pattern that matches gives a name its words. The pattern's group fills the placeholder.
 LABELS = {
     r"(?:corosync .*totem\.|.*/corosync\.conf |db_cluster_timing_overrides\.)(token)": _(
-        "ms of silence until a server counts as failed ({})"
+        "milliseconds of silence until a server counts as failed ({})"
     ),
     r"(?:corosync .*totem\.|.*/corosync\.conf |db_cluster_timing_overrides\.)(consensus)": _(
-        "ms until the servers agree on a failure ({})"
+        "milliseconds until the servers agree on a failure ({})"
     ),
     r".*/(haproxy\.cfg) check": _("health checks of the application ({})"),
     r"(?:corosync|nvpair|op) (.*)": _("cluster setting {}"),

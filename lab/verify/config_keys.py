@@ -54,7 +54,7 @@ def parse_config_keys(text: str) -> dict[str, str]:
             lines["check"] += HAPROXY_CHECK.findall(line)
             line = HAPROXY_CHECK.sub("", line)
         if not line.startswith("["):  # the heading of a unit's section
-            lines[key[0] if (key := KEY.match(line)) else ""].append(line)
+            lines[match[0] if (match := KEY.match(line)) else ""].append(line)
     keys = {key: hash_with_salt(repr(values).encode()) for key, values in lines.items()}
     for key in filter(READABLE_KEY.fullmatch, lines):
         keys[key] = "\t".join(line.removeprefix(key).strip(" :=") for line in lines[key])

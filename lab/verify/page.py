@@ -31,7 +31,7 @@ from lab.verify.text_report import (
     list_untested_items,
 )
 from lab.verify.trial_runs import ROLLING_BACK
-from lab.verify.wording import list_advice, list_changed, list_reasons
+from lab.verify.wording import list_advice, list_caveats, list_changed, list_reasons
 
 MEANINGS = {
     GO: _("The trial on a copy of the system found no reason to stop this change."),
@@ -50,14 +50,15 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
     tried = (step for step in report.runs.compared if step.after)
     shown = max(tried, key=lambda step: (bool(step.reason_to_reject), bool(step.without_change)), default=None)
     span = math.ceil(max(4, *(seconds or 0 for seconds in shown.medians_s)) + 2) if shown else 0
+    first_reason, *other_reasons = list_reasons(report)
     page = pages.get_template("decision.html.j2").render(
         _=_,
         report=report,
         answer=report.decision.answer,
         meaning=MEANINGS.get(report.decision.answer, UNDECIDED),
         changed=list_changed(report),
-        reasons=list_reasons(report),
-        advice=list_advice(report),
+        reasons=list_caveats(report) if report.decision.answer == GO else [first_reason],
+        details=[*other_reasons, *list_advice(report)],
         rollback=report.runs.modifications.get(ROLLING_BACK),
         hospital=hospital_name,
         language=reader_language(),

@@ -17,6 +17,7 @@ from lab.verify.findings import Finding, Kind
 from lab.verify.report import ChangeVerificationReport
 
 NOT_TRIED = _("not tried")
+ACCEPTED = _("accepted without a trial: {}")
 VIOLATED_KEY = re.compile(r"ORA-0229[12]: [^(]*\([^.]*\.([^)]+)\)")
 
 
@@ -44,6 +45,14 @@ def list_reasons(report: ChangeVerificationReport) -> list[str]:
     return reasons
 
 
+def list_caveats(report: ChangeVerificationReport) -> list[str]:
+    """List what the first line of a GO has, except what was not tried. No name of an accepted thing is left out."""
+    briefs = [finding.brief for finding in report.findings if finding.brief and finding.kind is Kind.CAVEAT]
+    accepted = [ACCEPTED.format(SEMICOLON.join(names))] if (names := list_accepted(report)) else []
+    no_way_back = [NO_WAY_BACK] if report.change.is_irreversible else []
+    return [*map(mask_secrets, dict.fromkeys((*no_way_back, *accepted, *briefs)))]
+
+
 def list_advice(report: ChangeVerificationReport) -> list[str]:
     """List what the change board should know, whatever the decision is."""
     messages = [finding.message for finding in report.findings if finding.kind is Kind.CAVEAT]
@@ -57,7 +66,7 @@ def list_advice(report: ChangeVerificationReport) -> list[str]:
 def list_untested_parts(report: ChangeVerificationReport) -> list[str]:
     """List what was not applied, not used, or not tried as on Oracle. What needs acceptance comes first."""
     messages: list[str] = []
-    for finding in sorted(report.findings, key=lambda finding: not finding.name):
+    for finding in sorted(report.findings, key=lambda finding: (not finding.name, not finding.brief)):
         if finding.name and is_accepted(finding.name, report.change.accepted):
             messages.append(_("{} (accepted in the change's file)").format(finding.message))
         elif finding.kind is Kind.NOT_TRIED:
@@ -77,7 +86,7 @@ def _list_names(findings: Sequence[Finding]) -> list[str]:
 def _list_briefs(findings: Sequence[Finding]) -> Iterator[str]:
     """Yield the parts of a GO's first line: what is accepted, the caveats, and the most important untried thing."""
     if names := _list_names(findings):
-        yield _("accepted without a trial: {}").format(join_first(names))
+        yield ACCEPTED.format(join_first(names))
     yield from (finding.brief for finding in findings if finding.brief)
     untried = [finding for finding in findings if finding.kind is Kind.NOT_TRIED]
     if untried and not any(finding.brief or finding.name for finding in untried):

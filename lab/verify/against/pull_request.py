@@ -9,7 +9,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import cast
 
 import yaml
 
@@ -134,7 +133,7 @@ def _parse_yaml(path: Path) -> yaml.Node | None:
         with suppress(yaml.YAMLError, BadInput):  # it is then named as no valid change
             text = read_user_file(path, allow_gbk=True).text
             require_limits(text)
-            return cast("yaml.Node | None", yaml.compose(text, LOADER))
+            return yaml.compose(text, LOADER)
     return None
 
 

@@ -61,8 +61,9 @@ def describe_untested_parts(
         use = USES.get(thing.kind, "SELECT … FROM {1}").format(thing.name, table, part)
         yield Finding.not_tried(UNUSED.format(thing.display_name, use))
     names = {thing.name for thing in changed_items if change.playbook and isinstance(thing, Setting)}
+    names = {re.sub(r"(?<=\.service) .*", "", name) for name in names}  # a unit stands for all its properties
     if settings := sorted(name for name in names if not name.startswith("/")):  # for files, see usage/
-        yield Finding.not_tried(UNKNOWN.format(COMMA.join(settings[:5] + ["…"] * (len(settings) > 5))))
+        yield Finding.not_tried(UNKNOWN.format(COMMA.join(settings)))
 
 
 def find_unused_objects(

@@ -33,8 +33,8 @@ def verify(replica, before, after, parts=NODES):
 def test_a_token_is_one_line_for_both_servers(replica):
     names = ("corosync totem.token", "corosync runtime.config.totem.token", "corosync runtime.config.totem.hold")
     report = verify(replica, dict.fromkeys(names, "1000"), dict.fromkeys(names, "6000"))
-    line = "ms of silence until a server counts as failed (token): from 1000 to 6000 (on dbserver-a, dbserver-b)"
-    assert json.loads(format_report_as_json(report))["changed"] == [line]
+    line = "milliseconds of silence until a server counts as failed (token): from 1000 to 6000"
+    assert json.loads(format_report_as_json(report))["changed"] == [f"{line} (on dbserver-a, dbserver-b)"]
 
 
 @pytest.mark.parametrize(
@@ -93,14 +93,31 @@ def test_a_change_that_was_not_applied_shows_the_present_value_of_its_variable()
     assert "from 2000 to 6000" in list_changed(report)[0]
 
 
-def test_the_summary_has_the_first_of_each_list_and_the_rest_of_the_page_has_all(replica):
+def test_the_summary_has_the_first_changes_and_all_that_was_not_tried(replica):
     report = verify(replica, {}, {f"sysctl net/{number}": "1" for number in range(40)})
     names = [f"job-{number}." for number in range(9)]
     report.results["jobs"] = [Finding.not_tried("a remark"), *(Finding.needs_acceptance(name, name) for name in names)]
     report.change = replace(report.change, accepted=tuple(names))
     summary, rest = write_decision_html(report, "").read_text().split("</section>")
-    order = ("What changed", "from not set to 1", "and 37 more", ">GO<", "What was not tried", "job-0. (accepted")
+    order = ("What changed", "from not set to 1", "and 37 more", ">GO<", "; ".join(names), "What was not", "a remark")
     assert sorted(order, key=summary.index) == list(order)
-    assert "a remark" not in summary
-    assert all(f"{name} (accepted" in rest for name in names)
+    assert all(f"{name} (accepted" in summary for name in names)
     assert rest.count("from not set to 1") == 40
+
+
+def test_a_users_text_stays_text_and_secrets_are_masked(replica):
+    report = verify(replica, {"mount /<i>": "<b>"}, {"mount /<i>": "<script>", "mount /a": "password=tiger"})
+    report.change = replace(report.change, title="<i>")
+    page = write_decision_html(report, "<b>").read_text()
+    assert "mount /&lt;i&gt;: from &lt;b&gt; to &lt;script&gt;" in page
+    assert not [text for text in ("<i>", "<b>", "<script>", "tiger") if text in page]
+
+
+@pytest.mark.parametrize(
+    "variables",
+    [{"a_password": "tiger"}, {"a_secret": "tiger"}, {"a": [{"passwd": "tiger"}]}, {"a": "sys/tiger@HIS"}],
+)
+def test_a_secret_in_a_variable_is_masked(variables, tmp_path):
+    report = read_recording("token-6s")
+    report.change, report.folder = replace(report.change, variables={"dbservers": variables}), tmp_path
+    assert "tiger" not in write_decision_html(report, "").read_text() + str(list_changed(report))
