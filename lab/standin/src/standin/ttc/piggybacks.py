@@ -52,7 +52,8 @@ def _free_lobs(reader: Reader) -> Piggyback:
 
 def _set_schema(reader: Reader) -> Piggyback:
     reader.u8()  # pointer
-    return Piggyback(Function.SET_SCHEMA, schema=_text(reader.b2()))
+    length = reader.count()
+    return Piggyback(Function.SET_SCHEMA, schema=_text(reader.text(length)) if length else "")
 
 
 def _end_to_end(reader: Reader) -> Piggyback:
