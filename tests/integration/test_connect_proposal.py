@@ -36,7 +36,7 @@ REFUSAL = b"(DESCRIPTION=(ERR=12514)(ERROR_STACK=(ERROR=(CODE=12514))))"
 @pytest.fixture(scope="module")
 def writers(tmp_path_factory: pytest.TempPathFactory) -> WriterCommands:
     folder = tmp_path_factory.mktemp("drivers")
-    commands, copy = dict(build_writer_commands(folder)), "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy"
+    commands, copy = dict(build_writer_commands(folder)), "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy"
     for driver, jar in JARS.items():
         fetch(
             folder, "mvn", "-q", "-B", copy, f"-Dartifact=com.oracle.database.jdbc:{jar}", f"-DoutputDirectory={folder}"

@@ -52,7 +52,7 @@ CMD ["python3", "server.py"]
 
 def download(artifact: str, folder: Path) -> None:
     """Copy a file from Maven Central into the folder, without the version in its name."""
-    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy"
+    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy"
     fetch(
         folder, "mvn", "-q", "-B", goal, f"-Dartifact={artifact}", f"-DoutputDirectory={folder}", "-Dmdep.stripVersion"
     )

@@ -104,7 +104,7 @@ def build_java_client(folder: Path) -> str:
     """Fetch the pools with Maven, compile the Java client into `folder`, and return its class path."""
     if os.geteuid() != 0 or not all(map(shutil.which, ("mvn", "javac"))):
         raise BadInput("This benchmark needs root, a JDK and Maven", todo="Install them, and run it with sudo")
-    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath"
+    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"
     maven = ["mvn", "-q", "-B", goal, f"-Dmdep.outputFile={folder / 'jars'}"]
     if subprocess.run(maven, cwd=HERE, stdout=sys.stderr, check=False).returncode:
         raise StepFailed("Maven could not fetch the pools", where=str(HERE / "pom.xml"), todo="Check Maven's mirror")

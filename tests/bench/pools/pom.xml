@@ -4,9 +4,9 @@
   <artifactId>pools</artifactId>
   <version>1</version>
   <dependencies>
-    <dependency><groupId>com.oracle.database.jdbc</groupId><artifactId>ojdbc11</artifactId><version>23.5.0.24.07</version></dependency>
-    <dependency><groupId>com.oracle.database.jdbc</groupId><artifactId>ucp11</artifactId><version>23.5.0.24.07</version></dependency>
-    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>5.1.0</version></dependency>
-    <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>1.2.23</version></dependency>
+    <dependency><groupId>com.oracle.database.jdbc</groupId><artifactId>ojdbc11</artifactId><version>23.26.4.0.0</version></dependency>
+    <dependency><groupId>com.oracle.database.jdbc</groupId><artifactId>ucp11</artifactId><version>23.26.4.0.0</version></dependency>
+    <dependency><groupId>com.zaxxer</groupId><artifactId>HikariCP</artifactId><version>7.1.0</version></dependency>
+    <dependency><groupId>com.alibaba</groupId><artifactId>druid</artifactId><version>1.2.28</version></dependency>
   </dependencies>
 </project>

@@ -57,14 +57,14 @@ def class_path(scratch: Path, project: Path = JAVA) -> str:
     """The driver and the frameworks, fetched if need be."""
     if not shutil.which("javac"):
         pytest.skip("no JDK is installed")
-    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath"
+    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"
     fetch(project, "mvn", "-q", "-B", goal, f"-Dmdep.outputFile={scratch / 'jars'}")
     return (scratch / "jars").read_text()
 
 
 def test_jdbc_does_what_the_document_says(account: list[str], tmp_path: Path) -> None:
     path = f"{tmp_path}:{class_path(tmp_path)}"
-    subprocess.run(["javac", "-encoding", "UTF-8", "-cp", path, "-d", tmp_path, *JAVA.glob("*.java")], check=True)
+    subprocess.run(["javac", "--release", "25", "-cp", path, "-d", tmp_path, *JAVA.glob("*.java")], check=True)
     java = ("java", "-XX:TieredStopAtLevel=1", "-Doracle.jdbc.ReadTimeout=60000")
     assert results(tmp_path, *java, "-cp", path, "Checks", *account) == documented("JDBC")
 

@@ -19,7 +19,7 @@ def jars(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
     """Compile the program and return its class path, which has both drivers."""
     classes = tmp_path_factory.mktemp("engines")
     path = test_java_and_go.class_path(classes, FOLDER)
-    subprocess.run(["javac", "-cp", path, "-d", classes, FOLDER / "Engines.java"], check=True)
+    subprocess.run(["javac", "--release", "25", "-cp", path, "-d", classes, FOLDER / "Engines.java"], check=True)
     return [str(classes), *path.split(":")]
 
 

@@ -26,7 +26,7 @@ OBJECTS = "select object_type, object_name from user_objects where object_name l
 
 def fetch_class_path(scratch: Path) -> str:
     """Fetch both tools and Oracle's driver, and return their class path."""
-    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:build-classpath"
+    goal = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"
     fetch(PROJECTS, "mvn", "-q", "-B", goal, f"-Dmdep.outputFile={scratch / 'jars'}")
     return (scratch / "jars").read_text()
 

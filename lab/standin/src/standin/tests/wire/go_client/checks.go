@@ -8,7 +8,8 @@ import (
 	"strings"
 	"time"
 
-	ora "github.com/sijms/go-ora/v2"
+	ora "github.com/sijms/go-ora/v3"
+	"github.com/sijms/go-ora/v3/types"
 )
 
 func must[T any](value T, err error) T {
@@ -66,7 +67,9 @@ func main() {
 	})
 	check("CLOBs", func(db *sql.DB) {
 		text := strings.Repeat("主诉:ab", 20000)
-		must(db.Exec("insert into visit (id, note) values (1, :1)", ora.Clob{String: text, Valid: true}))
+		var note types.Clob
+		same(nil, note.SetValue(text))
+		must(db.Exec("insert into visit (id, note) values (1, :1)", &note))
 		same(text, value[string](db, "select note from visit"))
 	})
 	check("OUT arguments and REF CURSORs", func(db *sql.DB) {

@@ -1,5 +1,5 @@
 module checks
 
-go 1.21
+go 1.27
 
-require github.com/sijms/go-ora/v2 v2.8.24
+require github.com/sijms/go-ora/v3 v3.0.1
