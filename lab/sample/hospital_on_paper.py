@@ -12,7 +12,7 @@ import httpx
 from lab.core.text import COMMA, _
 from lab.plan.paper.forms import PaperForm, generate_form_serial_numbers
 from lab.rehearsal.run.people import StaffLedger
-from lab.sample.cashier.posting import op_key_for_paper_form
+from lab.sample.cashier.matching import op_key_for_paper_form
 from lab.sample.cashier.reference_data import OfflineReferenceData
 from lab.sample.forms import DISPENSING, FORMS, PRESCRIPTION, REENTRY_LOG, REGISTRATION_SLIP, REQUEST
 from lab.sample.operations import PATHS

@@ -171,29 +171,37 @@ def export_reference_data_command(dsn: str, user: str, key: Path, out: Path) -> 
     metavar="NUMBER CODE",
     help="The check code on the copy of an invoice; the import names those that it wants.",
 )
+@click.option(
+    "--settle",
+    type=(int, str),
+    multiple=True,
+    metavar="NUMBER WHAT=VALUE",
+    help="Your decision about an invoice's conflict, such as card=C0012; the conflict names the choices.",
+)
 @DSN
 @OWNER
 def import_pc_charges_into_main_db(
     file: Path, keys: Path, centre_key: Path, prices: tuple[Path, ...], report: tuple[str, ...],
-    spoiled: tuple[int, ...], invoice: tuple[tuple[int, str], ...], dsn: str, user: str,
+    spoiled: tuple[int, ...], invoice: tuple[tuple[int, str], ...], settle: tuple[tuple[int, str], ...], dsn: str,
+    user: str,
 ) -> None:  # fmt: skip
     """Import a PC's charges into the main database after recovery (step H). Safe to run again.
 
-    Prints the result as JSON. Exit status 1: there are conflicts to resolve by hand.
+    Prints the result as JSON. Exit status 1: there are conflicts to settle.
     """
     from lab.sample.cashier.collection import verify_and_parse_transaction_file
     from lab.sample.cashier.importer import ValuesFromPaperPrintouts, import_transactions
     from lab.sample.cashier.keys import parse_public_key, read_key_text
     from lab.sample.cashier.reference_data import parse_signed_reference_file
+    from lab.sample.cashier.settling import parse_decisions
 
+    papers = ValuesFromPaperPrintouts(report, spoiled, dict(invoice), parse_decisions(settle))
     centre = parse_public_key(read_key_text(centre_key), str(centre_key))
     approved = [parse_signed_reference_file(path.read_bytes(), centre, str(path)) for path in prices]
     collected = verify_and_parse_transaction_file(file.read_bytes(), read_key_text(keys), str(file))
     with _connect_to_main_database(user, dsn) as connection:
         by_version = {data.version: data for data in approved}
-        result = import_transactions(
-            connection, collected, by_version, ValuesFromPaperPrintouts(report, spoiled, dict(invoice))
-        )
+        result = import_transactions(connection, collected, by_version, papers)
     click.echo(
         json.dumps({**asdict(result), "clean": result.totals_match_without_conflicts}, ensure_ascii=False, default=str)
     )

@@ -1,26 +1,27 @@
 """Import of a PC's charges into the main database (step H): in order, exactly once, one transaction each.
 
-A charge refers to a printed prescription by its id, or to a handwritten one by its form number
-(`op_key_for_paper_form`). Records that are invalid, contradict the main database or lack proof on paper are listed as
-conflicts.
+Records that are invalid, contradict the main database or lack proof on paper are listed as conflicts.
 """
 
 from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 
 import oracledb
 
+from lab.core.errors import BadInput
 from lab.sample.cashier.audit import hash_transaction_record, invoice_check_code
 from lab.sample.cashier.collection import TransactionFile
 from lab.sample.cashier.inspection import RecordValidator
-from lab.sample.cashier.posting import ImportConflict, Record, insert_invoice, insert_refund
+from lab.sample.cashier.matching import Record
+from lab.sample.cashier.posting import insert_invoice, insert_refund
 from lab.sample.cashier.records import TRANSACTION_KINDS
 from lab.sample.cashier.reference_data import OfflineReferenceData
+from lab.sample.cashier.settling import Decisions, ImportConflict
 from lab.sample.cashier.shiftreport import group_consecutive_numbers
 from lab.sample.cashier.trail import find_audit_trail_problems, find_printed_shift_report_mismatches
 
@@ -28,6 +29,7 @@ PROGRAM = "IMPORT"  # the INSTANCE of its rows in OPERATIONS
 SPOT_CHECKS = 3  # invoice copies to spot-check per batch, for insured and for uninsured patients each
 IMPORTED_AT = "SELECT op_key, created_at FROM operations WHERE source = :source"
 IMPORTED_DIGESTS = "SELECT op_key, request_hash FROM operations WHERE source = :source"
+ANSWERS = "SELECT op_key, answer FROM operations WHERE source = :source AND answer LIKE '%\"settled\"%'"
 OPERATION = """
 INSERT INTO operations (op_key, kind, request_hash, answer, instance, source)
 VALUES (:op_key, :kind, :hash, :answer, :instance, :source)"""
@@ -48,11 +50,13 @@ class ValuesFromPaperPrintouts:
         reports: The check code of each printed shift report.
         spoiled: The numbers of the invoice forms that were discarded without a sale.
         invoices: Maps an invoice number to the check code on the paper copy of that invoice.
+        decisions: Maps an invoice number to what the information centre has decided about its conflict.
     """
 
     reports: tuple[str, ...] = ()
     spoiled: tuple[int, ...] = ()
     invoices: Mapping[int, str] = field(default_factory=dict)
+    decisions: Mapping[int, Decisions] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -109,23 +113,29 @@ def import_transactions(
     `reference_by_version` maps each version number that was approved on the PC to its reference data.
 
     Raises:
+        BadInput: A decision is about an invoice that the file lacks. Nothing was imported.
         oracledb.Error: The database failed. Records that were already committed stay imported.
     """
+    numbers = {record["invoice_no"] for record in transaction_file.records if record["record"] in TRANSACTION_KINDS}
+    for number in sorted(printouts.decisions.keys() - numbers):
+        raise BadInput(f"{transaction_file.pc.name} has no invoice {number}", todo="Check the number after --settle")
     with connection.cursor() as cursor:
         cursor.execute(IMPORTED_DIGESTS, source=transaction_file.pc.source_column_value)
         digests = dict(cursor.fetchall())
     valid, conflicts = _split_valid_and_conflicts(transaction_file, reference_by_version, digests, printouts)
     fresh = [record for record in valid if record["op_key"] not in digests]
-    rejected = _insert_records(connection, fresh)
-    accounted_for = {
-        *printouts.spoiled,
-        *(record["invoice_no"] for record in transaction_file.records if record["record"] in TRANSACTION_KINDS),
-    }
+    rejected = _insert_records(connection, fresh, printouts.decisions)
+    with connection.cursor() as cursor:
+        cursor.execute(ANSWERS, source=transaction_file.pc.source_column_value)
+        settled = {key: json.loads(answer) for key, answer in cursor}
+    accounted_for = {*printouts.spoiled, *numbers}
     problems = [
         *find_audit_trail_problems(transaction_file),
         *find_printed_shift_report_mismatches(transaction_file, printouts.reports),
     ]
     problems += _find_invoice_number_gaps(connection, valid, reference_by_version, accounted_for)
+    imported = [record for record in valid if record["op_key"] in digests]
+    problems += _find_late_decisions(printouts.decisions, imported, fresh, settled)
     problems += _list_unverified_sampled_invoices(connection, transaction_file, valid, printouts)
     conflicts += [*rejected, *(UnresolvedImportConflict("", problem) for problem in problems)]
     counts = len(fresh) - len(rejected), len(valid) - len(fresh)
@@ -134,7 +144,7 @@ def import_transactions(
         transaction_file.digest,
         *counts,
         tuple(conflicts),
-        _sum_reported_and_imported_cash(connection, transaction_file),
+        _sum_reported_and_imported_cash(connection, transaction_file, settled.values()),
     )
 
 
@@ -191,7 +201,24 @@ def _list_unverified_sampled_invoices(
         yield f"invoice {number}: read the check code from its copy, and import again with --invoice {number} CODE"
 
 
-def _insert_records(connection: oracledb.Connection, records: Sequence[Record]) -> list[UnresolvedImportConflict]:
+def _find_late_decisions(
+    decisions: Mapping[int, Decisions],
+    imported: Sequence[Record],
+    fresh: Sequence[Record],
+    settled: Mapping[str, Record],
+) -> Iterator[str]:
+    """Yield a message for each decision that has no effect, because its invoice was imported in another way."""
+    applied = defaultdict[int, set[tuple[str, str]]](set)
+    for record in imported:
+        applied[record["invoice_no"]].update(settled.get(record["op_key"], {}).get("settled", {}).items())
+    for number in sorted((decisions.keys() & applied.keys()) - {record["invoice_no"] for record in fresh}):
+        if not applied[number].issuperset(decisions[number].items()):
+            yield f"invoice {number}: it is imported already, so this --settle has no effect; refund it to correct it"
+
+
+def _insert_records(
+    connection: oracledb.Connection, records: Sequence[Record], decisions: Mapping[int, Decisions]
+) -> list[UnresolvedImportConflict]:
     """Insert a cashier PC's records into the main database, with one commit for each record.
 
     Returns a conflict for each record that was rejected.
@@ -200,11 +227,13 @@ def _insert_records(connection: oracledb.Connection, records: Sequence[Record]) 
     conflicts = []
     for record in records:
         try:
-            _insert_record(connection, record, record["op_key"] in void)
+            _insert_record(connection, record, decisions.get(record["invoice_no"], {}), record["op_key"] in void)
             connection.commit()
         except (ImportConflict, oracledb.IntegrityError) as conflict:
             connection.rollback()
-            conflicts.append(_make_import_conflict(record, str(conflict).splitlines()[0]))
+            choices = " or ".join(f"--settle {record['invoice_no']} {x}" for x in getattr(conflict, "choices", ()))
+            why = str(conflict).splitlines()[0]
+            conflicts.append(_make_import_conflict(record, f"{why}; see {choices}" if choices else why))
         except oracledb.Error:
             connection.rollback()
             raise
@@ -215,10 +244,13 @@ def _make_import_conflict(record: Record, reason: str) -> UnresolvedImportConfli
     return UnresolvedImportConflict(record["op_key"], f"{record['record']} of invoice {record['invoice_no']}: {reason}")
 
 
-def _insert_record(connection: oracledb.Connection, record: Record, is_voided: bool) -> None:
+def _insert_record(connection: oracledb.Connection, record: Record, decisions: Decisions, is_voided: bool) -> None:
     with connection.cursor() as cursor:
         charge = record["record"] == "charge"
-        answer = insert_invoice(cursor, record, is_voided) if charge else insert_refund(cursor, record)
+        answer = (
+            insert_invoice(cursor, record, decisions, is_voided) if charge else insert_refund(cursor, record, decisions)
+        )
+        answer |= {"settled": dict(decisions)} if decisions else {}
         operation = {
             "op_key": record["op_key"],
             "source": record["source"],
@@ -257,7 +289,7 @@ def _find_invoice_number_gaps(
 
 
 def _sum_reported_and_imported_cash(
-    connection: oracledb.Connection, transaction_file: TransactionFile
+    connection: oracledb.Connection, transaction_file: TransactionFile, settled: Iterable[Record]
 ) -> tuple[CashierPaymentTotals, ...]:
     reported: dict[int, Decimal] = defaultdict(Decimal)
     for record in transaction_file.records:
@@ -266,6 +298,9 @@ def _sum_reported_and_imported_cash(
     with connection.cursor() as cursor:
         cursor.execute(TAKINGS, source=transaction_file.head["source"])
         stored = {int(cashier): Decimal(str(cash)) for cashier, cash in cursor}
+    for answer in settled:
+        if "paid_twice" in answer:  # REFUNDS takes one row for an invoice, so the second payment stands only here
+            stored[answer["cashier_id"]] = stored.get(answer["cashier_id"], Decimal(0)) + Decimal(answer["paid_twice"])
     cashiers = sorted(reported.keys() | stored.keys())
     return tuple(
         CashierPaymentTotals(cashier, reported[cashier], stored.get(cashier, Decimal(0))) for cashier in cashiers

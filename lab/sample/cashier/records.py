@@ -55,6 +55,7 @@ class ChargeRecord(TransactionRecord):
     prescription_kind: str
     prescription_no: str
     card_no: str
+    patient_name: str
     insurance_type: str
     insurance_no: str
     base_version: int

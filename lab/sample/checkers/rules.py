@@ -156,7 +156,13 @@ def _add_expected_rows_offline_charge(context: ExpectedRowsContext, request: Row
             (context.expected.require_row("price_list", id=item), {"quantity": pieces})
             for item, pieces in request["lines"]
         ]
-        return _add_expected_invoice(context, _find_or_add_patient(context, request)["id"], sold)
+        patient_id = _find_or_add_patient(context, request)["id"]
+        invoice = _add_expected_invoice(context, patient_id, sold)
+        if paid := context.value_chosen_by_database("exam_charges", "examination_id"):  # ordered before the outage
+            context.expected.require_row("examinations", id=paid, patient_id=patient_id, item_id=sold[0][0]["id"])
+            _require_no_matching_row(context, "exam_charges", examination_id=paid)
+            context.add_expected_row("exam_charges", examination_id=paid, invoice_id=invoice["id"])
+        return invoice
     where: Cells = (
         {"id": int(form)} if request["prescription_kind"] == "printed" else {"op_key": op_key_for_paper_form(form)}
     )

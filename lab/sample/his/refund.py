@@ -31,7 +31,7 @@ MONEY = ("total", "insurance_share", "patient_share")
 
 
 async def refund(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
-    """Refund a whole invoice, and cancel the prescriptions or the examination on it.
+    """Refund a whole invoice, and cancel the prescriptions and examinations on it.
 
     Raises RequestRefusedError if the invoice was already refunded, the patient still has the drugs, or the
     examination has begun.
@@ -47,7 +47,7 @@ async def refund(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
     if await cursor.fetchone() is None:
         raise not_found("cashier", cashier_id)
     cancelled = await _cancel_prescriptions(cursor, invoice[0])
-    await _cancel_examination(cursor, invoice[0])
+    await _cancel_examinations(cursor, invoice[0])
     money = dict(zip(MONEY, (Decimal(value) for value in invoice[2:]), strict=True))
     new_id = cursor.var(int)
     head = {"op_key": request.key, "invoice_id": invoice[0], "cashier_id": cashier_id, "id": new_id}
@@ -74,11 +74,10 @@ async def _cancel_prescriptions(cursor: oracledb.AsyncCursor, invoice_id: int) -
     return identities
 
 
-async def _cancel_examination(cursor: oracledb.AsyncCursor, invoice_id: int) -> None:
+async def _cancel_examinations(cursor: oracledb.AsyncCursor, invoice_id: int) -> None:
     await cursor.execute(EXAMINATION, id=invoice_id)
-    row = await cursor.fetchone()
-    if row is None:
-        return
-    if row[1] != "REQUESTED":
-        raise RequestRefusedError(409, "examined", f"Examination {row[0]} is {row[1].lower()}: it stays paid")
-    await cursor.execute(CANCEL_EXAMINATION, id=row[0])
+    for examination_id, status in await cursor.fetchall():
+        if status != "REQUESTED":
+            why = f"Examination {examination_id} is {status.lower()}: it stays paid"
+            raise RequestRefusedError(409, "examined", why)
+        await cursor.execute(CANCEL_EXAMINATION, id=examination_id)

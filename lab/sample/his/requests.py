@@ -10,6 +10,7 @@ from pydantic import BaseModel, ConfigDict, Field, model_validator
 
 Identity = Annotated[int, Field(ge=1, le=999_999_999_999)]
 Quantity = Annotated[int, Field(ge=1, le=9_999)]
+MAX_DRUGS = 20  # of one prescription
 
 
 class StrictRequestBody(BaseModel):
@@ -64,7 +65,7 @@ class Prescription(StrictRequestBody):
 
     registration_id: Identity
     doctor_id: Identity | None = None
-    lines: list[PrescriptionLine] = Field(min_length=1, max_length=20)
+    lines: list[PrescriptionLine] = Field(min_length=1, max_length=MAX_DRUGS)
     note: str | None = Field(None, max_length=400)
 
 

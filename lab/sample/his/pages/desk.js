@@ -11,6 +11,16 @@ function newKey() {
   return "page-" + Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
+// The import of a cashier's PC finds a handwritten order by this key. It also keeps a form from being entered twice.
+function paperKey(form) {
+  const number = form.querySelector("[data-kind=paper]")?.value.normalize("NFKC").replace(/\s/g, "").toUpperCase();
+  return number && "PAPER-" + number;
+}
+
+function showNextLines({ currentTarget: form }) {
+  for (const line of form.querySelectorAll("[data-after]")) line.hidden &&= !form.elements[line.dataset.after].value;
+}
+
 function put(body, name, value) {
   const parts = name.split(".");
   let place = body;
@@ -23,7 +33,7 @@ function put(body, name, value) {
 
 function bodyOf(form) {
   const body = {};
-  for (const input of form.querySelectorAll("input, select")) {
+  for (const input of form.querySelectorAll("input:not([data-kind=paper]), select")) {
     const value = input.value.trim();
     if (value !== "") put(body, input.name, input.dataset.kind === "whole" ? Number(value) : value);
   }
@@ -86,11 +96,11 @@ function lock(form, pending) {
 
 async function ask(form) {
   if (form.dataset.reads === "yes") return fetch(addressOf(form));
-  const pending = form.pending || { key: newKey(), body: JSON.stringify(bodyOf(form)) };
+  const pending = form.pending || { key: paperKey(form) || newKey(), body: JSON.stringify(bodyOf(form)) };
   lock(form, pending);
   return fetch(form.dataset.path, {
     method: "POST",
-    headers: { "Content-Type": "application/json", "Idempotency-Key": pending.key },
+    headers: { "Content-Type": "application/json", "Idempotency-Key": encodeURI(pending.key) },
     body: pending.body,
   });
 }
@@ -121,4 +131,7 @@ async function submitted(event) {
   }
 }
 
-for (const form of document.querySelectorAll("form")) form.addEventListener("submit", submitted);
+for (const form of document.querySelectorAll("form")) {
+  form.addEventListener("submit", submitted);
+  form.addEventListener("input", showNextLines);
+}

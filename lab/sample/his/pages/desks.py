@@ -5,6 +5,9 @@ from __future__ import annotations
 from lab.core.text import _
 from lab.sample.his.pages import fields as f
 from lab.sample.his.pages.form import DepartmentPage, DepartmentWebForm, FormField
+from lab.sample.his.requests import MAX_DRUGS
+
+SHOWN_DRUGS = 3
 
 
 def _form_fields_for_prescribed_drug(line_index: int) -> tuple[FormField, ...]:
@@ -13,10 +16,13 @@ def _form_fields_for_prescribed_drug(line_index: int) -> tuple[FormField, ...]:
     `line_index` is the drug's position, from 0. The user must fill in only the first drug.
     """
     first, place = line_index == 0, f"{line_index + 1}"
+    after = f"lines.{line_index - 1}.drug_id" if line_index >= SHOWN_DRUGS else ""
     return (
-        FormField(f"lines.{line_index}.drug_id", _("Drug no. {}").format(place), required=first),
-        FormField(f"lines.{line_index}.quantity", _("Quantity {}").format(place), required=first),
-        FormField(f"lines.{line_index}.directions", _("Directions {}").format(place), "text", required=False),
+        FormField(f"lines.{line_index}.drug_id", _("Drug no. {}").format(place), required=first, after=after),
+        FormField(f"lines.{line_index}.quantity", _("Quantity {}").format(place), required=first, after=after),
+        FormField(
+            f"lines.{line_index}.directions", _("Directions {}").format(place), "text", required=False, after=after
+        ),
     )
 
 
@@ -60,13 +66,12 @@ PRESCRIBE = DepartmentWebForm(
     "/api/prescriptions",
     (
         f.REGISTRATION,
-        *_form_fields_for_prescribed_drug(0),
-        *_form_fields_for_prescribed_drug(1),
-        *_form_fields_for_prescribed_drug(2),
+        *(field for index in range(MAX_DRUGS) for field in _form_fields_for_prescribed_drug(index)),
         f.NOTE,
+        f.PAPER,
     ),
 )
-REQUEST = DepartmentWebForm(_("Request an examination"), "/api/examinations", (f.REGISTRATION, f.ITEM, f.NOTE))
+REQUEST = DepartmentWebForm(_("Request an examination"), "/api/examinations", (f.REGISTRATION, f.ITEM, f.NOTE, f.PAPER))
 SHOW_PRESCRIPTION = DepartmentWebForm(
     _("Show a prescription"), "/api/prescriptions/{prescription_id}", (f.PRESCRIPTION,), reads=True
 )

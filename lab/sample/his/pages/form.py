@@ -13,8 +13,10 @@ class FormField:
 
     Attributes:
         name: The field's name in the request. Dots mark nested values, as in "lines.0.drug_id".
-        kind: The type of the value: "whole" (an integer), "text", "decimal" or "date".
+        kind: The type of the value: "whole" (an integer), "text", "decimal" or "date". A "paper" field is a
+            paper form's number, which becomes the request's key.
         options: The choices, as (value to send, label) pairs. If empty, the user types the value.
+        after: The field stays hidden until the field of this name is filled in.
     """
 
     name: str
@@ -22,6 +24,7 @@ class FormField:
     kind: str = "whole"
     required: bool = True
     options: tuple[tuple[str, Text], ...] = ()
+    after: str = ""
 
 
 @dataclass(frozen=True)

@@ -15,7 +15,7 @@ from lab.services.dbclient.script import split_statements
 
 DIRECTORY = Path(__file__).parent
 NO_SUCH_TABLE = 942
-NAME_IN_USE = 955
+ALREADY_DONE = (955, 2264, 2443)  # the name of an object or a constraint is in use; the constraint is gone
 UNIMPLEMENTED = 3001
 STORED_CODE = 80  # files from this number on hold stored code, which the application can do without
 SCHEMA_VERSION = """
@@ -126,14 +126,11 @@ def _create_version_table(connection: oracledb.Connection) -> None:
 
 @contextmanager
 def ignore_object_already_exists_error() -> Iterator[None]:
-    """Ignore ORA-00955 (name is already used by an existing object) inside the `with` block.
-
-    An earlier, interrupted schema installation may already have created the database object.
-    """
+    """Ignore the errors of a statement that an earlier, interrupted schema installation has already run."""
     try:
         yield
     except oracledb.DatabaseError as error:
-        if error.args[0].code != NAME_IN_USE:
+        if error.args[0].code not in ALREADY_DONE:
             raise
 
 

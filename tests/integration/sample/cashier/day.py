@@ -10,11 +10,12 @@ from typing import Any
 
 from lab.sample.cashier.audit import invoice_check_code
 from lab.sample.cashier.collection import TransactionFile, export_transaction_file, verify_and_parse_transaction_file
-from lab.sample.cashier.desk import CashierServices
+from lab.sample.cashier.desk import CashierApplication, CashierServices
 from lab.sample.cashier.export import export_reference_data
 from lab.sample.cashier.importer import ImportResult, ValuesFromPaperPrintouts, import_transactions
-from lab.sample.cashier.posting import op_key_for_paper_form
+from lab.sample.cashier.matching import op_key_for_paper_form
 from lab.sample.cashier.reference_data import parse_signed_reference_file
+from lab.sample.cashier.settling import parse_decisions
 from lab.sample.cashier.shiftreport import shift_report
 from lab.sample.cashier.shifts import Shift, current_shift
 from lab.sample.cashier.users import PcUser
@@ -30,13 +31,18 @@ class Day:
     world: World
     parts: CashierServices
     cashier: PcUser
+    desk: CashierApplication
     sold: int = 0
     reports: list[str] = field(default_factory=list)
     copies: dict[int, str] = field(default_factory=dict)
 
-    def papers(self) -> ValuesFromPaperPrintouts:
-        """Return every report and invoice that was printed until now."""
-        return ValuesFromPaperPrintouts(tuple(self.reports), invoices=dict(self.copies))
+    def papers(self, *settled: tuple[int, str]) -> ValuesFromPaperPrintouts:
+        """Return every report and invoice that was printed until now, and the values of `--settle`."""
+        return ValuesFromPaperPrintouts(tuple(self.reports), (), dict(self.copies), parse_decisions(settled))
+
+    def settled(self, *decisions: tuple[int, str]) -> ImportResult:
+        """Import the file with these values of `--settle`."""
+        return self.imported(self.collected(), self.papers(*decisions))
 
     def sell(self, number: str, *drugs: int, **more: Any) -> dict[str, Any]:
         """Charge two of each drug on the PC."""
@@ -51,6 +57,9 @@ class Day:
             "prescription_no": number,
             "pharmacist": pharmacist,
             "tendered": Decimal(10**6),
+            "patient_name": self.asked(f"SELECT name FROM patients WHERE id = {self.hospital.desks['patients'][0]}")[0][
+                0
+            ],
             **more,
         }
         self.sold += 1
@@ -123,4 +132,4 @@ def day_of(hospital: Hospital, directory: Path, pc: int, first_no: int = 0, cash
     parts.shifts.open(
         cashier, parts.require_reference_data(), first_no or first_of[cashier.employee_id].next_no, Decimal(0)
     )
-    return Day(hospital, world, parts, cashier)
+    return Day(hospital, world, parts, cashier, desk)

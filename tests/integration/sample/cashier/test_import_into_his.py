@@ -89,7 +89,7 @@ def test_conflicts_are_listed_and_the_rest_is_imported(day: Day) -> None:
     day.entered("C6", 2)
     charged = day.entered("C7", 1)
     day.hospital.charge(charged, cashier=1)
-    for number, drug in (("C5", 1), ("C6", 1), ("C7", 1), ("C8", 1)):
+    for number, drug in (("C5", 1), ("C6", 1), ("C7", 1), ("C8", 9)):
         day.sell(number, drug)
     done = day.imported()
     assert done.new == 1
@@ -106,16 +106,6 @@ def test_a_number_that_the_main_system_gave_meanwhile_is_a_conflict(day: Day) ->
     taken = day.hospital.charge(day.hospital.prescribed()["id"], cashier=position).json()
     (conflict,) = day.imported().conflicts
     assert f"invoice {taken['invoice_no']} is already in the main system" in conflict.why
-
-
-def test_an_examination_needs_no_prescription_but_a_card(day: Day) -> None:
-    service = next(item.id for item in day.parts.require_reference_data().items if not item.drug_id)
-    card = day.asked("SELECT MIN(card_no) FROM patients")[0][0]
-    day.sell("S1", lines=((service, 1),), prescription_kind="request", card_no=card)
-    day.sell("S2", lines=((service, 1),), prescription_kind="request", card_no="no such card")
-    done = day.imported()
-    assert done.new == 1
-    assert ["no patient with card" in conflict.why for conflict in done.conflicts] == [True]
 
 
 def test_a_refund_on_the_pc_takes_the_imported_charge_back(day: Day) -> None:
@@ -147,6 +137,9 @@ def test_a_charge_that_the_main_system_refunded_is_not_taken_back_once_more(day:
     day.take_back(kept, "refund")
     (conflict,) = day.imported().conflicts
     assert "was taken back there" in conflict.why
+    assert day.settled((kept["invoice_no"], "refund=twice")).totals_match_without_conflicts
+    assert day.imported().totals_match_without_conflicts
+    assert day.asked(f"SELECT COUNT(*) FROM refunds WHERE invoice_id = {kept['id']}") == [(1,)]
 
 
 def test_two_pcs_on_one_roll_are_distinguished_by_the_import(day: Day, begin_day: BeginDay) -> None:
@@ -162,6 +155,8 @@ def test_two_pcs_on_one_roll_are_distinguished_by_the_import(day: Day, begin_day
     (conflict,) = late.conflicts
     assert f"invoice {first_no} is already in the main system" in conflict.why
     assert not late.totals_match_without_conflicts
+    assert other.settled((first_no, f"number={first_no + 1}")).totals_match_without_conflicts
+    assert other.imported().totals_match_without_conflicts
 
 
 def test_a_tampered_file_is_refused_whole(day: Day) -> None:

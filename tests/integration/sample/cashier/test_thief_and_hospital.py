@@ -70,7 +70,7 @@ def test_an_insurance_that_the_patient_does_not_have_pays_nothing(day: Day) -> N
     insurance = day.parts.require_reference_data().rates[0].type_code
     day.sell("T6", 1, insurance_type=insurance, insurance_no="not-his", unit_no="1")
     (conflict,) = day.imported().conflicts
-    assert f"the patient has no insurance {insurance} with card not-his" in conflict.why
+    assert "no patient with insurance card 'not-his'" in conflict.why
 
 
 def test_a_stolen_sale_cannot_hide_behind_a_record_that_was_imported_before(day: Day) -> None:

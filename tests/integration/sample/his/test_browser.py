@@ -151,7 +151,7 @@ def test_every_field_and_button_of_every_desk_is_reached_by_tab(clerk: Clerk) ->
     clerk.page.goto(f"{clerk.url}/?lang={clerk.language}")
     desks = [link.get_attribute("href") for link in clerk.page.locator("ul.desks a").all()]
     assert len(desks) == 10
-    places = "[...document.querySelectorAll('main input, main select, main button')]"
+    places = "[...document.querySelectorAll('main input, main select, main button')].filter(e => e.checkVisibility())"
     for desk in desks:
         clerk.page.goto(f"{clerk.url}{desk}")
         wanted = set(range(clerk.page.evaluate(f"{places}.length")))
@@ -162,3 +162,16 @@ def test_every_field_and_button_of_every_desk_is_reached_by_tab(clerk: Clerk) ->
             clerk.page.keyboard.press("Tab")
             reached.add(clerk.page.evaluate(f"{places}.indexOf(document.activeElement)"))
         assert wanted <= reached, desk
+
+
+@pytest.mark.thorough
+def test_a_handwritten_prescription_is_entered_under_its_forms_number(clerk: Clerk, hospital: Hospital) -> None:
+    clerk.sit_down("doctor")
+    clerk.page.fill("#f2-paper", f"ｃｆ 1{clerk.language}")
+    drugs = [word for drug in range(1, 6) for word in (str(drug), "2", "")]
+    identity = clerk.fill(2, str(hospital.registered()["id"]), *drugs)[clerk.column("id")]
+    with hospital.connect() as connection:
+        rows = connection.cursor().execute(
+            "SELECT op_key FROM prescription_lines WHERE prescription_id = :1", [identity]
+        )
+        assert rows.fetchall() == [(f"PAPER-CF1{clerk.language.upper()}",)] * 5

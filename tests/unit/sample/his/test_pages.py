@@ -77,7 +77,7 @@ def test_an_english_page_has_no_chinese_except_the_language_link(client: TestCli
 
 @pytest.mark.parametrize("form", FORMS)
 def test_a_form_sends_what_the_api_asks_for(document: dict[str, Any], form: DepartmentWebForm) -> None:
-    names = {field.name for field in form.fields}
+    names = {field.name for field in form.fields if field.kind != "paper"}
     way = document["paths"][form.path]
     if form.reads:
         assert names == {parameter["name"] for parameter in way["get"].get("parameters", [])}

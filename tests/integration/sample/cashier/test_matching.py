@@ -1,0 +1,156 @@
+"""Whatever a PC accepts is imported: on the right patient, once, and at once or after `--settle`."""
+
+import pytest
+
+from lab.core.errors import BadInput
+from tests.integration.sample.cashier.patients import booked_on, charge_in_main, examination_items, new_visitor
+
+PAID = "already_charged"
+
+
+@pytest.fixture
+def anna(day):
+    return new_visitor(day)
+
+
+@pytest.fixture
+def scan(day):
+    return examination_items(day)[0]
+
+
+def sell_scans(day, *items, number="", **typed):
+    return day.sell(number, lines=tuple((item, 1) for item in items), prescription_kind="request", **typed)
+
+
+def only_conflict(day):
+    (conflict,) = day.imported().conflicts
+    return conflict.why
+
+
+def is_clean(day, *decisions):
+    """Whether this import and the next one, which needs no decisions, both end with 0."""
+    return day.settled(*decisions).totals_match_without_conflicts and day.imported().totals_match_without_conflicts
+
+
+def test_the_least_that_the_page_takes_is_imported_at_once(day, anna, scan):
+    insured, prescription = new_visitor(day), anna.prescribe(3, 4)
+    no_card = sell_scans(day, scan, patient_name="路人\x00甲")
+    only_insurance = sell_scans(day, scan, patient_name="", **insured.insure())
+    small_letters = sell_scans(
+        day, scan, patient_name=anna.name.replace("Anna ", "ＡＮＮＡ"), card_no=anna.card.lower()
+    )
+    no_number = day.sell("", 4, 3, patient_name=anna.name)
+    assert is_clean(day)
+    assert booked_on(day, no_card) == (f"T{no_card['invoice_no']}", "路人甲")
+    assert [booked_on(day, sale)[0] for sale in (only_insurance, small_letters, no_number)] == [
+        insured.card, anna.card, anna.card,
+    ]  # fmt: skip
+    assert charge_in_main(day, prescription_id=prescription) == PAID
+
+
+def test_examinations_that_a_pc_charged_are_not_charged_again(day, anna):
+    first, second, third, *_ = examination_items(day)
+    orders = [anna.request(item) for item in (first, second, third, third)]
+    sell_scans(day, first, second, patient_name=anna.name)
+    sell_scans(day, third, number=str(orders[2]), patient_name=anna.name, card_no=anna.card)
+    assert is_clean(day)
+    assert [charge_in_main(day, examination_id=order) for order in orders] == [PAID, PAID, PAID, ""]
+
+
+def test_a_mistyped_card_is_never_booked_on_a_stranger(day, anna, scan):
+    sale = sell_scans(day, scan, patient_name=anna.name, card_no=new_visitor(day).card)
+    assert f"another name than the invoice; see --settle {sale['invoice_no']} card=CARD" in only_conflict(day)
+    assert booked_on(day, sale) is None
+    assert is_clean(day, (sale["invoice_no"], f"card={anna.card}"))
+    assert booked_on(day, sale)[0] == anna.card
+    assert day.settled((sale["invoice_no"], f"card={anna.card}")).conflicts == ()
+    assert "has no effect" in day.settled((sale["invoice_no"], "card=none")).conflicts[0].why
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize("with_card", [True, False])
+def test_a_mistyped_prescription_number_does_not_pay_for_a_stranger(day, anna, with_card):
+    own, other = anna.prescribe(5), new_visitor(day).prescribe(5)
+    sale = day.sell(str(other), 5, prescription_kind="printed", patient_name=anna.name, card_no=anna.card * with_card)
+    assert "card=CARD" in only_conflict(day)
+    assert is_clean(day, (sale["invoice_no"], f"card={anna.card}"))
+    assert [charge_in_main(day, prescription_id=order) for order in (own, other)] == [PAID, ""]
+
+
+@pytest.mark.thorough
+def test_a_name_alone_does_not_choose_between_namesakes(day, anna, scan):
+    order, twin = anna.request(scan), new_visitor(day, anna.name)
+    sale = sell_scans(day, scan, patient_name=anna.name)
+    assert "several patients have this name" in only_conflict(day)
+    assert is_clean(day, (sale["invoice_no"], f"card={twin.card}"))
+    assert charge_in_main(day, examination_id=order) == ""
+
+
+@pytest.mark.thorough
+def test_an_examination_that_the_main_system_charged_before_the_import_is_a_conflict(day, anna, scan):
+    last_week, order = anna.request(scan), anna.request(scan)
+    charge_in_main(day, examination_id=last_week)
+    sale = sell_scans(day, scan, patient_name=anna.name, card_no=anna.card)
+    assert charge_in_main(day, examination_id=order) == ""
+    assert f"examination {order} is charged already" in only_conflict(day)
+    assert is_clean(day, (sale["invoice_no"], "examination=none"))
+
+
+@pytest.mark.thorough
+def test_a_request_that_is_entered_later_is_found_by_its_form_or_asked_about(day, anna):
+    first, second, *_ = examination_items(day)
+    sell_scans(day, first, number="jc 7", patient_name=anna.name)
+    unnumbered = sell_scans(day, second, patient_name=anna.name)
+    orders = anna.request(first, key="PAPER-JC7"), anna.request(second)
+    assert f"examination={orders[1]}" in only_conflict(day)
+    assert is_clean(day, (unnumbered["invoice_no"], f"examination={orders[1]}"))
+    assert [charge_in_main(day, examination_id=order) for order in orders] == [PAID, PAID]
+
+
+@pytest.mark.thorough
+def test_a_refund_frees_all_examinations_of_its_invoice(day, anna):
+    items = examination_items(day)[:2]
+    orders = [anna.request(item) for item in items * 2]
+    on_pc, in_main = (sell_scans(day, *items, patient_name=anna.name) for _ in range(2))
+    assert is_clean(day)
+    day.take_back(on_pc, "refund")
+    body = {"invoice_no": in_main["invoice_no"], "cashier_id": day.cashier.employee_id}
+    day.hospital.post("/api/refunds", body).raise_for_status()
+    assert is_clean(day)
+    assert [charge_in_main(day, examination_id=order) for order in orders] == ["examination_cancelled"] * 2 + [""] * 2
+
+
+@pytest.mark.thorough
+def test_a_refund_ends_the_conflict_of_its_sale(day, anna, scan):
+    sale = sell_scans(day, scan, patient_name="", card_no="no such card", **anna.insure())
+    assert "no patient with card" in only_conflict(day)
+    day.take_back(sale, "refund")
+    assert is_clean(day)
+
+
+@pytest.mark.thorough
+def test_an_insurance_that_the_patient_lacks_needs_its_own_decision(day, anna, scan):
+    sale = sell_scans(day, scan, patient_name=anna.name, **new_visitor(day).insure())
+    card = sale["invoice_no"], f"card={anna.card}"
+    assert "has no insurance" in day.settled(card).conflicts[0].why
+    assert is_clean(day, card, (sale["invoice_no"], "insurance=unchecked"))
+
+
+@pytest.mark.thorough
+def test_drugs_wait_for_their_prescription_or_a_decision(day, anna):
+    sales = [day.sell("", drug, patient_name=anna.name) for drug in (6, 7)]
+    assert ["doctor's page" in conflict.why for conflict in day.imported().conflicts] == [True, True]
+    anna.prescribe(6)
+    foreign = sales[1]["invoice_no"], f"prescription={new_visitor(day).prescribe(7)}"
+    assert "of another patient" in day.settled(foreign, (foreign[0], f"card={anna.card}")).conflicts[0].why
+    assert is_clean(day, (sales[1]["invoice_no"], "prescription=none"))
+
+
+@pytest.mark.thorough
+def test_a_bad_decision_imports_nothing(day, scan):
+    sale = sell_scans(day, scan, patient_name="乙")
+    number = sale["invoice_no"]
+    for decisions in ([(1, "card=none")], [(number, "card")], [(number, "card=a"), (number, "card=b")]):
+        with pytest.raises(BadInput):
+            day.settled(*decisions)
+    assert booked_on(day, sale) is None
