@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import asdict
 from typing import Annotated, Any
 
@@ -11,6 +12,8 @@ from lab.sample.cashier import request_bodies
 from lab.sample.cashier.collection import export_transaction_file
 from lab.sample.cashier.desk import CashierApplication, CashierServices
 from lab.sample.cashier.money import SalePrice
+from lab.sample.cashier.refusal import BusinessRuleError
+from lab.sample.cashier.request_bodies import Number
 from lab.sample.cashier.sales import Sale
 from lab.sample.cashier.sessions import WebLogonSessions
 from lab.sample.cashier.shiftreport import shift_report
@@ -56,7 +59,8 @@ def log_on(request: Request, response: Response, body: request_bodies.LogOnReque
 @router.post("/logoff")
 def log_off(request: Request, user: CurrentUser) -> dict[str, bool]:
     """Log the user off, and lock the PC's local database if no other session remains."""
-    _get_cashier_desk(request).log_off(user.name)
+    with suppress(BusinessRuleError):  # a full disk must not keep the user logged on
+        _get_cashier_desk(request).log_off(user.name)
     if not _get_sessions(request).end(request.cookies.get(COOKIE)):
         _get_cashier_desk(request).close()
     return {"done": True}
@@ -124,14 +128,23 @@ def close_shift(services: OpenParts, user: CurrentUser, body: request_bodies.Clo
     """Close the shift, and print and return its report."""
     shift = require_shift(services.store, user)
     services.shifts.close(user, body.counted)
-    problem = services.print_shift_report(user.name, shift.id)
+    try:
+        problem = services.print_shift_report(user.name, shift.id)
+    except BusinessRuleError as error:  # the disk is full; a refusal would say that the shift is still open
+        problem = error.text
     return {**asdict(shift_report(services.store, shift.id)), "problem": problem}
 
 
 @router.post("/shifts/{shift}/print")
-def reprint_closed_shift_report(services: OpenParts, user: CurrentUser, shift: int) -> dict[str, str]:
+def reprint_closed_shift_report(services: OpenParts, user: CurrentUser, shift: Number) -> dict[str, str]:
     """Print a closed shift's report again."""
     return {"problem": services.print_shift_report(user.name, shift)}
+
+
+@router.get("/shifts/{shift}/report")
+def get_shift_report(services: OpenParts, shift: Number) -> dict[str, Any]:
+    """Return the report of an open or closed shift."""
+    return asdict(shift_report(services.store, shift))
 
 
 @router.get("/shift/report")
@@ -158,22 +171,31 @@ def record_payment_and_print_invoice(
 ) -> dict[str, Any]:
     """Record a patient's payment for a sale, and print the invoice."""
     require_role(user, "cashier")
-    record = services.sales_service.charge(user, Sale(**{**body.model_dump(), "lines": tuple(body.lines)}))
-    job = services.printing.print_pending_invoice(record["op_key"])
+    sale = Sale(**body.model_dump(exclude={"lines", "confirmed"}), lines=tuple(body.lines))
+    record = services.sales_service.charge(user, sale, warn=not body.confirmed)
+    with suppress(BusinessRuleError):  # the disk is full; a refusal would say that nothing was charged
+        services.printing.print_pending_invoice(record["op_key"])
+    job = next((job for job in services.printing.unprinted_jobs() if job.sale == record["op_key"]), None)
     return {"record": record, "job": asdict(job) if job else None, "state": build_page_header_status(services, user)}
 
 
-@router.post("/invoices/{invoice_no}/reverse")
+@router.get("/sales/{key}")
+def find_sale(services: OpenParts, key: str) -> dict[str, Any]:
+    """Return the sale that was charged under a key, if any. The page asks after it has lost an answer."""
+    return {"record": services.sales_service.find_by_key(key)}
+
+
+@router.post("/invoices/{invoice_no:path}/reverse")
 def void_or_refund_invoice(
-    services: OpenParts, user: CurrentUser, invoice_no: int, body: request_bodies.VoidOrRefundRequest
+    services: OpenParts, user: CurrentUser, invoice_no: Number, body: request_bodies.VoidOrRefundRequest
 ) -> dict[str, Any]:
     """Void or refund an invoice."""
     return services.reversals.void_or_refund(user, body.kind, invoice_no, body.reason, body.witness)
 
 
-@router.post("/invoices/{invoice_no}/reprint")
+@router.post("/invoices/{invoice_no:path}/reprint")
 def reprint_invoice(
-    services: OpenParts, user: CurrentUser, invoice_no: int, body: request_bodies.ReprintRequest
+    services: OpenParts, user: CurrentUser, invoice_no: Number, body: request_bodies.ReprintRequest
 ) -> dict[str, Any]:
     """Print an invoice again, marked as a reprint."""
     job = services.printing.reprint(user.name, invoice_no, body.reason)
@@ -181,7 +203,7 @@ def reprint_invoice(
 
 
 @router.post("/jobs/{identity}/send")
-def send_job_to_printer(services: OpenParts, user: CurrentUser, identity: int) -> dict[str, Any]:
+def send_job_to_printer(services: OpenParts, user: CurrentUser, identity: Number) -> dict[str, Any]:
     """Send a waiting or failed job to the printer."""
     services.printing.send(identity)
     return build_page_header_status(services, user)
@@ -189,7 +211,7 @@ def send_job_to_printer(services: OpenParts, user: CurrentUser, identity: int) -
 
 @router.post("/jobs/{identity}/answer")
 def confirm_whether_job_printed(
-    services: OpenParts, user: CurrentUser, identity: int, body: request_bodies.PrintConfirmation
+    services: OpenParts, user: CurrentUser, identity: Number, body: request_bodies.PrintConfirmation
 ) -> dict[str, Any]:
     """Record the cashier's answer to whether an interrupted print job came out of the printer."""
     services.printing.resolve_interrupted_job(user.name, identity, body.came_out)
@@ -198,12 +220,15 @@ def confirm_whether_job_printed(
 
 @router.post("/users")
 def add_user(request: Request, user: CurrentUser, body: request_bodies.AddUserRequest) -> dict[str, bool]:
-    """Add a user, or set a new password."""
-    _get_cashier_desk(request).add_user(user, PcUser(body.name, body.role, body.employee_id), body.password)
+    """Add a user. If confirmed, replace the account of that name, and end its sessions, which have the old role."""
+    account = PcUser(body.name, body.role, body.employee_id)
+    _get_cashier_desk(request).add_user(user, account, body.password, replace=body.confirmed)
+    if account != user:
+        _get_sessions(request).end_sessions_of_user(account.name)
     return {"done": True}
 
 
-@router.post("/users/{name}/remove")
+@router.post("/users/{name:path}/remove")
 def remove_user(request: Request, user: CurrentUser, name: str) -> dict[str, bool]:
     """Remove a user and end their sessions."""
     _get_cashier_desk(request).remove_user(user, name)

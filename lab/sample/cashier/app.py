@@ -13,11 +13,12 @@ from fastapi.responses import FileResponse, JSONResponse
 from fastapi.staticfiles import StaticFiles
 from starlette.middleware.trustedhost import TrustedHostMiddleware
 
-from lab.core.errors import LabError
+from lab.core.errors import LabError, wrap_unexpected_error
 from lab.core.text import _
 from lab.sample.cashier.api import router
 from lab.sample.cashier.desk import CashierApplication
-from lab.sample.cashier.refusal import BusinessRuleError
+from lab.sample.cashier.refusal import BusinessRuleError, NotLoggedOn
+from lab.sample.cashier.request_bodies import describe_invalid_field
 from lab.sample.cashier.sessions import WebLogonSessions
 from lab.sample.cashier.words import SCRIPT
 
@@ -60,15 +61,18 @@ def _add_origin_check_and_security_headers(app: FastAPI) -> None:
 def _add_error_handlers(app: FastAPI) -> None:
     @app.exception_handler(BusinessRuleError)
     async def refused(_: Request, error: BusinessRuleError) -> JSONResponse:
-        status = 401 if error.code in ("locked", "wrong_password") else 409
+        status = 401 if isinstance(error, NotLoggedOn) or error.code == "wrong_password" else 409
         return JSONResponse({"error": error.as_dict()}, status)
 
     @app.exception_handler(LabError)
     async def broken(_: Request, error: LabError) -> JSONResponse:
         return JSONResponse({"error": {"code": "failed", **error.format_one_line().as_dict()}}, 500)
 
+    @app.exception_handler(Exception)
+    async def unexpected(request: Request, error: Exception) -> JSONResponse:
+        return await broken(request, wrap_unexpected_error(error))
+
     @app.exception_handler(RequestValidationError)
-    async def invalid(_unused: Request, error: RequestValidationError) -> JSONResponse:
-        first = error.errors()[0]
-        text = _("{field}: {problem}").format(field=first["loc"][-1], problem=first["msg"])
+    async def invalid(_: Request, error: RequestValidationError) -> JSONResponse:
+        text = describe_invalid_field(error.errors()[0])
         return JSONResponse({"error": {"code": "bad_request", **text.as_dict()}}, 422)

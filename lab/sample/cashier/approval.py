@@ -18,6 +18,7 @@ from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.localstore import EncryptedSqliteStore
 from lab.sample.cashier.reference_data import OfflineReferenceData
 from lab.sample.cashier.refusal import BusinessRuleError
+from lab.sample.cashier.typed_numbers import clean_identifier
 
 MAX_WRONG_CODES = 5  # consecutive wrong codes after which the information centre must unlock the PC
 
@@ -154,7 +155,7 @@ class EmergencyChargingApprovalService:
             raise BusinessRuleError("locked", _("Too many wrong codes: information centre staff must unlock this PC"))
         day = self._clock().astimezone().date()
         expected = compute_offline_approval_code(self._store.read_secret("approval"), reference_data.version, day)
-        correct = hmac.compare_digest(expected, code.strip())
+        correct = hmac.compare_digest(expected.encode(), clean_identifier(code).replace("-", "").encode())
         with self._store.transaction():
             count = "0" if correct else "counter.value + 1"
             sql = f"INSERT INTO counter VALUES ('wrong-codes', ?) ON CONFLICT (name) DO UPDATE SET value = {count}"

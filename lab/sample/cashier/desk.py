@@ -19,12 +19,19 @@ from lab.sample.cashier.localstore import EncryptedSqliteStore
 from lab.sample.cashier.pricelist import PriceList
 from lab.sample.cashier.print_jobs import Printer, PrintSpooler, SaveToFolderPrinter, SystemQueuePrinter
 from lab.sample.cashier.reference_data import OfflineReferenceData
-from lab.sample.cashier.refusal import BusinessRuleError
-from lab.sample.cashier.reversals import VoidAndRefundService
+from lab.sample.cashier.refusal import BusinessRuleError, NotLoggedOn
+from lab.sample.cashier.reversals import VoidAndRefundService, find_reversal_kind
 from lab.sample.cashier.sales import SalesService
 from lab.sample.cashier.shiftreport import shift_report
 from lab.sample.cashier.shifts import CashierShiftService
-from lab.sample.cashier.users import PcUser, add_or_update_user, deactivate_user, find_user, require_role
+from lab.sample.cashier.users import (
+    PcUser,
+    add_or_update_user,
+    deactivate_user,
+    find_user,
+    require_replaceable_account,
+    require_role,
+)
 
 
 class CashierServices:
@@ -83,16 +90,17 @@ class CashierServices:
             self.audit.write(user_name, "print-report", shift=shift_id)
         name = f"shift-{shift_id}-{self.audit.last_number_and_hash()[0]}"
         return self.printing.print_shift_report(
-            name, render_shift_report_pdf(report, self.identity.name, self.identity.font)
+            name, lambda: render_shift_report_pdf(report, self.identity.name, self.identity.font)
         )
 
     def render_invoice_pdf(self, record: dict[str, Any], is_reprint: bool) -> bytes:
-        """Render an invoice as a PDF."""
+        """Render an invoice as a PDF, with a mark if it was voided or refunded."""
         # reportlab is slow to load: see `preload_pdf_library`
         from lab.sample.cashier.invoice import render_invoice_pdf
 
         cashier = str(record["cashier_id"])
-        return render_invoice_pdf(record, self.identity.name, cashier, is_reprint, self.identity.font)
+        reversal = find_reversal_kind(self.store, record["op_key"])
+        return render_invoice_pdf(record, self.identity.name, cashier, is_reprint, self.identity.font, reversal)
 
 
 class CashierApplication:
@@ -171,14 +179,15 @@ class CashierApplication:
             parts.audit.write(name, "log-off")
         parts.audit.save_last_hash()
 
-    def add_user(self, acting_user: PcUser, account: PcUser, password: str) -> None:
-        """Create or update the user account `account` on this PC, and set its password.
+    def add_user(self, acting_user: PcUser, account: PcUser, password: str, *, replace: bool = False) -> None:
+        """Create the user account `account` on this PC, and set its password. Only `replace` changes an existing one.
 
         `acting_user` is the user who makes the change. That user must have the administrator role, `centre`.
         """
         require_role(acting_user, "centre")
         parts = self.get_services_or_raise_if_locked()
         with parts.store.transaction():
+            require_replaceable_account(parts.store, account, replace)
             add_or_update_user(parts.store, account)
             parts.audit.write(
                 acting_user.name, "add-user", user=account.name, role=account.role, employee_id=account.employee_id
@@ -201,10 +210,10 @@ class CashierApplication:
     def get_services_or_raise_if_locked(self) -> CashierServices:
         """Return the services that use the PC's database, such as sales and printing.
 
-        Raises BusinessRuleError if the database is still locked because no user has logged on.
+        Raises NotLoggedOn if the database is still locked because no user has logged on.
         """
         if self._parts is None:
-            raise BusinessRuleError("locked", _("Log on first"))
+            raise NotLoggedOn
         return self._parts
 
     def close(self) -> None:

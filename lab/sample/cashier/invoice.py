@@ -18,6 +18,7 @@ WIDTH, HEIGHT = 190 * mm, 127 * mm
 LEFT, RIGHT = 10 * mm, 180 * mm
 FIRST_LINE, LINE = 88 * mm, 3.3 * mm
 COLUMNS = ((12, "编码 Code"), (42, "名称 Item"), (118, "数量 Qty"), (138, "单价 Price"), (160, "金额 Amount"))
+REVERSAL_MARKS = {"void": "作废 VOID", "refund": "已退费 REFUNDED"}
 
 
 def preload_font(font: str = "") -> None:
@@ -26,9 +27,9 @@ def preload_font(font: str = "") -> None:
 
 
 def render_invoice_pdf(
-    record: Mapping[str, Any], pc_name: str, cashier: str, is_reprint: bool, font: str = ""
+    record: Mapping[str, Any], pc_name: str, cashier: str, is_reprint: bool, font: str = "", reversal: str = ""
 ) -> bytes:
-    """Render a sale's invoice as a PDF, with a large watermark if it is a reprint."""
+    """Render a sale's invoice as a PDF, with large marks for a reprint and for a `reversal` (void or refund)."""
     stream = io.BytesIO()
     face = register_chinese_pdf_font(font)
     canvas = Canvas(stream, pagesize=(WIDTH, HEIGHT), invariant=True)
@@ -37,7 +38,9 @@ def render_invoice_pdf(
     _draw_invoice_items(canvas, face, record)
     _draw_footer(canvas, face, record, pc_name, cashier)
     if is_reprint:
-        _draw_reprint_mark(canvas, face)
+        _draw_mark(canvas, face, "重印 REPRINT", 60 * mm)
+    if reversal:
+        _draw_mark(canvas, face, REVERSAL_MARKS[reversal], 43 * mm)
     canvas.save()
     return stream.getvalue()
 
@@ -96,11 +99,11 @@ def _draw_footer(canvas: Canvas, font_name: str, record: Mapping[str, Any], pc_n
     canvas.drawRightString(RIGHT, 5.5 * mm, "收费章 Stamp: ____________")
 
 
-def _draw_reprint_mark(canvas: Canvas, font_name: str) -> None:
+def _draw_mark(canvas: Canvas, font_name: str, text: str, height: float) -> None:
     canvas.saveState()
     canvas.setFillGray(0.45)
-    canvas.translate(WIDTH / 2, 60 * mm)
+    canvas.translate(WIDTH / 2, height)
     canvas.rotate(20)
     canvas.setFont(font_name, 34)
-    canvas.drawCentredString(0, 0, "重印 REPRINT")
+    canvas.drawCentredString(0, 0, text)
     canvas.restoreState()

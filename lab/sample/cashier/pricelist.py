@@ -6,6 +6,7 @@ from bisect import bisect_left
 from collections.abc import Iterable
 
 from lab.sample.cashier.reference_data import PriceItem
+from lab.sample.cashier.typed_numbers import to_half_width
 
 
 class PriceList:
@@ -21,7 +22,7 @@ class PriceList:
 
         If none matches, or `text` is not ASCII, search the item names. Empty text finds nothing.
         """
-        query = text.strip().lower()
+        query = to_half_width(text).lower()
         if not query:
             return []
         items = self._search_by_pinyin_or_code(query, limit) if query.isascii() else self._search_by_name(query, limit)

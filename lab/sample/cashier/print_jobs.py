@@ -1,7 +1,8 @@
 """Print jobs: kept before anything is sent, so that a printer failure or a power cut loses no invoice and doubles none.
 
-waiting → sending → printed, or failed (nothing came out). A job that is still `sending` after a restart may have come
-out: it is never sent again as an original; a person looks at the paper, and another print is marked as a reprint.
+waiting → sending → printed, or failed (nothing came out). A job that is still `sending`, after a restart or a printer
+that hung, may have come out: it is never sent again as an original. A person looks at the paper, and another print is
+marked as a reprint.
 """
 
 from __future__ import annotations
@@ -10,18 +11,29 @@ import json
 import os
 import subprocess
 import threading
+from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Protocol
 
+from lab.core.errors import wrap_unexpected_error
 from lab.core.text import _
 from lab.sample.cashier.audit import AuditTrail
 from lab.sample.cashier.localstore import EncryptedSqliteStore
 from lab.sample.cashier.refusal import BusinessRuleError
 
+LP_TIMEOUT_S = 20.0
+UNPRINTED = """
+SELECT j.id, j.sale, j.reprint, j.state, j.problem, s.invoice_no FROM print_job j JOIN sale s ON s.op_key = j.sale
+WHERE j.state <> 'printed' ORDER BY j.id"""
+
 
 class PrinterFailed(Exception):
     """The printer did not accept the job, so it is safe to send it again."""
+
+
+class PrinterHung(Exception):
+    """The printer gave no answer, so the job may have come out. Look at the paper."""
 
 
 class Printer(Protocol):
@@ -57,10 +69,13 @@ class SystemQueuePrinter:
 
     def send(self, name: str, pdf: bytes) -> None:
         """Send the PDF to the operating system's print queue with `lp`."""
+        command = ["lp", "-d", self._queue, "-t", name]
         try:
-            result = subprocess.run(["lp", "-d", self._queue, "-t", name], input=pdf, capture_output=True, timeout=20)
-        except FileNotFoundError:
-            raise PrinterFailed("this PC has no `lp`") from None
+            result = subprocess.run(command, input=pdf, capture_output=True, timeout=LP_TIMEOUT_S)
+        except OSError as error:
+            raise PrinterFailed(f"lp: {error.strerror}") from None
+        except subprocess.TimeoutExpired:
+            raise PrinterHung(f"lp: no answer in {LP_TIMEOUT_S:g} s") from None
         if result.returncode:
             raise PrinterFailed(result.stderr.decode(errors="replace").strip() or "lp failed")
 
@@ -81,6 +96,7 @@ class PrintJob:
     reprint: bool
     state: str
     problem: str
+    invoice_no: int
 
 
 class PrintSpooler:
@@ -88,12 +104,11 @@ class PrintSpooler:
 
     def __init__(self, store: EncryptedSqliteStore, audit: AuditTrail, printer: Printer, make: InvoiceRenderer) -> None:
         self._store, self._audit, self._printer, self._make = store, audit, printer, make
-        self._sending = threading.Lock()
+        self._sending = threading.RLock()
 
     def unprinted_jobs(self) -> list[PrintJob]:
         """Return every job that is not printed, oldest first."""
-        sql = "SELECT id, sale, reprint, state, problem FROM print_job WHERE state <> 'printed' ORDER BY id"
-        return [PrintJob(row[0], row[1], bool(row[2]), row[3], row[4]) for row in self._store.rows(sql)]
+        return [PrintJob(row[0], row[1], bool(row[2]), *row[3:]) for row in self._store.rows(UNPRINTED)]
 
     def print_pending_invoice(self, sale_key: str) -> PrintJob | None:
         """Print the invoice of the sale with this key, if its first print job is waiting or has failed.
@@ -101,8 +116,9 @@ class PrintSpooler:
         Returns the print job if printing fails now. Otherwise returns None.
         """
         sql = "SELECT id FROM print_job WHERE sale = ? AND reprint = 0 AND state IN ('waiting', 'failed')"
-        row = self._store.row(sql, sale_key)
-        return self.send(row[0]) if row else None
+        with self._sending:
+            row = self._store.row(sql, sale_key)
+            return self.send(row[0]) if row else None
 
     def send(self, job_id: int) -> PrintJob | None:
         """Send the job with this id to the printer. Return None on success, or the job if printing failed.
@@ -112,22 +128,32 @@ class PrintSpooler:
         with self._sending:
             record, reprint = self._mark_job_sending(job_id)
             name = f"{record['invoice_no']}{f'-reprint-{job_id}' if reprint else ''}"
-            try:
-                self._printer.send(name, self._make(record, reprint))
-            except PrinterFailed as error:
-                self._record_job_result(job_id, "failed", str(error))
-            else:
-                self._record_job_result(job_id, "printed", "")
+            self._record_job_result(job_id, *self._print(name, lambda: self._make(record, reprint)))
         return next((job for job in self.unprinted_jobs() if job.id == job_id), None)
 
-    def print_shift_report(self, name: str, pdf: bytes) -> str:
+    def print_shift_report(self, name: str, render: Callable[[], bytes]) -> str:
         """Print a shift report and return the printer's error, or ""."""
         with self._sending:
-            try:
-                self._printer.send(name, pdf)
-            except PrinterFailed as error:
-                return str(error)
-        return ""
+            _state, problem = self._print(name, render)
+        return problem
+
+    def _print(self, name: str, render: Callable[[], bytes]) -> tuple[str, str]:
+        """Render and send a PDF. Return the job's new state and its problem.
+
+        Never raises: the sale or the shift is already committed, and an error would hide that from the cashier.
+        """
+        state = "failed"
+        try:
+            pdf = render()
+            state = "sending"
+            self._printer.send(name, pdf)
+        except PrinterFailed as error:
+            return "failed", str(error)
+        except PrinterHung as error:
+            return "sending", str(error)
+        except Exception as error:
+            return state, str(wrap_unexpected_error(error))
+        return "printed", ""
 
     def resolve_interrupted_job(self, user_name: str, job_id: int, was_printed: bool) -> None:
         """Record the user's answer to whether an interrupted print job produced a paper invoice.

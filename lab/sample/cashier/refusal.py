@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from lab.core.errors import LabError
-from lab.core.text import Text
+from lab.core.text import Text, _
 
 
 class BusinessRuleError(LabError):
@@ -16,3 +16,17 @@ class BusinessRuleError(LabError):
     def as_dict(self) -> dict[str, str]:
         """Return the code and the message in both languages, for the JSON response."""
         return {"code": self.code, **self.text.as_dict()}
+
+
+class NotLoggedOn(BusinessRuleError):
+    """The session has ended, or the program was restarted. Log on again."""
+
+    def __init__(self) -> None:
+        super().__init__("locked", _("Log on first"))
+
+
+class NeedsConfirmation(BusinessRuleError):
+    """A request is allowed, but is probably a mistake; nothing was changed. Send it again with `confirmed`."""
+
+    def __init__(self, text: Text) -> None:
+        super().__init__("confirm", text)

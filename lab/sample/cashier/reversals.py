@@ -9,12 +9,19 @@ from lab.core.text import _
 from lab.sample.cashier.audit import AuditTrail, Clock, hash_transaction_record, utc_now
 from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.localstore import EncryptedSqliteStore
-from lab.sample.cashier.reference_data import OfflineReferenceData
+from lab.sample.cashier.reference_data import Employee, OfflineReferenceData
 from lab.sample.cashier.refusal import BusinessRuleError
 from lab.sample.cashier.shifts import require_shift
+from lab.sample.cashier.typed_numbers import find_employee
 from lab.sample.cashier.users import PcUser
 
 KINDS = ("void", "refund")
+
+
+def find_reversal_kind(store: EncryptedSqliteStore, sale_key: str) -> str:
+    """Return "void" or "refund" if the sale with this op_key was taken back, or else ""."""
+    row = store.row("SELECT json_extract(record, '$.record') FROM reversal WHERE sale = ?", sale_key)
+    return str(row[0]) if row else ""
 
 
 class VoidAndRefundService:
@@ -32,7 +39,7 @@ class VoidAndRefundService:
         clock: Clock = utc_now,
     ) -> None:
         self._store, self._identity, self._audit, self._clock = store, identity, audit, clock
-        self._staff = {employee.staff_no: employee for employee in data.employees}
+        self._staff = data.employees
 
     def void_or_refund(
         self, user: PcUser, kind: str, invoice_no: int, reason: str, witness_staff_no: str
@@ -41,13 +48,13 @@ class VoidAndRefundService:
 
         Raises:
             BusinessRuleError: The invoice is unknown or already reversed, the reason or witness is missing, or a void
-                is for
-                another shift's sale.
+                is for another shift's sale.
         """
         with self._store.transaction():
             shift = require_shift(self._store, user)
             sale = self._require_sale_not_yet_refunded(invoice_no)
-            self._require_valid_void_or_refund_request(user, kind, reason, witness_staff_no)
+            self._require_kind_and_reason(kind, reason)
+            witness = self._require_witness(user, witness_staff_no)
             if kind == "void" and sale["shift"] != shift.id:
                 raise BusinessRuleError("other_shift", _("Void is for this shift's invoices: use refund"))
             record = {
@@ -56,7 +63,7 @@ class VoidAndRefundService:
                 "at": self._clock().isoformat(),
                 "id": self._identity.global_row_id(self._store.next_counter_value("id")),
                 "of": sale["op_key"], "invoice_no": invoice_no, "cashier_id": user.employee_id,
-                "witness_id": self._staff[witness_staff_no].id, "reason": reason.strip(), "total": f"-{sale['total']}",
+                "witness_id": witness.id, "reason": reason.strip(), "total": f"-{sale['total']}",
                 "insurance_share": f"-{sale['insurance_share']}", "patient_share": f"-{sale['patient_share']}",
             }  # fmt: skip
             values = (record["op_key"], record["id"], shift.batch, shift.id, sale["op_key"])
@@ -70,16 +77,18 @@ class VoidAndRefundService:
         row = self._store.row("SELECT record, shift, op_key FROM sale WHERE invoice_no = ?", invoice_no)
         if not row:
             raise BusinessRuleError("unknown_invoice", _("Invoice {} was not made on this PC").format(invoice_no))
-        if self._store.row("SELECT 1 FROM reversal WHERE sale = ?", row[2]):
+        if find_reversal_kind(self._store, row[2]):
             raise BusinessRuleError("taken_back", _("Invoice {} is already reversed").format(invoice_no))
         return {**json.loads(row[0]), "shift": row[1]}
 
-    def _require_valid_void_or_refund_request(
-        self, user: PcUser, kind: str, reason: str, witness_staff_no: str
-    ) -> None:
+    def _require_kind_and_reason(self, kind: str, reason: str) -> None:
         if kind not in KINDS:
             raise BusinessRuleError("kind", _("Use one of {}", context="cashier").format(", ".join(KINDS)))
         if not reason.strip():
             raise BusinessRuleError("no_reason", _("Enter a reason"))
-        if witness_staff_no not in self._staff or self._staff[witness_staff_no].id == user.employee_id:
+
+    def _require_witness(self, user: PcUser, staff_no: str) -> Employee:
+        witness = find_employee(self._staff, staff_no)
+        if witness is None or witness.id == user.employee_id:
             raise BusinessRuleError("no_witness", _("Enter the staff number of a second person"))
+        return witness

@@ -5,8 +5,7 @@ from __future__ import annotations
 import secrets
 import time
 
-from lab.core.text import _
-from lab.sample.cashier.refusal import BusinessRuleError
+from lab.sample.cashier.refusal import NotLoggedOn
 from lab.sample.cashier.users import PcUser
 
 IDLE_TIMEOUT_S = 1800.0  # seconds after which a page must log on again
@@ -25,11 +24,11 @@ class WebLogonSessions:
         return token
 
     def user(self, token: str | None) -> PcUser:
-        """Return a session's user. Raises BusinessRuleError if the token is missing, unknown or expired."""
+        """Return a session's user. Raises NotLoggedOn if the token is missing, unknown or expired."""
         user, used_at = self._users.get(token or "", (None, 0.0))
         if user is None or token is None or time.monotonic() - used_at > IDLE_TIMEOUT_S:
             self._users.pop(token or "", None)
-            raise BusinessRuleError("locked", _("Log on first"))
+            raise NotLoggedOn
         self._users[token] = (user, time.monotonic())
         return user
 

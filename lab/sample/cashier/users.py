@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 from lab.core.text import _
 from lab.sample.cashier.localstore import EncryptedSqliteStore
-from lab.sample.cashier.refusal import BusinessRuleError
+from lab.sample.cashier.refusal import BusinessRuleError, NeedsConfirmation
 
 ROLES = ("cashier", "centre")
 
@@ -37,14 +37,40 @@ def add_or_update_user(store: EncryptedSqliteStore, user: PcUser) -> None:
     store.execute(sql, user.name, user.role, user.employee_id)
 
 
-def deactivate_user(store: EncryptedSqliteStore, acting_user: PcUser, name: str) -> None:
-    """Deactivate an account. Raises BusinessRuleError if it is the caller's own, is unknown, or has an open shift."""
-    if name == acting_user.name:
-        raise BusinessRuleError("own_account", _("You cannot remove your own account"))
+def require_replaceable_account(store: EncryptedSqliteStore, user: PcUser, confirmed: bool) -> None:
+    """Check that `user` may replace the active account of the same name, if there is one.
+
+    Raises:
+        BusinessRuleError: The PC would have no centre user, or an open shift would change its owner.
+        NeedsConfirmation: There is such an account, and `confirmed` is not set.
+    """
+    accounts = [PcUser(*row) for row in store.rows("SELECT name, role, employee_id FROM app_user WHERE active = 1")]
+    old = next((account for account in accounts if account.name == user.name), None)
+    if old is None:
+        return
+    others = [account for account in accounts if account != old]
+    if not any(account.role == "centre" for account in (user, *others)):
+        text = _("{} is this PC's only user of the information centre: add another one first")
+        raise BusinessRuleError("last_centre_user", text.format(user.name))
+    if user != old:
+        _require_no_open_shift(store, user.name)
+    if not confirmed:
+        text = _("User {} exists already. This would replace the account's password, role and employee id.")
+        raise NeedsConfirmation(text.format(user.name))
+
+
+def _require_no_open_shift(store: EncryptedSqliteStore, name: str) -> None:
     if store.row("SELECT 1 FROM shift WHERE user = ? AND closed_at IS NULL", name):
         raise BusinessRuleError(
             "shift_open", _("The shift of {} is open: close it first, if need be with a new password").format(name)
         )
+
+
+def deactivate_user(store: EncryptedSqliteStore, acting_user: PcUser, name: str) -> None:
+    """Deactivate an account. Raises BusinessRuleError if it is the caller's own, is unknown, or has an open shift."""
+    if name == acting_user.name:
+        raise BusinessRuleError("own_account", _("You cannot remove your own account"))
+    _require_no_open_shift(store, name)
     if not store.execute("UPDATE app_user SET active = 0 WHERE name = ? AND active = 1", name):
         raise BusinessRuleError("unknown_user", _("There is no user {}").format(name))
 

@@ -1,31 +1,52 @@
 "use strict";
-let situation = null, tab = "charge";
+let situation = null, tab = "charge", lastUser = null;
 const TABS = ["charge", "invoices", "shift", "centre"];
 
 function show(now) {
   situation = now;
-  ["logon", "approve", "open-shift", "tabs", "ends", ...TABS].forEach((id) => { at(id).hidden = true; });
+  ["logon", "approve", "open-shift", "tabs", "ends", "report-part", ...TABS].forEach((id) => { at(id).hidden = true; });
   at("ends").hidden = at("tabs").hidden = !now;
-  if (!now) { at("logon").hidden = false; return; }
+  if (!now) { at("user").textContent = ""; at("logon").hidden = false; at("logon").user.focus(); return; }
   at("pc").textContent = now.pc;
   at("user").textContent = now.user.name;
   showBase(now.base);
   if (now.problem) tell(now.problem);
   TABS.forEach((name) => document.querySelector(`[data-tab=${name}]`).setAttribute("aria-current", name === tab));
+  if (tab === "shift") { at("report-part").hidden = false; showClosedShifts(now.closed_shifts); }
+  if (tab === "shift" && !now.shift && now.closed_shifts.length) return;
   if (now.user.role === "centre" || tab === "centre") { at("centre").hidden = false; return; }
   if (!now.batch) { at("approve").hidden = false; at("approve").code.focus(); return; }
   if (!now.shift) { at("open-shift").hidden = false; at("open-shift").invoice_no.focus(); return; }
   at(tab).hidden = false;
   at("next-number").textContent = now.shift.next_no > now.shift.last_no ? "—" : now.shift.next_no;
+  at("last").textContent = now.last_sale ? describeSale(now.last_sale) : "";
   showInsurances(now.base ? now.base.insurances : {});
   showJobs(now.jobs);
   if (tab === "charge") at("find").focus();
-  if (tab === "shift") report();
+  if (tab === "shift") ask("shift/report").then(showReport, tellAnd());
+}
+const timeOf = (moment) => new Date(moment).toLocaleString(language);
+const describeSale = (last) => [`${word("lastSale")} ${last.invoice_no}`, timeOf(last.at), `¥${last.patient_share}`,
+  last.reversal ? word("reversals") : `${word("change")} ¥${last.change}`].join(" · ");
+const describeJob = (job) => `${word(job.state === "sending" ? "printUnknown" : "printProblem")} ${job.problem}`;
+// Nothing that one user has typed or looked at stays for the next.
+function forget() {
+  [...document.forms].forEach((form) => form.reset());
+  beginSale();
+  at("report").replaceChildren();
+  [tab, lastUser] = ["charge", null];
+}
+// After a restart or a pause, the same user goes on with the sale, and learns whether it was charged.
+async function welcome(now) {
+  if (now.user.name !== lastUser) forget();
+  lastUser = now.user.name;
+  show(now);
+  if (sale.sent.size) await resolveDoubt();
 }
 function showBase(base) {
   at("base").className = base && !base.old ? "" : "old";
   at("base").textContent = !base ? word("noData")
-    : `${word("version")} ${base.version} · ${word("made")} ${new Date(base.made_at).toLocaleString(language)} · ${base.age_hours} ${word("age")} ${base.old ? word("old") : ""}`;
+    : `${word("version")} ${base.version} · ${word("made")} ${timeOf(base.made_at)} · ${base.age_hours} ${word("age")} ${base.old ? word("old") : ""}`;
   at("approve-pc").textContent = situation.pc;
   at("approve-version").textContent = base ? base.version : "—";
 }
@@ -34,55 +55,65 @@ function showInsurances(types) {
   select.replaceChildren(new Option(word("none"), ""), ...Object.entries(types).map(([code, name]) => new Option(name, code)));
   select.value = kept;
 }
+function tellPrinted(now, invoiceNo) {
+  const job = now.jobs.find((one) => one.invoice_no === invoiceNo);
+  show(now);
+  tell(job ? describeJob(job) : word("done"), !job);
+}
 function showJobs(jobs) {
-  const press = (text, path, body) => {
-    const button = Object.assign(document.createElement("button"), { textContent: text, type: "button" });
-    button.addEventListener("click", () => ask(path, body).then(show).catch(() => {}));
-    return button;
-  };
   at("jobs").replaceChildren(...jobs.map((job) => {
+    const press = (text, path, body) => button(text, async () => tellPrinted(await ask(`jobs/${job.id}/${path}`, body), job.invoice_no));
     const line = document.createElement("li");
     const state = word("job" + job.state[0].toUpperCase() + job.state.slice(1));
-    line.append(`${job.id}: ${state} ${job.problem} `);
+    line.append(`${word("invoiceNo")} ${job.invoice_no}: ${state} ${job.problem} `);
     line.append(...(job.state === "sending"
-      ? [press(word("cameOut"), `jobs/${job.id}/answer`, { came_out: true }), press(word("notOut"), `jobs/${job.id}/answer`, { came_out: false })]
-      : [press(word("send"), `jobs/${job.id}/send`, {})]));
+      ? [press(word("cameOut"), "answer", { came_out: true }), press(word("notOut"), "answer", { came_out: false })]
+      : [press(word("send"), "send", {})]));
     return line;
   }));
   if (!jobs.length) at("jobs").textContent = word("noJobs");
 }
-async function report() { showReport(await ask("shift/report")); }
+function showClosedShifts(shifts) {
+  at("closed-shifts").replaceChildren(...shifts.map((shift) => row([`${shift.user} · ${timeOf(shift.closed_at)}`,
+    button(word("printReport"), async () => {
+      const { problem } = await ask(`shifts/${shift.id}/print`, {});
+      showReport(await ask(`shifts/${shift.id}/report`));
+      tell(problem ? `${word("reportProblem")} ${problem}` : word("done"), !problem);
+    })])));
+}
 function showReport(told) {
-  const names = { charged: "charged_", insurance: "insurance_" };
+  const names = { charged: "charged_", insurance: "insurance_", counted: "counted_" };
   const rows = ["cash_before", "charges", "charged", "insurance", "cash_taken", "reversals", "cash_given_back", "cash", "counted", "difference", "ranges", "taken_back", "next_no", "trail"];
   at("report").replaceChildren(...rows.map((name) => row([word(names[name] || name), textOf(told[name])])));
-  at("print-report").hidden = !told.trail;
-  at("print-report").dataset.shift = told.shift;
-  if (told.problem) tell(`${word("printProblem")}: ${told.problem}`);
 }
 const textOf = (value) => value === null ? "—" : Array.isArray(value) ? value.map((one) => [].concat(one).join("–")).join(", ") : String(value);
 const turn = (name) => { tab = name; tell(""); show(situation); };
 
-wire("logon", (body) => ask("logon", body), (now) => { tell(""); show(now); });
-wire("approve", (body) => ask("approve", body), (now) => { tell(word("done"), true); show(now); });
-wire("open-shift", (body) => ask("shift", body), (now) => { tell(word("done"), true); show(now); });
-wire("reverse", ({ invoice_no, ...body }) => ask(`invoices/${invoice_no}/reverse`, body), (made) => tell(`${word("done")}: ¥${made.patient_share}`, true));
-wire("reprint", ({ invoice_no, ...body }) => ask(`invoices/${invoice_no}/reprint`, body), (answer) => { show(answer.state); tell(word("done"), true); });
-wire("number", (body) => ask("shift/number", body), (now) => { show(now); tell(word("done"), true); });
-wire("close-shift", (body) => ask("shift/close", body), async (told) => { show(await ask("state")); at("shift").hidden = false; showReport(told); });
-wire("users", (body) => ask("users", body), () => tell(word("done"), true));
-const click = (id, run) => at(id).addEventListener("click", () => run().catch(() => {}));
-wire("remove-user", ({ name }) => ask(`users/${encodeURIComponent(name)}/remove`, {}), () => tell(word("done"), true));
-click("print-report", async () => {
-  const { problem } = await ask(`shifts/${at("print-report").dataset.shift}/print`, {});
-  tell(problem ? `${word("printProblem")}: ${problem}` : word("done"), !problem);
+const done = (now) => { show(now); tell(word("done"), true); };
+const invoicePath = (number, action) => `invoices/${encodeURIComponent(number)}/${action}`;
+const click = (id, run) => at(id).addEventListener("click", guarded(run));
+wire("logon", (body) => ask("logon", body), welcome);
+wire("approve", (body) => ask("approve", body), done);
+wire("open-shift", (body) => ask("shift", body), (now) => { tab = "charge"; done(now); });
+wire("reverse", ({ invoice_no, ...body }) => ask(invoicePath(invoice_no, "reverse"), body), async (made) => {
+  tell(`${word("done")}: ¥${made.patient_share}`, true);
+  show(await ask("state"));
 });
-click("refresh", async () => show(await ask("refresh", {})));
-click("unlock", async () => { show(await ask("unlock", {})); tell(word("done"), true); });
-click("close-batch", async () => show(await ask("batch/close", {})));
-click("logoff", async () => { await ask("logoff", {}); tab = "charge"; show(null); });
+wire("reprint", ({ invoice_no, ...body }) => ask(invoicePath(invoice_no, "reprint"), body), (answer) => tellPrinted(answer.state, answer.job?.invoice_no));
+wire("number", (body) => ask("shift/number", body), done);
+wire("close-shift", (body) => ask("shift/close", body), async (told) => {
+  showReport(told);
+  tell(told.problem ? `${word("reportProblem")} ${told.problem}` : word("done"), !told.problem);
+  show(await ask("state"));
+});
+wire("users", (body) => ask("users", body), () => tell(word("done"), true));
+wire("remove-user", ({ name }) => ask(`users/${encodeURIComponent(name)}/remove`, {}), () => tell(word("done"), true));
+click("refresh", async () => { tell(""); show(await ask("refresh", {})); });
+click("unlock", async () => done(await ask("unlock", {})));
+click("close-batch", async () => done(await ask("batch/close", {})));
+click("logoff", async () => { forget(); tell(""); show(null); await ask("logoff", {}); });
 click("collect", async () => {
-  const file = await (await ask("collect", {})).blob();
+  const file = await ask("collect", {});
   Object.assign(document.createElement("a"), { href: URL.createObjectURL(file), download: situation.pc + ".transactions" }).click();
 });
 at("language").addEventListener("click", () => {
@@ -97,4 +128,5 @@ document.addEventListener("keydown", (event) => {
   if (number >= 0 && situation) { event.preventDefault(); turn(TABS[number]); }
 });
 speak();
-ask("state").then(show).catch(() => { tell(""); show(null); });
+beginSale();
+ask("state").then(welcome, (error) => { show(null); if (!error.isCertain) tell(error.message); });

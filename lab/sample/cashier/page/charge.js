@@ -1,11 +1,21 @@
 "use strict";
 // The sale being entered. `key` is made once a sale, so that pressing Enter twice, or a lost answer, charges once.
-let sale = { key: crypto.randomUUID(), lines: [] };
-let found = [], chosen = 0, asked = 0;
+// `sent` has each content that was sent under the key and got no answer.
+let sale, found = [], chosen = 0, asked = 0, priced = 0;
 
+function beginSale() {
+  sale = { key: crypto.randomUUID(), lines: [], sent: new Set() };
+  at("pay").reset();
+  at("find").value = "";
+  [found, chosen] = [[], 0];
+  asked++;
+  showFound();
+  showLines();
+}
+const tellAnd = (result) => (error) => { tell(error.message); return result; };
 async function search() {
   const number = ++asked, text = at("find").value;
-  const items = text ? await ask("search?q=" + encodeURIComponent(text)) : [];
+  const items = text ? await ask("search?q=" + encodeURIComponent(text)).catch(tellAnd([])) : [];
   if (number !== asked) return;
   [found, chosen] = [items, 0];
   showFound();
@@ -32,11 +42,11 @@ function take() {
 function showLines(edit) {
   at("lines").replaceChildren(...sale.lines.map((line, position) => {
     const quantity = Object.assign(document.createElement("input"), { value: line.quantity, inputMode: "numeric" });
-    quantity.addEventListener("change", () => { line.quantity = Number(quantity.value); price(); });
+    quantity.addEventListener("change", () => { line.quantity = quantity.value; price(); });
     quantity.addEventListener("keydown", (event) => {
       if (event.key !== "Enter") return;
       event.preventDefault();
-      line.quantity = Number(quantity.value);
+      line.quantity = quantity.value;
       price();
       at("find").focus();
     });
@@ -50,33 +60,60 @@ function showLines(edit) {
 }
 const pairs = () => sale.lines.map((line) => [line.item.id, line.quantity]);
 async function price() {
-  const empty = { lines: [], total: "", insurance_share: "", patient_share: "" };
+  const number = ++priced, empty = { lines: [], total: "", insurance_share: "", patient_share: "" };
   const cost = sale.lines.length
-    ? await ask("price", { lines: pairs(), insurance_type: at("pay").insurance_type.value }).catch(() => empty) : empty;
-  cost.lines.forEach((line, position) => {
-    const cells = at("lines").rows[position];
-    if (cells) cells.cells[4].textContent = line.amount;
-  });
+    ? await ask("price", { lines: pairs(), insurance_type: at("pay").insurance_type.value }).catch(tellAnd(empty)) : empty;
+  if (number !== priced) return;
+  [...at("lines").rows].forEach((line, position) => { line.cells[4].textContent = cost.lines[position]?.amount ?? ""; });
   at("total").textContent = cost.total;
   at("insurance-share").textContent = cost.insurance_share;
   at("to-pay").textContent = cost.patient_share;
 }
-async function charge(event) {
-  event.preventDefault();
-  const body = { ...fields(at("pay")), key: sale.key, lines: pairs(), invoice_no: situation.shift.next_no };
-  body.tendered = body.tendered || "0";
-  let answer;
-  try { answer = await ask("charge", body); } catch (error) { return; }
-  const { record, job } = answer;
-  sale = { key: crypto.randomUUID(), lines: [] };
-  at("pay").reset();
-  show(answer.state);
-  showLines();
-  at("last").textContent = `${word("charged")} ${record.invoice_no} · ${word("change")} ${record.change}`;
-  tell(job ? `${word("printProblem")}: ${job.problem}` : `${word("charged")} ${record.invoice_no}, ${word("change")} ¥${record.change}`, !job);
-  at("find").focus();
+const content = () => JSON.stringify({ ...fields(at("pay")), lines: pairs() });
+async function charge() {
+  const body = { ...JSON.parse(content()), key: sale.key, invoice_no: situation.shift.next_no };
+  tell(word("charging"));
+  at("message").className = "";
+  at("charge").inert = true;  // what is typed while the printer hangs would be cleared with the sale
+  try {
+    const answer = await ask("charge", { ...body, tendered: body.tendered || "0" });
+    finishSale(answer.record, answer.state);
+  } catch (error) {
+    await explainFailure(error);
+  } finally {
+    at("charge").inert = false;
+    (sale.lines.length ? at("pay").tendered : at("find")).focus();
+  }
 }
-at("find").addEventListener("input", () => search().catch(() => {}));
+function finishSale(record, now) {
+  const job = now.jobs.find((one) => one.sale === record.op_key);
+  beginSale();
+  show(now);
+  const charged = `${word("charged")} ${record.invoice_no}, ¥${record.patient_share}, ${word("change")} ¥${record.change}`;
+  tell(job ? `${charged} · ${describeJob(job)}` : charged, !job);
+}
+const renewKey = () => Object.assign(sale, { key: crypto.randomUUID(), sent: new Set() });
+// Says whether the sale was charged. If that is unknown, the sale keeps its key, so sending it again is safe.
+async function explainFailure(error) {
+  if (error.code === "key_reused" && sale.sent.size) return resolveDoubt();
+  if (error.code === "key_reused") renewKey();
+  if (!error.isCertain) sale.sent.add(content());
+  const isKnown = error.isCertain && !(sale.sent.size && error.code === "locked");
+  tell(`${word(isKnown ? "notCharged" : "maybeCharged")} · ${error.message}`);
+  if (["key_reused", "other_number"].includes(error.code)) show(await ask("state"));
+  if (!isKnown) await resolveDoubt(error.message).catch(() => {});
+}
+// Asks for the sale under this key. A request that got no answer may still arrive, so the key stays.
+async function resolveDoubt(cause) {
+  const { record } = await ask(`sales/${sale.key}`), now = await ask("state");
+  if (!record) return tell([word("notCharged"), cause].filter(Boolean).join(" · "));
+  if (sale.sent.size === 1 && sale.sent.has(content())) return finishSale(record, now);
+  // The sale was edited since it was first sent, so the one on the screen may be another.
+  renewKey();
+  show(now);
+  tell(`${word("charged")} ${record.invoice_no}, ¥${record.patient_share} · ${word("otherSale")}`);
+}
+at("find").addEventListener("input", search);
 at("find").addEventListener("keydown", async (event) => {
   const moves = { ArrowDown: 1, ArrowUp: -1 };
   if (moves[event.key]) {
@@ -86,7 +123,7 @@ at("find").addEventListener("keydown", async (event) => {
   } else if (event.key === "Enter") {
     event.preventDefault();
     if (!at("find").value) return at("pay").pharmacist.focus();
-    await search().catch(() => {});
+    await search();
     take();
   }
 });
@@ -97,4 +134,4 @@ at("pay").addEventListener("keydown", (event) => {
   const all = [...at("pay").elements];
   all[all.indexOf(event.target) + 1].focus();
 });
-at("pay").addEventListener("submit", charge);
+at("pay").addEventListener("submit", guarded(charge));
