@@ -12,6 +12,7 @@ from lab.core.text import NEWLINE, SEMICOLON, _
 from lab.rehearsal.run.health import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
 from lab.replica.cluster_timing import restore_default_timing
 from lab.replica.docker.cleanup import list_lab_containers
+from lab.replica.docker.containers import SWITCHED_OFF
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.standby import complete_standby_setup
 from lab.replica.faults import registry
@@ -51,6 +52,8 @@ def command(options: Options, fault: str | None, host: str | None, everything: b
                 complete_standby_setup(replica.topology, standby_steps.append)
             _wait_until_healthy_or_raise(replica, stable_for_s=SETTLING_SECONDS if healed or started else 0.0)
     lines = [_("healed {}").format(item) for item in healed] + [_("switched on {}").format(name) for name in started]
+    if fault and not healed:
+        lines.insert(0, _("nothing to heal: {1} does not have {0}").format(fault, host))
     options.print_json_or_text(
         {"healed": healed, "switched_on": started} | ({"standby": standby_steps} if standby_steps else {}),
         NEWLINE.join([*lines, *restored, *standby_steps]) or _("nothing to heal"),
@@ -68,7 +71,13 @@ def _wait_until_healthy_or_raise(replica: SiteReplica, stable_for_s: float) -> N
 
 
 def _heal_fault(replica: SiteReplica, fault: str, host: str) -> list[str]:
-    registry.get_fault_by_name(fault, replica.settings.site)
-    replica.container(host)
+    """Heal a fault, and return its line for the output; none if the server did not have it."""
+    definition = registry.get_fault_by_name(fault, replica.settings.site)
+    is_on = replica.container(host).status not in SWITCHED_OFF
+    was_present = (fault, host) in registry.read_unhealed_faults_file(replica) or (
+        is_on
+        and host in definition.applicable_hosts(replica.topology)
+        and definition.describe_if_present(replica, host)
+    )
     registry.heal(replica, fault, host)
-    return [_("{} on {}").format(fault, host)]
+    return [_("{} on {}").format(fault, host)] if was_present else []
