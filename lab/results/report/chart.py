@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from lab.core.terms import translate_status_word
 from lab.core.text import _
 from lab.results.checkers.attempts import ClientRequestAttempt
-from lab.results.checkers.availability import ClientGroupAvailability
+from lab.results.checkers.availability import AvailabilityState, ClientGroupAvailability
 from lab.results.details import StepDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES, list_operations_lost_in_failovers
 from lab.results.report.bands import BAND_HEIGHT, ServiceBand, build_service_band
@@ -72,7 +72,10 @@ class ChartBar:
 
 @dataclass(frozen=True)
 class Chart:
-    """The shapes, labels and SVG coordinates that are needed to draw a run's timeline chart."""
+    """The shapes, labels and SVG coordinates that are needed to draw a run's timeline chart.
+
+    `focus` is the x coordinate that a screen too narrow for the whole chart shows first.
+    """
 
     id: str
     title: str
@@ -91,6 +94,7 @@ class Chart:
     blocks: tuple[ChartBar, ...]
     marks: tuple[LabelledVerticalLine, ...]
     ticks: tuple[tuple[float, str], ...]
+    focus: float
 
 
 def build_chart(
@@ -101,12 +105,13 @@ def build_chart(
     title: str,
     lost: Iterable[str] = (),
     groups: Sequence[ClientGroupAvailability] = (),
+    outages: Iterable[tuple[float, float]] = (),
 ) -> Chart:
     """Build a timeline chart of the client requests, the active database node and the runbook steps.
 
     `attempts` holds the requests, and `axis` is the time range to show. `chart_id` is the chart's id, which must
     be unique in the HTML page. `lost` has the keys of lost requests that no failover in the timeline lists.
-    Each of `groups` gets a band above the requests.
+    Each of `groups` gets a band above the requests. A run without groups gives the start and end of its `outages`.
     """
     faults = run_data.timeline_entries(Kind.FAULT)
     zero = min([mark.time for mark in faults], default=0.0)
@@ -121,6 +126,7 @@ def build_chart(
     steps, step_names, y = _build_step_bars(run_data, axis, y)
     servers = ", ".join(panel.server for panel in panels)
     origin = _("seconds from the event at 0; ") if faults else _("seconds from the start; ")
+    periods = [(period.start, period.end) for group in groups for period in group.periods[AvailabilityState.OUTAGE]]
     return Chart(
         id=chart_id,
         title=title,
@@ -141,7 +147,17 @@ def build_chart(
         blocks=(*strips, *sites, *steps),
         marks=marks,
         ticks=tuple(axis.axis_ticks(zero)),
+        focus=_find_focus(axis, [*periods, *outages], [fault.time for fault in faults]),
     )
+
+
+def _find_focus(axis: ChartTimeAxis, outages: Sequence[tuple[float, float]], fault_times: Sequence[float]) -> float:
+    """Return the x coordinate of the longest outage's middle, or else of the first fault, or else 0."""
+    spans = [(axis.x_position(start), axis.x_position(end)) for start, end in outages]
+    visible = [(left, right) for left, right in spans if right > left]
+    if visible:
+        return sum(max(visible, key=lambda span: span[1] - span[0])) / 2
+    return min((axis.x_position(time) for time in fault_times if axis.contains(time)), default=0.0)
 
 
 def _build_server_charts(

@@ -59,6 +59,13 @@ class HeadlineMetric:
 
 def write_report(directory: Path, run_data: RunData | None = None) -> Path:
     """Write a stored run's `report.html` and return its path. Raises RunDataIncomplete if it has no verdict."""
+    path = directory / "report.html"
+    write_atomically(path, render_stored_report(directory, run_data))
+    return path
+
+
+def render_stored_report(directory: Path, run_data: RunData | None = None) -> str:
+    """Return a stored run's report, and write nothing. Raises RunDataIncomplete if the run has no verdict."""
     verdict = read_verdict_checking_signature(directory)
     if verdict is None:
         raise RunDataIncomplete(
@@ -66,10 +73,7 @@ def write_report(directory: Path, run_data: RunData | None = None) -> Path:
             where=str(directory),
             todo=_("Run `lab report --check` on it first"),
         )
-    path = directory / "report.html"
-    run_data = run_data or load_run_data(directory)
-    write_atomically(path, render_report_html(run_data, verdict, trend=_build_run_trend(directory)))
-    return path
+    return render_report_html(run_data or load_run_data(directory), verdict, trend=_build_run_trend(directory))
 
 
 def translate_report(directory: Path) -> None:

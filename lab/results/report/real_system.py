@@ -23,8 +23,10 @@ def build_measurement_charts(run_data: RunData) -> Iterator[Chart]:
         for r in data.attempts
     ]
     lost = {record.key for record in data.lost}
+    outages = [(outage.start, outage.end) for outage in data.outages]
     if longest := max(data.outages, key=lambda outage: outage.end - outage.start, default=None):
         axis = ChartTimeAxis(max(longest.start - MARGIN_S, 0), min(longest.end + MARGIN_S, data.end))
         near = [attempt for attempt in attempts if axis.contains(attempt.ended)]
-        yield build_chart(run_data, near, axis, "outage", _("Around the longest outage"), lost)
-    yield build_chart(run_data, attempts, ChartTimeAxis(0.0, max(data.end, 1.0)), "whole", _("The whole run"), lost)
+        yield build_chart(run_data, near, axis, "outage", _("Around the longest outage"), lost, outages=outages)
+    axis = ChartTimeAxis(0.0, max(data.end, 1.0))
+    yield build_chart(run_data, attempts, axis, "whole", _("The whole run"), lost, outages=outages)
