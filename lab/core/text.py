@@ -8,7 +8,9 @@ from __future__ import annotations
 import json
 import os
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from contextvars import ContextVar
 from enum import StrEnum
 from functools import cache
 from pathlib import Path
@@ -106,8 +108,23 @@ def read_po(path: Path) -> dict[tuple[str, str], str]:
     return {(unescape(context), unescape(en)): unescape(zh) for fuzzy, context, en, zh in entries if not fuzzy}
 
 
+_request_language: ContextVar[Language | None] = ContextVar("request_language", default=None)
+
+
+@contextmanager
+def use_language(language: Language) -> Iterator[None]:
+    """Set the reader's language for the block, in this thread only. A web server uses it for one request."""
+    token = _request_language.set(language)
+    try:
+        yield
+    finally:
+        _request_language.reset(token)
+
+
 def reader_language() -> Language:
-    """Return the user's language: from $LAB_LANG, which `--lang` sets, or else from the locale."""
+    """Return the user's language: from `use_language`, from $LAB_LANG, which `--lang` sets, or from the locale."""
+    if language := _request_language.get():
+        return language
     name = next(filter(None, map(os.environ.get, (VARIABLE, *LOCALE))), "")
     return Language.ZH if name.lower().startswith("zh") else Language.EN
 

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from concurrent.futures import ThreadPoolExecutor
-from dataclasses import asdict, replace
+from dataclasses import asdict
 
 import click
 from prometheus_client import CollectorRegistry, Gauge, generate_latest
@@ -16,14 +15,14 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.output import wrap_to_terminal
 from lab.cli.progress import progress
 from lab.core.errors import LabNotRunning
-from lab.core.problems import Code, Problem, Severity, format_problem_lines
+from lab.core.problems import format_problem_lines
 from lab.core.terms import translate_status_word
 from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text, _, labelled, local
 from lab.core.topology import Topology
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.standby import choose_site_to_serve_clients, format_role_and_lag
-from lab.replica.docker.status import EmergencyServerStatus, LabStatus, read_emergency_server_status
-from lab.replica.health.runner import run_replica_health_checks
+from lab.replica.docker.status import EmergencyServerStatus, LabStatus
+from lab.replica.health.runner import check_replica_and_copy
 from lab.replica.site.hospital import SiteReplica
 from lab.services.emergency.copies import STALE_MESSAGE
 from lab.services.standby.state import MAIN, Role
@@ -46,15 +45,11 @@ def command(options: Options, metrics: bool) -> int:
         from lab.cli.commands.drill.display import print_server_states_during_drill  # slow to import
 
         return print_server_states_during_drill(options)
-    with progress(_("checking the servers"), quiet=options.json or metrics), ThreadPoolExecutor(1) as pool:
+    with progress(_("checking the servers"), quiet=options.json or metrics):
         # Verifying the copy is too heavy for every scrape.
-        copy = pool.submit(read_emergency_server_status, replica.topology, verify=not metrics)
-        status = run_replica_health_checks(replica)
+        status, emergency = check_replica_and_copy(replica, verify_copy=not metrics)
     if status.is_switched_off:
         raise LabNotRunning(_("Lab {!r} is not up").format(status.lab), todo=_("Run `lab up`"))
-    emergency = copy.result()
-    status = replace(status, checked=(*status.checked, *_list_problems_of_copy(status, emergency, replica.topology)))
-    unchecked = [problem for problem in dict.fromkeys(status.checked) if problem.severity is Severity.NOT_CHECKED]
     if metrics:
         echo(format_prometheus_metrics(status, emergency))
     elif options.json:
@@ -62,7 +57,7 @@ def command(options: Options, metrics: bool) -> int:
             "emergency": {"age_s": emergency.age_s, "in_use": emergency.in_use} if emergency else None,
             "healthy": not status.problems,
             "problems": [problem.as_dict() for problem in status.problems],
-            "not_checked": [problem.as_dict() for problem in unchecked],
+            "not_checked": [problem.as_dict() for problem in status.not_checked],
             "addresses": {name: host.addresses for name, host in replica.topology.hosts.items()},
             "pages": web_page_urls(replica.topology),
         }
@@ -70,21 +65,11 @@ def command(options: Options, metrics: bool) -> int:
     else:
         Console(markup=False, emoji=False).print(_build_server_table(status, emergency, replica.topology))
         lines = [labelled(*line) for line in _build_status_summary(status, emergency, replica.topology).items()]
-        for label, problems in ((translate_status_word("not checked"), unchecked), (_("not healthy"), status.problems)):
+        findings = {translate_status_word("not checked"): status.not_checked, _("not healthy"): status.problems}
+        for label, problems in findings.items():
             lines += [labelled(label, line) for line in format_problem_lines(problems)]
         echo(wrap_to_terminal(NEWLINE.join(lines)))
     return 1 if status.problems else 0
-
-
-def _list_problems_of_copy(
-    status: LabStatus, emergency: EmergencyServerStatus | None, topology: Topology
-) -> tuple[Problem, ...]:
-    """Return the emergency server's problems. No answer is one too, unless the server is already reported as off."""
-    if emergency:
-        return emergency.problems
-    name = topology.group("emergency")[0].name
-    is_on = any(host.name == name and host.is_in_expected_state for host in status.hosts)
-    return (Code.CHECK_FAILED("lab-emergency", Code.NOT_REACHED.message, host=name),) if is_on else ()
 
 
 def format_prometheus_metrics(status: LabStatus, emergency_status: EmergencyServerStatus | None) -> str:

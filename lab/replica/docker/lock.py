@@ -53,12 +53,14 @@ def lab_lock(settings: LabSettings) -> Iterator[None]:
 
 def list_other_locked_labs(settings: LabSettings) -> list[str]:
     """List the other labs of this checkout that a running command has locked."""
-    holders = {path.parent: _read_lock_owner(path).get("pid") for path in state_root_folder().glob("*/lock")}
-    return sorted(
-        folder.name
-        for folder, pid in holders.items()
-        if folder != settings.state and pid and Path(f"/proc/{pid}").exists()
-    )
+    folders = (path.parent for path in state_root_folder().glob("*/lock"))
+    return sorted(folder.name for folder in folders if folder != settings.state and find_lock_holder(folder))
+
+
+def find_lock_holder(state_folder: Path) -> int | None:
+    """Return the process id of the command that has locked the lab with this state folder, or None."""
+    pid = _read_lock_owner(state_folder / "lock").get("pid")
+    return pid if pid and Path(f"/proc/{pid}").exists() else None
 
 
 @contextmanager

@@ -96,6 +96,11 @@ class LabStatus:
         return list(dict.fromkeys([*power, *self.array.problems, *checked, *list_standby_problems(self.sites), *idle]))
 
     @property
+    def not_checked(self) -> list[Problem]:
+        """The checks that could not be made."""
+        return [problem for problem in dict.fromkeys(self.checked) if problem.severity is Severity.NOT_CHECKED]
+
+    @property
     def errors(self) -> list[Problem]:
         """The problems that fail a rehearsal."""
         return [problem for problem in self.problems if problem.severity is Severity.ERROR]

@@ -66,13 +66,14 @@ def _list_python_files(folder: Path) -> list[Path]:
     return sorted(folder.glob("[!_.]*.py"))
 
 
-def _list_module_faults(module: ModuleType) -> list[Fault]:
+def list_module_faults(module: ModuleType) -> list[Fault]:
+    """Return the faults that a module defines as FAULT or FAULTS."""
     return [module.FAULT] if hasattr(module, "FAULT") else list(getattr(module, "FAULTS", ()))
 
 
 def _load_package_faults(package: ModuleType) -> dict[Path, list[Fault]]:
     files = _list_python_files(Path(package.__path__[0]))
-    return {path: _list_module_faults(import_module(f"{package.__name__}.{path.stem}")) for path in files}
+    return {path: list_module_faults(import_module(f"{package.__name__}.{path.stem}")) for path in files}
 
 
 def _load_site_faults(path: Path) -> list[Fault]:
@@ -80,7 +81,7 @@ def _load_site_faults(path: Path) -> list[Fault]:
     module.__file__, sys.modules[module.__name__] = str(path), module  # dataclasses look their module up
     try:
         exec(compile(path.read_bytes(), path, "exec"), vars(module))
-        faults = _list_module_faults(module)
+        faults = list_module_faults(module)
     except Exception as error:
         lines = [
             f":{frame.lineno}" for frame in traceback.extract_tb(error.__traceback__) if frame.filename == str(path)

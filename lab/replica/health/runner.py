@@ -15,7 +15,7 @@ from lab.core.problems import Code, Problem
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.procedure import Procedure
 from lab.replica.docker.backend import LabBackend
-from lab.replica.docker.status import LabStatus
+from lab.replica.docker.status import EmergencyServerStatus, LabStatus, read_emergency_server_status
 from lab.replica.health import checks
 from lab.replica.health.check import CHECKS, STANDBY, Check, CheckFunction, HealthCheckAborted
 from lab.replica.health.server import HealthCheckTarget
@@ -130,7 +130,7 @@ def run_checks(
 
 
 def run_replica_health_checks(
-    replica: SiteReplica, *, measure: bool = True, parallel: int = PARALLEL_SERVERS
+    replica: SiteReplica, *, measure: bool = True, parallel: int = PARALLEL_SERVERS, save_times: bool = True
 ) -> LabStatus:
     """Run the health checks on the replica, and return its status with the problems found.
 
@@ -138,6 +138,7 @@ def run_replica_health_checks(
         replica: The replica.
         measure: If true, also run the checks that put load on the servers.
         parallel: How many servers are checked at a time.
+        save_times: Whether to save the measured commit times, with which later checks compare theirs.
 
     Raises:
         LabError: The replica's status cannot be read.
@@ -145,10 +146,31 @@ def run_replica_health_checks(
     status = replica.status(ask_servers=True)
     if not status.has_containers:
         return status
-    results = run_checks(
-        make_replica_health_check_targets(replica, status),
-        lambda check: not check.history and (measure or not check.measures),
-        parallel,
-    )
+    servers = make_replica_health_check_targets(replica, status)
+    for server in servers:
+        server.saves_times = save_times
+    results = run_checks(servers, lambda check: not check.history and (measure or not check.measures), parallel)
     problems = (problem for result in results for problem in result.problems if problem.code is not Code.NOT_REACHED)
     return replace(status, checked=(*status.checked, *problems))
+
+
+def check_replica_and_copy(
+    replica: SiteReplica, *, verify_copy: bool = True, parallel: int = PARALLEL_SERVERS, save_times: bool = True
+) -> tuple[LabStatus, EmergencyServerStatus | None]:
+    """Run everything that `lab status` and the console report: the health checks, and that of the nightly copy.
+
+    With `verify_copy`, the emergency server reads its whole copy. See `run_replica_health_checks` for the rest.
+
+    Returns:
+        The status with all problems, and the emergency server's status, which is None if it does not answer.
+    """
+    with ThreadPoolExecutor(1) as pool:
+        copy = pool.submit(read_emergency_server_status, replica.topology, verify=verify_copy)
+        status = run_replica_health_checks(replica, parallel=parallel, save_times=save_times)
+    emergency = copy.result()
+    problems = emergency.problems if emergency else ()
+    name = replica.topology.group("emergency")[0].name
+    # A server that is off has been reported already.
+    if not emergency and any(host.name == name and host.is_in_expected_state for host in status.hosts):
+        problems = (Code.CHECK_FAILED("lab-emergency", Code.NOT_REACHED.message, host=name),)
+    return replace(status, checked=(*status.checked, *problems)), emergency

@@ -37,6 +37,7 @@ class HealthCheckTarget:
         external: Problems of a replica's server that were found without logging on to it. They concern
             its power, the disk array, the standby or the test transaction.
         in_primary_site: False for a replica's server whose site should not serve clients now.
+        saves_times: Whether the measured commit times are saved for later checks.
     """
 
     described: ProductionServerSettings
@@ -46,6 +47,7 @@ class HealthCheckTarget:
     replica: SiteReplica | None = None
     external: tuple[Problem, ...] = ()
     in_primary_site: bool = True
+    saves_times: bool = True
     _lock: threading.RLock = field(default_factory=threading.RLock)  # a node's checks also query its partner
     _answers: dict[object, Any] = field(default_factory=dict)
 

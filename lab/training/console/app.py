@@ -6,24 +6,25 @@ import secrets
 import time
 import zlib
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from pathlib import Path
 from typing import Annotated, Any, Literal
 
-from fastapi import APIRouter, Depends, FastAPI, HTTPException, Request
+from fastapi import APIRouter, Depends, FastAPI, Request
 from fastapi.responses import FileResponse, HTMLResponse, JSONResponse, RedirectResponse, Response
-from jinja2 import Environment, FileSystemLoader, StrictUndefined, pass_context
-from jinja2.runtime import Context
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
 from pydantic import ValidationError
+from starlette.exceptions import HTTPException
 from starlette.middleware.trustedhost import TrustedHostMiddleware
 
 from lab.core.errors import LabError
-from lab.core.ownership import read_file, resolve_folder
+from lab.core.ownership import resolve_folder
 from lab.core.settings import runs_root_folder
-from lab.core.text import Text, _, local
+from lab.core.text import Text, _, local, use_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import Language
 from lab.replica.faults.catalogue import fault_title
-from lab.results.report.page import write_report
+from lab.results.report.page import render_stored_report
 from lab.results.report.trend import build_outage_trend_chart, compare_outage_with_previous_run, trends_by_rehearsal
 from lab.results.store import stored_runs
 from lab.training.console.classroom import InstructorAction, TraineeLabCollection
@@ -85,12 +86,13 @@ def make_app(view: CachedLabStatusView, tokens: ConsoleAccessTokens, allowed_hos
     app = FastAPI(docs_url=None, redoc_url=None, openapi_url=None)
     app.add_middleware(TrustedHostMiddleware, allowed_hosts=allowed_hosts)
     pages = Environment(
-        loader=FileSystemLoader([HERE, REPORT]), autoescape=True, undefined=StrictUndefined, finalize=_localise
+        loader=FileSystemLoader([HERE, REPORT]), autoescape=True, undefined=StrictUndefined, finalize=local
     )
     pages.filters["duration"] = format_minutes_seconds
     pages.globals["_"] = _  # for the report's charts
     app.state.console = WebConsoleSharedObjects(TraineeLabCollection(view), tokens, pages)
     app.add_exception_handler(LabError, _error_response)
+    app.add_exception_handler(HTTPException, _error_response)
     app.include_router(routes)
     return app
 
@@ -106,7 +108,7 @@ ConsoleDependency = Annotated[WebConsoleSharedObjects, Depends(_get_shared_objec
 def _authenticate_and_get_role(request: Request, console: ConsoleDependency) -> str:
     role = console.tokens.role_for_token(request.cookies.get(console.tokens.cookie_name, ""))
     if not role:
-        raise HTTPException(403, WORDS["no_token"].in_(_choose_language(request)))
+        raise HTTPException(403, WORDS["no_token"])
     return role
 
 
@@ -119,7 +121,7 @@ def _require_instructor(request: Request, role: Role) -> None:
     A POST request must also have the header `x-lab: console`, to prevent cross-site request forgery.
     """
     if role != "instructor" or (request.method == "POST" and request.headers.get("x-lab") != "console"):
-        raise HTTPException(403, WORDS["not_yours"].in_(_choose_language(request)))
+        raise HTTPException(403, WORDS["not_yours"])
 
 
 @routes.get("/")
@@ -174,7 +176,14 @@ def post_instructor_action(
 
 
 def _error_response(request: Request, error: Exception) -> Response:
-    return JSONResponse({"said": local(str(error), _choose_language(request))}, 400, headers=SECURITY_HEADERS)
+    """Answer with the reason: as JSON to a form, and as a page to a browser."""
+    status, reason = 400, str(error)
+    if isinstance(error, HTTPException):
+        status = error.status_code
+        reason = WORDS["no_page"] if status == HTTPStatus.NOT_FOUND else error.detail
+    if request.method == "POST":
+        return JSONResponse({"said": local(reason, _choose_language(request))}, status, headers=SECURITY_HEADERS)
+    return _render_page(request, "refusal.html.j2", status, reason=reason)
 
 
 def _choose_language(request: Request) -> Language:
@@ -183,17 +192,12 @@ def _choose_language(request: Request) -> Language:
     return Language.ZH if wanted.lower().startswith("zh") else Language.EN
 
 
-@pass_context
-def _localise(context: Context, value: object) -> object:
-    return value.in_(context.get("language", Language.EN)) if isinstance(value, Text) else value
-
-
-def _render_page(request: Request, template: str, **values: Any) -> HTMLResponse:
+def _render_page(request: Request, template: str, status: int = 200, **values: Any) -> HTMLResponse:
     page = _get_shared_objects(request).pages.get_template(template)
-    return HTMLResponse(
-        page.render(words=WORDS, language=_choose_language(request), now=time.time(), **values),
-        headers=SECURITY_HEADERS,
-    )
+    language = _choose_language(request)
+    with use_language(language):
+        html = page.render(words=WORDS, language=language, now=time.time(), **values)
+    return HTMLResponse(html, status, headers=SECURITY_HEADERS)
 
 
 @routes.get("/trends", dependencies=[Depends(_authenticate_and_get_role)])
@@ -240,12 +244,13 @@ async def get_empty_favicon() -> None:
 
 
 @routes.get("/reports/{procedure}/{run}", dependencies=[Depends(_authenticate_and_get_role)])
-def get_run_report_page(procedure: str, run: str) -> HTMLResponse:
-    """Regenerate and serve the HTML report of a stored run.
+def get_run_report_page(request: Request, procedure: str, run: str) -> HTMLResponse:
+    """Serve the report of a stored run in the page's language, and write nothing.
 
-    The saved report is not signed and could have been edited, so it is rebuilt from the signed files.
+    The saved report is not signed and could have been edited, so the page is built from the signed files.
     """
-    path = (runs_root_folder() / procedure / run / "report.html").resolve()
+    path = (runs_root_folder() / procedure / run / "run.json").resolve()
     if not path.is_file() or not path.is_relative_to(resolve_folder(runs_root_folder())):
-        raise HTTPException(404, "There is no such report")
-    return HTMLResponse(read_file(write_report(path.parent)), headers=REPORT_HEADERS)
+        raise HTTPException(404)
+    with use_language(_choose_language(request)):
+        return HTMLResponse(render_stored_report(path.parent), headers=REPORT_HEADERS)

@@ -6,28 +6,32 @@ import subprocess
 import sys
 import threading
 from dataclasses import dataclass, field
+from time import monotonic
 from typing import Any, Literal
 
 from pydantic import BaseModel
 
 from lab.core.errors import BadInput, LabBusy
 from lab.core.settings import selected_site_folder, state_root_folder
-from lab.core.text import Language, Text, _
+from lab.core.text import Language, Text, _, labelled
 from lab.replica.faults.catalogue import fault_title, load_fault_definitions
+from lab.replica.faults.registry import read_unhealed_faults_file
 from lab.replica.provision import IMAGE_TAGS_FILE
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import load_saved_lab_settings, read_site
+from lab.training.console.fault_groups import group_faults
 from lab.training.console.view import CachedLabStatusView
 from lab.training.console.words import WORDS
 from lab.training.drills import words
 from lab.training.drills.course import supported_drills
 from lab.training.drills.debrief import VERDICTS, build_debriefing_text
 from lab.training.drills.drill import get_drill_by_name, require_known_name
-from lab.training.drills.register import PERSONAL_FIELDS
+from lab.training.drills.register import PERSONAL_FIELDS, parse_trainee_name
 from lab.training.drills.state import SECRET_EVENT_KINDS
 from lab.training.drills.status_lights import server_display_name
 
 MAX_EVENTS_SHOWN = 12  # of a trainee's events
+DOUBLE_CLICK_S = 2.0  # the same action within this time after its reply is not performed again
 
 
 class InstructorAction(BaseModel):
@@ -47,6 +51,15 @@ class InstructorAction(BaseModel):
     target: str = ""
 
 
+@dataclass(frozen=True)
+class PerformedAction:
+    """An action and its reply. `ended` is the time of the reply on the monotonic clock."""
+
+    action: InstructorAction
+    reply: str
+    ended: float
+
+
 @dataclass
 class TraineeLabController:
     """One trainee's lab (a set of practice servers), as controlled from the instructor's web page.
@@ -57,12 +70,14 @@ class TraineeLabController:
     view: CachedLabStatusView
     said: str = ""
     _busy: threading.Lock = field(default_factory=threading.Lock)
+    _performing: threading.Lock = field(default_factory=threading.Lock)
+    _last: PerformedAction | None = None
 
     def form_options(self) -> dict[str, Any]:
         """Return the choices for the selection lists on the instructor's page.
 
-        `drills` and `hosts` map each name to its label. `faults` maps each name to its label and the hosts
-        on which the fault can be injected.
+        `drills` and `hosts` map each name to its label. `faults` maps each group's title to its faults,
+        and `targets` maps each fault's name to the hosts on which it can be injected.
         """
         self.view.replica.reload_standby_setting()
         topology, site = self.view.replica.topology, read_site(selected_site_folder())
@@ -76,7 +91,8 @@ class TraineeLabController:
                 drill.id: (f"{drill.course}. " if drill.course else "") + words.format_drill_heading(drill)
                 for drill in supported_drills(site)
             },
-            "faults": {fault.name: (fault_title(fault.name), fault.applicable_hosts(topology)) for fault in faults},
+            "faults": group_faults(faults),
+            "targets": {fault.name: fault.applicable_hosts(topology) for fault in faults},
             "hosts": {name: server_display_name(host) + f" ({name})" for name, host in topology.hosts.items()},
         }
 
@@ -98,6 +114,22 @@ class TraineeLabController:
             "began": facts.get("began") if running else 0,
             "events": events[-MAX_EVENTS_SHOWN:],
         }
+
+    def describe_active_faults(self) -> list[str]:
+        """Return a heading and a line for each fault that is injected and not healed.
+
+        A drill's own faults are listed only after the instructor has looked at the cause, which is noted.
+        """
+        drill_state = self.view.drill_state
+        faults = read_unhealed_faults_file(self.view.replica)
+        notes = [] if faults else [WORDS["no_faults"]]
+        events = drill_state.events()
+        if drill_state.is_process_active() and not any(event.kind == "looked" for event in events):
+            added = {(event.what, event.where) for event in events if event.kind == "added"}
+            faults = [pair for pair in faults if pair in added]
+            notes = [WORDS["secret_faults"]]
+        lines = [labelled(_("{} on {}").format(name, host), fault_title(name)) for name, host in faults]
+        return [WORDS["active_faults"], *lines, *notes] if lines else [*notes]
 
     def format_debriefing(self) -> str:
         """Return the explanation of the lab's last drill, or an empty string until that drill is scored."""
@@ -122,9 +154,18 @@ class TraineeLabController:
     def perform_action(self, action: InstructorAction, language: Language) -> str:
         """Perform an instructor's action, such as injecting a fault, and return the message to display.
 
-        If a drill is running, send the action to the process that runs the drill.
+        The second click of a double click gets the reply of the first, however long that takes.
         """
+        arrived = monotonic()
+        with self._performing:
+            if not (self._last and self._last.action == action and arrived < self._last.ended + DOUBLE_CLICK_S):
+                self._last = PerformedAction(action, self._dispatch_action(action, language), monotonic())
+            return self._last.reply
+
+    def _dispatch_action(self, action: InstructorAction, language: Language) -> str:
+        """Start a `lab` command for the action, or send it to the process of the running drill."""
         if action.action == "start":
+            parse_trainee_name(action.who)  # without a name, the command would take the previous trainee's
             details = [f"--{name.replace('_', '-')}={getattr(action, name)}" for name in ("who", *PERSONAL_FIELDS)]
             details += ["--unannounced"] if action.unannounced else []
             return self._start_lab_command(

@@ -3,15 +3,18 @@
 const root = document.documentElement;
 const all = (selector) => [...document.querySelectorAll(selector)];
 const gone = document.getElementById("gone");
+const noConnection = gone.textContent;
 let fetched = performance.now();
 
 async function refresh() {
+  let reason = noConnection;
   try {
     const address = new URL(location);
     address.searchParams.set("live", "true");
     const answer = await fetch(address, { signal: AbortSignal.timeout(20000) });
-    if (!answer.ok) throw new Error(answer.statusText);
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+    reason = page.getElementById("refusal")?.textContent ?? reason;
+    if (!answer.ok) throw new Error(reason);
     for (const fresh of page.querySelectorAll("[data-live]")) {
       const part = document.getElementById(fresh.id);
       if (!part) return location.reload(); // a new seat
@@ -20,6 +23,7 @@ async function refresh() {
     fetched = performance.now();
     gone.hidden = true;
   } catch {
+    if (gone.textContent !== reason) gone.textContent = reason;
     gone.hidden = false;
   }
   setTimeout(refresh, 1000);
@@ -45,7 +49,7 @@ async function send(event) {
     const answer = await fetch(`/desk?lang=${root.lang}`, { method: "POST", headers, body });
     output.textContent = (await answer.json()).said ?? answer.statusText;
   } catch {
-    output.textContent = gone.textContent;
+    output.textContent = noConnection;
   }
 }
 
@@ -63,6 +67,10 @@ function offerPossibleTargets(fault) {
 root.dataset.theme = localStorage.theme ?? (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
 document.getElementById("theme").addEventListener("click", () => {
   localStorage.theme = root.dataset.theme = root.dataset.theme === "dark" ? "light" : "dark";
+});
+// The page may move between the clicks of a double click, so the second could hit another button.
+document.addEventListener("click", (event) => {
+  if (event.detail > 1 && event.target.closest("form button")) event.preventDefault();
 });
 document.addEventListener("submit", send);
 all("select[name=fault]").forEach(offerPossibleTargets);

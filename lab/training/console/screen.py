@@ -6,9 +6,10 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal, NamedTuple
 
+from lab.core.problems import Severity
 from lab.core.text import _
 from lab.core.topology import Host, Topology
-from lab.replica.docker.standby import choose_site_to_serve_clients, format_role_and_lag, list_standby_problems
+from lab.replica.docker.standby import choose_site_to_serve_clients, format_role_and_lag
 from lab.replica.docker.status import EmergencyServerStatus, LabStatus
 from lab.services.standby.broker import UNREACHABLE
 from lab.services.standby.state import DR, Role
@@ -68,7 +69,9 @@ class StatusScreenContent:
         began: The drill's start, in Unix time.
         events: Pairs of (seconds since the start, description).
         problem: Why there is nothing to show.
-        has_hidden_fault: Whether a server that was removed from `path` has a fault.
+        has_fault: Whether `lab status` has a problem to report, also on a server that is not in `path`.
+        doubt: Why the system cannot be called healthy even without a fault; empty after a recent, complete check.
+        instead_of_servers: The text that a drill shows in place of `path`.
     """
 
     title: str = WORDS["title"]
@@ -77,16 +80,14 @@ class StatusScreenContent:
     path: Sequence[DisplayedServerGroup] = ()
     events: Sequence[tuple[float, str]] = ()
     problem: str = ""
-    has_hidden_fault: bool = False
+    has_fault: bool = False
+    doubt: str = WORDS["checking"]
+    instead_of_servers: str = ""
 
-    @property
-    def has_fault(self) -> bool:
-        """Whether any server has a fault."""
-        return self.has_hidden_fault or any(node.tone in ("ill", "warn") for tier in self.path for node in tier.nodes)
-
-    def without_servers(self) -> StatusScreenContent:
-        """Return the content without the servers, and without an error message that could name one."""
-        return replace(self, path=(), has_hidden_fault=self.has_fault, problem=self.problem and WORDS["no_status"])
+    def without_servers(self, note: str) -> StatusScreenContent:
+        """Return the content with a note in place of the servers, and without an error that could name one."""
+        problem = self.problem and WORDS["no_status"]
+        return replace(self, path=(), instead_of_servers=note, doubt=WORDS["not_shown"], problem=problem)
 
     @property
     def overall_status(self) -> tuple[Tone, str]:
@@ -102,6 +103,8 @@ class StatusScreenContent:
             return "ill", WORDS["all_down"] if len(down) == len(self.areas) else some
         if self.has_fault:
             return "warn", WORDS["at_risk" if self.areas else "faulty"]
+        if self.doubt:
+            return "idle", self.doubt
         return "well", WORDS["all_well" if self.areas else "ready"]
 
 
@@ -110,11 +113,14 @@ def group_server_states_by_tier(
     status: LabStatus,
     hosts_with_open_db: Collection[str],
     emergency_status: EmergencyServerStatus | None,
+    *,
+    is_checked: bool,
 ) -> list[DisplayedServerGroup]:
     """Return the servers and their states for the status screen, grouped into tiers.
 
     The tiers are application, database, disk array, spare servers, and the second site if there is one.
-    `hosts_with_open_db` lists the hosts that run the database.
+    `hosts_with_open_db` lists the hosts that run the database. `is_checked` says whether `status` has the result of a
+    recent run of all health checks. Without that, no server is shown as healthy.
     """
     states = {host.name: host.state for host in status.hosts}
     works = {
@@ -128,18 +134,35 @@ def group_server_states_by_tier(
     site_on = {site["host"]: site for site in status.sites.values() if site["role"] != UNREACHABLE}
 
     def node(host: Host) -> DisplayedServer:
+        name = server_display_name(host)
         if (site := site_on.get(host.name)) and (site["role"] != Role.PRIMARY or site["open"]):
-            has_problem = any(problem.host == host.name for problem in list_standby_problems(status.sites))
-            role = format_role_and_lag(site)
-            return DisplayedServer(host.name, server_display_name(host), "warn" if has_problem else "well", role)
+            tone, _word = _apply_health_checks(host, status, "well", "works", is_checked=is_checked)
+            return DisplayedServer(host.name, name, tone, format_role_and_lag(site))
         tone, word = _status_if_not_running(host, states[host.name]) or _status_of_running_host(
             host, status, hosts_with_open_db, emergency_status, broken
         )
-        return DisplayedServer(host.name, server_display_name(host), tone, WORDS[word])
+        tone, word = _apply_health_checks(host, status, tone, word, is_checked=is_checked)
+        return DisplayedServer(host.name, name, tone, WORDS[word])
 
     hosts = [topology.all_hosts[name] for name in states]
     tiers = {key: [node(host) for host in hosts if _get_tier_of_host(host) == key] for key in TIER_SERVER_CLASSES}
     return [DisplayedServerGroup(key, nodes, key == broken) for key, nodes in tiers.items() if nodes]
+
+
+def _apply_health_checks(host: Host, status: LabStatus, tone: Tone, word: str, *, is_checked: bool) -> tuple[Tone, str]:
+    """Correct the tone and the word of a server that looks healthy from outside, by what `lab status` says of it."""
+    if tone in ("ill", "warn"):
+        return tone, word
+    names = (host.name, f"bmc-{host.name}")  # a BMC has no tile of its own
+    severities = {problem.severity for problem in status.problems if problem.host in names}
+    if severities and tone == "well":
+        return "warn", word if word == "in_use" else "has_fault"
+    if severities:
+        return "ill" if Severity.ERROR in severities else "warn", "not_ready"
+    if is_checked and not any(problem.host in names for problem in status.not_checked):
+        return tone, word
+    is_serving = word == "works" and host.server_class in ("appserver", "dbserver") and bool(status.serving)
+    return "idle", "serving" if is_serving else word if word == "in_use" else "not_checked"
 
 
 def _get_tier_of_host(host: Host) -> str:
@@ -185,6 +208,6 @@ def _status_of_running_host(
                 if state == "rebuilding"
                 else ("ill", "failed")
             )
-        case "emergency" if not (emergency_status and emergency_status.in_use):
-            return ("idle", "unused") if emergency_status and not emergency_status.problems else ("warn", "not_ready")
+        case "emergency":
+            return ("well", "in_use") if emergency_status and emergency_status.in_use else ("idle", "unused")
     return "well", "works"

@@ -6,23 +6,26 @@ import json
 import threading
 import time
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from lab.core.errors import LabError
+from lab.core.errors import BadInput, LabError
 from lab.core.ownership import read_file
 from lab.core.text import COLON
 from lab.plan.catalogue import read_emergency_plan
 from lab.replica.database import find_nodes_running_database
+from lab.replica.docker.lock import find_lock_holder
 from lab.replica.docker.status import LabStatus
 from lab.replica.faults.catalogue import fault_title
-from lab.replica.handle import Replica
+from lab.replica.faults.registry import read_unhealed_faults_file
+from lab.replica.site.hospital import SiteReplica
 from lab.results.details import FaultDetail, StepDetail
 from lab.results.metadata import RunMetadata
 from lab.results.records import require
 from lab.results.report.follower import ClientGroupStats, LiveClientRequestStats, find_folder_of_run_in_progress
 from lab.results.timeline import Kind, TimelineEntry, parse_entry
+from lab.training.console.monitor import HealthMonitor, HealthReport
 from lab.training.console.screen import DepartmentStatus, StatusScreenContent, group_server_states_by_tier
 from lab.training.console.words import WORDS
 from lab.training.drills import words
@@ -57,13 +60,14 @@ class CachedLabStatusView:
     `look()` returns the states of the servers and departments. The result is cached for one second.
     """
 
-    def __init__(self, replica: Replica) -> None:
+    def __init__(self, replica: SiteReplica) -> None:
         self.replica, self.drill_state = replica, DrillState.for_lab(replica.settings)
         self.look, self._emergency = (
             TimedCache(self._build_status_screen_content, 1),
             TimedCache(replica.emergency_status, 30),
         )
         self._status = TimedCache(self._read_lab_status, 2)
+        self.monitor = HealthMonitor(replica)
         self._follower: LiveClientRequestStats | None = None
 
     def _read_lab_status(self) -> LabStatus:
@@ -72,19 +76,46 @@ class CachedLabStatusView:
 
     def _build_status_screen_content(self) -> StatusScreenContent:
         content = self._build_content_with_servers()
-        return content.without_servers() if self.drill_state.is_fault_location_hidden() else content
+        if self.drill_state.is_fault_location_hidden():
+            return content.without_servers(WORDS["hidden" if self._has_drill_hints() else "hidden_to_end"])
+        return content
+
+    def _has_drill_hints(self) -> bool:
+        try:
+            drill = get_drill_by_name(self.drill_state.read_drill_json().get("drill", ""))
+        except BadInput:  # the drill's file was removed or changed since
+            return False
+        return bool(drill.hints) and "hint" not in drill.without
+
+    def _may_run_checks(self, lock_holder: int | None, run: Path | None) -> bool:
+        """Return whether the checks would disturb nothing. Their load would spoil the times of a rehearsal."""
+        if self.drill_state.is_attempt_in_progress():
+            return not self.drill_state.is_fault_location_hidden()
+        return not lock_holder and not run
 
     def _build_content_with_servers(self) -> StatusScreenContent:
         try:
             status = self._status()
-            if not status.has_containers:
+            if status.is_switched_off:
                 return StatusScreenContent(problem=WORDS["down"])
             run = find_folder_of_run_in_progress(self.replica.settings.name)
-            path = group_server_states_by_tier(
-                self.replica.topology, status, find_nodes_running_database(self.replica), self._emergency()
-            )
+            nodes = find_nodes_running_database(self.replica)
+            lock_holder = find_lock_holder(self.replica.settings.state)
+            report = None
+            doubt: str = WORDS["paused"]
+            if self._may_run_checks(lock_holder, run):
+                # A change of any of these is seen at once, and makes the last check worthless.
+                problems = frozenset((problem.code, problem.host) for problem in status.problems)
+                faults = tuple(read_unhealed_faults_file(self.replica))
+                report = self.monitor.get_report((tuple(status.hosts), problems, tuple(nodes), faults, lock_holder))
+                doubt = _find_doubt(report)
+            status = replace(status, checked=report.findings if report else status.checked)
             return StatusScreenContent(
-                path=path,
+                path=group_server_states_by_tier(
+                    self.replica.topology, status, nodes, self._emergency(), is_checked=not doubt
+                ),
+                has_fault=bool(status.problems),
+                doubt=doubt or (WORDS["partly_checked"] if status.not_checked else ""),
                 areas=self._build_department_statuses(run) if run else [],
                 **self._build_screen_title_and_events(run),
             )
@@ -143,6 +174,13 @@ class CachedLabStatusView:
             key=lambda candidate: candidate.answers_per_second[::-1],
             default=None,
         )
+
+
+def _find_doubt(report: HealthReport | None) -> str:
+    """Return why a report does not show the servers' health now, or an empty string if it does."""
+    if report is None or not report.is_recent:
+        return WORDS["checking"]
+    return WORDS["no_status"] if report.has_failed else ""
 
 
 def _build_department_status(name: str, group: ClientGroupStats, patients_per_second: float) -> DepartmentStatus:

@@ -108,6 +108,13 @@ def best_scores_of_passed_drills(trainee_name: str, staff_number: str = "") -> d
     return {entry["drill"]: entry["points"] for entry in by_score if entry["passed"]}
 
 
+def parse_trainee_name(text: str) -> str:
+    """Return a typed name without the spaces around it. Raise BadInput if it has no letter or digit."""
+    if not any(map(str.isalnum, text)):
+        raise BadInput(_("The trainee's name is empty"), todo=_("Type the name for the training record"))
+    return text.strip()
+
+
 def complete_trainee_details(who: str, **known_details: str) -> dict[str, str]:
     """Return a trainee's name, staff number, department and instructor as a dict.
 

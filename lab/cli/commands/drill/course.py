@@ -227,9 +227,11 @@ def _print_score_and_explanation(options: Options, drill_state: DrillState) -> N
 
 def _identify_trainee(options: Options, who: str, **details: str) -> dict[str, str]:
     last = DrillState.for_lab(options.load_saved_lab_settings()).read_drill_json()
+    who = who and register.parse_trainee_name(who)
+    details = {name: value.strip() for name, value in details.items()}
     if not who and not details.get("staff_number"):
         details["staff_number"] = last.get("staff_number", "")
-    return register.complete_trainee_details(who.strip() or last.get("who") or getpass.getuser(), **details)
+    return register.complete_trainee_details(who or last.get("who") or getpass.getuser(), **details)
 
 
 def _read_scores_of_passed_drills(trainee: Mapping[str, str]) -> dict[str, int]:

@@ -178,7 +178,7 @@ def check_application_response_time(server: HealthCheckTarget, replica: Replica)
     seconds = min(_measure_test_commit_seconds(replica, server.name) for _attempt in range(3))
     if seconds > max(SLOW_S, SLOW_FACTOR * median(earlier or [0])):
         yield Code.SLOW("COMMIT", seconds)
-    else:
+    elif server.saves_times:
         with suppress(OSError):  # another check writes at the same moment
             write_atomically(path, json.dumps([*earlier[-COMMITS_KEPT:], seconds]))
 

@@ -90,6 +90,9 @@ def fake(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakeLab:
 @pytest.fixture
 def view(fake: FakeLab, monkeypatch: pytest.MonkeyPatch) -> CachedLabStatusView:
     monkeypatch.setattr("lab.training.console.view.find_nodes_running_database", lambda _: {"dbserver-a"} - fake.off)
+    monkeypatch.setattr(
+        "lab.replica.health.runner.read_emergency_server_status", lambda *_, verify: fake.emergency_status()
+    )
     monkeypatch.setattr("lab.results.report.follower.STALE_AFTER_S", 3600)
     return CachedLabStatusView(fake)
 

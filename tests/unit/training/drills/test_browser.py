@@ -8,13 +8,16 @@ import socket
 import threading
 from itertools import product
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 import uvicorn
 
+from lab.results.report.page import write_report
 from lab.training.console.app import ConsoleAccessTokens, make_app
 from lab.training.console.view import CachedLabStatusView
 from standin.tests.wire.node_packages import installed
+from tests.unit.training.dossier.conftest import ended, recording
 
 from .conftest import AREAS, Begin, ledger_of
 
@@ -95,3 +98,38 @@ def test_the_desk_is_accessible_and_offers_possible_targets_only(axe: str, page,
     with page.expect_navigation():
         page.click("[value=seat]")
     examine(page, axe, f"desk-{lang}", may_scroll=True)
+
+
+def test_a_double_click_sends_one_request_and_the_reply_keeps_its_lines(page, begin: Begin, monkeypatch) -> None:
+    output = SimpleNamespace(returncode=0, stdout="healed one\nswitched on two\n")
+    monkeypatch.setattr("lab.training.console.classroom.subprocess", SimpleNamespace(run=lambda *_, **__: output))
+    posts = []
+    page.on("request", lambda request: request.method == "POST" and posts.append(request))
+    page.goto("/?token=break")
+    page.dblclick("[value=heal_added]")
+    assert page.get_by_text("switched on two").inner_text().splitlines() == output.stdout.splitlines()
+    assert len(posts) == 1
+
+
+def test_an_open_page_says_that_there_is_a_new_address(page) -> None:
+    page.goto("/?token=look")
+    page.context.clear_cookies()  # a restart makes them worthless
+    page.get_by_role("alert").get_by_text("prints a new address").wait_for()
+    assert page.evaluate("getComputedStyle(document.querySelector('main')).filter") == "grayscale(1)"
+
+
+def test_a_phone_opens_each_chart_at_the_outage(page, tmp_path: Path) -> None:
+    run = ended(recording("site-failover"))
+    page.set_viewport_size({"width": 390, "height": 844})
+    page.goto(write_report(run).as_uri())
+    figures = page.locator("details.figure:has(.band .outage)").all()
+    assert len(figures) > 1
+    for figure in figures:
+        figure.evaluate("figure => figure.open = true")
+        figure.scroll_into_view_if_needed()
+        figure.locator(".focus i").evaluate("i => Promise.all(i.getAnimations().map(animation => animation.finished))")
+        boxes = [outage.bounding_box() for outage in figure.locator(".band .outage").all()]
+        longest = max(boxes, key=lambda box: box["width"])
+        assert 100 < longest["x"] + longest["width"] / 2 < 300
+        assert figure.locator(".scroll").evaluate("box => (box.scrollLeft = 0, box.scrollLeft)") == 0
+    assert page.evaluate("document.documentElement.scrollWidth") <= 390
