@@ -22,6 +22,7 @@ import docker
 from lab.core.settings import PROJECT, make_state_folder, state_root_folder
 from lab.results.store import list_runs_in_folder
 from lab.results.verdict import Outcome
+from tests import dba_site
 from tests.oracle_double import EDITIONS, build_double
 from tests.replica.test_login_application import write_site
 from tests.tiers import VERSION, identify_code
@@ -59,6 +60,7 @@ def build_xe_double(_folder: Path) -> dict[str, str]:
 SETUPS = {
     "rac-timing": Setup([*LAB, "rehearse", "--timing", "rac", "--lang", "zh"]),
     "two-programs": Setup([*LAB, "rehearse"], make_site_with_standby),
+    "dba-site": Setup([*LAB, "rehearse"], lambda folder: {"LAB_SITE": str(dba_site.write_site(folder / "county"))}),
     "xe-double": Setup(["make", "--no-print-directory", "-C", str(PROJECT), "rehearse-oracle"], build_xe_double),
 }
 

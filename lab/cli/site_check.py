@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
@@ -10,7 +10,7 @@ from pathlib import Path
 from lab.core.capabilities import DEFAULT_CHARACTER_SET
 from lab.core.errors import BadInput, suggest_names
 from lab.core.suffixes import list_by_suffix
-from lab.core.text import _, escaped, labelled
+from lab.core.text import SEMICOLON, Text, _, escaped, labelled
 from lab.core.textfile import read_user_file
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.inventory import find_inventory_file
@@ -18,7 +18,10 @@ from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure
 from lab.plan.production import read_production_inventory
 from lab.plan.servers import list_replica_servers, select_servers
+from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.site.operation import read_client_operation_file
+from lab.replica.site.sequence_room import Obstacle
+from lab.replica.site.site import Site
 from lab.results.checkers.judge import CHECKERS
 from lab.training.drills.drill import SITE_DRILLS_FOLDER, load_drills_from_folder
 
@@ -45,6 +48,28 @@ def find_plan_drill_and_form_errors(folder: Path, character_set: str = DEFAULT_C
     except BadInput as error:
         file, line = error.where.removeprefix(f"{folder}/"), BadInput(error.what, todo=error.todo).format_one_line()
         yield labelled(file, line) if file else line
+
+
+def describe_procedures(site: Site, rehearsals: Sequence[Rehearsal], obstacles: Sequence[Obstacle]) -> Iterator[str]:
+    """Yield a line for each of the plan's procedures: that it can be rehearsed, or all that it lacks."""
+    plan = read_emergency_plan(site_plan=site.folder / "plan")
+    yield _("Procedures:")
+    for name in plan.procedures:
+        own = [
+            rehearsal
+            for rehearsal in rehearsals
+            if name in (rehearsal.procedure, *(plan.clause(clause).procedure for clause in rehearsal.clauses))
+        ]
+        reasons = Counter(rehearsal.why_not_offered for rehearsal in own)
+        if own and "" not in reasons:
+            state = reasons.most_common(1)[0][0]
+        elif lacks := [message for procedure, message in obstacles if procedure == name]:
+            state = _("warning: {}").format(SEMICOLON.join(lacks))
+        elif plan.procedures[name].is_excluded_by_site:
+            state = _("your plan does not have this procedure")
+        else:
+            state = _("can be rehearsed") if own else _("it needs {}").format(_("a test in rehearsals/"))
+        yield Text("  ", "  ") + labelled(name, state)
 
 
 def note_files_in_gbk(folder: Path) -> Iterator[str]:

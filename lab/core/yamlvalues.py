@@ -52,6 +52,8 @@ def _build(node: yaml.Node, types: Types) -> Any:
     if isinstance(node, yaml.SequenceNode):
         for item in node.value if node.flow_style else ():
             lookalikes.refuse_in_scalar(item, lookalikes.ITEM_IN_BRACKETS)
+        for item in node.value if Any in types else ():
+            _refuse_pasted_cells(item)
         return [_build(item, _find_child_types(types, None)) for item in node.value]
     takes_text = not types or any(map(_takes_text, types))
     if node.style and (takes_text or not node.value):  # type: ignore[attr-defined]
@@ -60,6 +62,14 @@ def _build(node: yaml.Node, types: Types) -> Any:
     if isinstance(value, str):
         lookalikes.refuse_in_scalar(node, lookalikes.TEXT if takes_text else lookalikes.ANY)
     return value
+
+
+def _refuse_pasted_cells(item: yaml.Node) -> None:
+    """Refuse a spreadsheet's row or column in a list: YAML would take all its cells for one value."""
+    is_plain = isinstance(item, yaml.ScalarNode) and not item.style
+    if is_plain and item.value and ("\t" in item.value or item.start_mark.line != item.end_mark.line):
+        problem = _("a value in this list has a tab or a line break. Separate values with commas, or quote it")
+        raise describe_yaml_error(problem, item.start_mark)
 
 
 def _build_value(mapping: yaml.MappingNode, value: yaml.Node, types: Types) -> Any:

@@ -22,7 +22,7 @@ class Traits(StrictYamlModel):
         ("application", "node-switchover"), description="The stops in its runbook, which its drills allow by default."
     )
     needs_standby: bool = Field(False, description="Its drills and health checks need the second site.")
-    drill_needs: Literal["", "application", "departments"] = Field("", description="What a site needs for its drills.")
+    drill_needs: Literal["", "application", "departments", "standby"] = Field("", description="What its drills need.")
     engine_steps: tuple[EngineStep, ...] = Field((), description="It is not rehearsed if one of these has failed.")
     site_script: Literal["", "opening", "merge"] = Field("", description="The site's script that performs the clause.")
     inpatients_wait: Literal["", "emergency", "offline"] = Field("", description="The fallback that they may not use.")

@@ -6,11 +6,11 @@
 3.1.1-array: {planned_stops: [application, shutdown]}
 3.1.2-*: {application_fails: true}
 3.1.2-appservers:
-  {starts_in_outage: 0, starts_in_planned_stop: 0, drill_needs: application, planned_stops: [], own_limits: [move_s, added_latency_s]}
+  {starts_in_outage: 0, starts_in_planned_stop: 0, planned_stops: [], own_limits: [move_s, added_latency_s]}
 3.2.1-*: {engine_steps: [export, import], own_limits: [night_s, export_s, copy_s, import_s]}
 3.2.1-nightly-copy: {starts_in_outage: 0, starts_in_planned_stop: 0, planned_stops: []}
 3.2.1-emergency-server:
-  {starts_in_planned_stop: 0, drill_needs: departments, own_limits: [opening_s, wait_s, night_s, export_s, copy_s, import_s]}
+  {starts_in_planned_stop: 0, own_limits: [opening_s, wait_s, night_s, export_s, copy_s, import_s]}
 3.2.1-A-time: {states_limit: export_s}
 3.2.1-B-time: {states_limit: copy_s}
 3.2.1-C-time: {states_limit: import_s}
@@ -26,6 +26,6 @@
 dr-*: {engine_steps: [standby switchover], planned_stops: []}
 dr-failover*: {engine_steps: [standby switchover, standby failover]}
 dr-reinstate*: {engine_steps: [standby switchover, standby reinstate]}
-dr-switchover: {needs_standby: true, drill_needs: departments, starts_in_outage: 2, starts_in_planned_stop: 2, planned_stops: [site-switchover]}
-dr-failover: {needs_standby: true, drill_needs: departments, starts_in_planned_stop: 2}
-dr-reinstate: {needs_standby: true, drill_needs: departments}
+dr-switchover: {needs_standby: true, drill_needs: standby, starts_in_outage: 2, starts_in_planned_stop: 2, planned_stops: [site-switchover]}
+dr-failover: {needs_standby: true, drill_needs: standby, starts_in_planned_stop: 2}
+dr-reinstate: {needs_standby: true, drill_needs: standby}

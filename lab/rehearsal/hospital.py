@@ -21,13 +21,14 @@ from lab.core.wait import deliberate_sleep, wait_until
 from lab.rehearsal.readings.cluster import record_cluster_events
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import wait_for_database
-from lab.rehearsal.run.people import NO_INVOICES, make_reply
+from lab.rehearsal.run.people import make_reply
 from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target, resolve_target
 from lab.rehearsal.systems.disk_array import DiskArray
 from lab.rehearsal.systems.emergency.day import EmergencyServerPeriod
 from lab.rehearsal.systems.emergency.server import EmergencyServer, get_emergency_server
 from lab.rehearsal.systems.offline import OfflineWorkSimulation, PaperFormsSimulation
+from lab.rehearsal.systems.standby.counters import get_counters
 from lab.rehearsal.systems.standby.site import StandbySite
 from lab.replica.database import connect_as_schema_owner, connect_as_system, dsn_on_management_network
 from lab.replica.docker.backend import LabBackend
@@ -58,7 +59,7 @@ class StaffSimulationPlugin(Plugin):
     module = "rehearsal"
     emergency_day: type[EmergencyServerPeriod] = EmergencyServerPeriod
     offline_day: type[OfflineWorkSimulation] = PaperFormsSimulation
-    set_invoice_numbers: Callable[[RunContext], str] = lambda _context: NO_INVOICES
+    set_invoice_numbers: Callable[[RunContext], str] = lambda context: get_counters(context).run_script()
     scripted_days: Mapping[str, Callable[[RunContext], AbstractContextManager[Steps]]] = field(default_factory=dict)
 
 

@@ -227,14 +227,14 @@ def _describe_seconds(run_data: RunData, name: str) -> Text:
 
 
 def _select_findings(run_data: RunData) -> Iterator[PlanFinding]:
-    """Yield the findings about the whole plan, and those about a clause or procedure that the run rehearsed."""
+    """Yield the findings about what the run rehearsed. Those about the whole plan concern only the sample."""
     excluded = run_data.run.excluded
     rehearsed = _list_rehearsed_ids(run_data)
     for finding in read_plan_findings():
         subjects = tuple(name for name in finding.subjects if name not in excluded)
-        if finding.subjects and rehearsed.isdisjoint(subjects):
+        if (finding.subjects or run_data.run.site) and rehearsed.isdisjoint(subjects):
             continue
-        title = finding.title
+        title = labelled(_("In the sample's plan"), finding.title) if run_data.run.site else finding.title
         if reworded := [name for name in subjects if name in run_data.run.reworded]:
             title = _("{} (check whether your wording of {} closes this gap)").format(title, COMMA.join(reworded))
         yield replace(finding, title=title, subjects=subjects)

@@ -3,28 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from lab.core.errors import BadInput, LabError
-from lab.core.text import _
-from lab.core.wait import wait_until
 from lab.plan.paper.pack import read_serial_numbers
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.runbook import Steps
-from lab.rehearsal.run.targets import Target
-from lab.rehearsal.systems.emergency import day as emergency
-from lab.rehearsal.systems.emergency.server import PROGRAMS
 from lab.rehearsal.systems.offline import ANNOUNCER
-from lab.results.report.follower import OUTAGE_AFTER_S
 from lab.sample.desktop_day import CashierPcSimulation
-from lab.sample.emergency_day import OutpatientSimulation
 from lab.sample.forms import FORMS
 from lab.training.drills.fallback import PAPER_PROCEDURE, FallbackSystem
 
-RESPONSE_TIMEOUT_S = 15.0  # how long the clients wait for the emergency server
 PRICES = "prices"  # the instruction to a cashier to load the newest price list
 PAPER_SUPPLY_HOURS = 6  # for which the paper must last
 
@@ -33,68 +24,12 @@ PAPER_SUPPLY_HOURS = 6  # for which the paper must last
 def set_up_fallback_system_for_drill(procedure: str, context: RunContext) -> Iterator[FallbackSystem]:
     """Set up the substitute for the main system that a training drill will use during its outage.
 
-    Depending on `procedure`, the substitute is the emergency server, offline cashier PCs or paper forms.
+    Depending on `procedure`, the substitute is offline cashier PCs or paper forms.
     Raises LabError if the setup fails.
     """
-    if procedure == emergency.PROCEDURE:
-        with OutpatientSimulation(context) as day:
-            try:
-                yield EmergencyServerDrillTask(context, day)
-            finally:  # a trainee who gives up may have stopped them
-                _start_or_stop_programs(context, "start")
-    else:
-        on_paper = CashierPcSimulation(context)
-        on_paper.set_up_before_outage()
-        yield PaperFormsDrillTask(on_paper) if procedure == PAPER_PROCEDURE else OfflineCashierPcDrillTask(on_paper)
-
-
-@dataclass
-class EmergencyServerDrillTask:
-    """A training task in which the trainee moves outpatient clients to the emergency server (plan 3.2.1)."""
-
-    context: RunContext
-    day: OutpatientSimulation
-
-    def find_unmet_requirements(self) -> dict[str, Any]:
-        """Return the client groups that the emergency server does not serve yet, under the key `desks`.
-
-        The list is empty if an outpatient request succeeded recently. Otherwise it is ["outpatient"].
-        """
-        clients = self.day.clients
-        served = clients is not None and clients.count_acknowledged(self.context.record.now() - OUTAGE_AFTER_S)
-        return {"desks": [] if served else ["outpatient"]}
-
-    def handle_tell_command(self, recipient: str, instruction: str) -> Any:
-        """Carry out the trainee's instruction that the client group `recipient` must use the server `instruction`.
-
-        Returns a confirmation message, or None if `instruction` is not the emergency server.
-        Raises BadInput if `recipient` is not the group of outpatient clients.
-        """
-        server = self.day.server
-        if instruction != server.name:
-            return None
-        if recipient != Target.OUTPATIENT:
-            raise BadInput(
-                _("The clients of {} serve inpatients: {} is for outpatients only").format(recipient, server.name)
-            )
-        wait_until(
-            server.is_application_working,
-            RESPONSE_TIMEOUT_S,
-            _("the clients to get a response from {}").format(server.url),
-        )
-        if self.day.clients is None:
-            steps = self.day.staff_actions_by_clause()
-            for clause in ("3.2.1-K", "3.2.1-L", "3.2.1-M"):
-                self.context.record.say(steps[clause]())
-        return _("the clients of {} now use {}").format(recipient, instruction)
-
-    def restore_main_system(self) -> None:
-        """Finish the drill: repair the main system and merge the emergency server's data into its database."""
-        steps = self.day.staff_actions_by_clause()
-        for clause in ("3.2.1-N", "3.2.1-O"):
-            self.context.record.say(steps[clause]())
-        _start_or_stop_programs(self.context, "stop")  # no cashier works with both systems
-        self.context.runbook.run(emergency.PROCEDURE, steps, tags=("repair", "P", "main", "takings", "Q"))
+    on_paper = CashierPcSimulation(context)
+    on_paper.set_up_before_outage()
+    yield PaperFormsDrillTask(on_paper) if procedure == PAPER_PROCEDURE else OfflineCashierPcDrillTask(on_paper)
 
 
 @dataclass
@@ -184,13 +119,6 @@ class PaperFormsDrillTask:
     def _read_form_serial_numbers(self, department: str) -> dict[str, list[str]]:
         path = self.folder / f"{department}.pdf"
         return read_serial_numbers(path.read_bytes()) if path.exists() else {}
-
-
-def _start_or_stop_programs(context: RunContext, target_state: str) -> None:
-    """Start or stop the programs on all reachable application servers."""
-    for host in context.replica.topology.group("appservers"):
-        with suppress(LabError):
-            context.replica.exec(host.name, ["systemctl", target_state, *PROGRAMS], timeout=60)
 
 
 def _run_staff_actions(simulation: CashierPcSimulation, steps: Steps) -> None:

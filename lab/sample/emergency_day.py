@@ -45,6 +45,11 @@ class OutpatientSimulation(EmergencyServerPeriod):
             "3.2.1-Q": self._reconcile_manual_dispensing,
         }
 
+    def _begin_work(self) -> None:
+        steps = self.staff_actions_by_clause()
+        for clause in ("3.2.1-K", "3.2.1-L", "3.2.1-M"):
+            self.context.record.say(steps[clause]())
+
     def _prepare_before_fault(self) -> None:
         context = self.context
         try:

@@ -10,7 +10,12 @@ from shlex import quote
 import click
 
 from lab.cli.bilingual import echo, option
-from lab.cli.site_check import find_plan_drill_and_form_errors, find_unknown_accepted_checkers, note_files_in_gbk
+from lab.cli.site_check import (
+    describe_procedures,
+    find_plan_drill_and_form_errors,
+    find_unknown_accepted_checkers,
+    note_files_in_gbk,
+)
 from lab.cli.site_limits import describe_limits, warn_of_unused_limits
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
@@ -18,6 +23,7 @@ from lab.core.text import COMMA, NEWLINE, _, escaped, labelled, local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import list_commands_without_equivalent
 from lab.plan.production import list_notes_on_inventory
+from lab.rehearsal.obstacles import find_obstacles
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.site.dump import is_data_pump_file_name
 from lab.replica.site.export_reader import PASSED_OVER, PRIVATE_VALUES, find_owner_in_code, format_notes
@@ -134,12 +140,18 @@ def validate_site_folder(folder: Path | None) -> int:
     site.validate_playbooks()
     has_gaps = _print_warnings_about_production(place.resolve())
     has_unused_files = _print_what_is_not_used(site)
-    rehearsals = collect_rehearsals(site.folder)
+    collected = collect_rehearsals(site.folder, not_offered_too=True)
+    rehearsals = [rehearsal for rehearsal in collected if not rehearsal.why_not_offered]
     unused_limits = warn_of_unused_limits(site, rehearsals)
-    echo(NEWLINE.join([*describe_limits(site, rehearsals), *unused_limits]))
+    obstacles = find_obstacles(site)
+    echo(
+        NEWLINE.join(
+            [*describe_procedures(site, collected, obstacles), *describe_limits(site, rehearsals), *unused_limits]
+        )
+    )
     counted = {
         _("scripts"): site.schema,
-        _("operations", context="commands"): site.operations,
+        _("operations", context="commands"): (*site.operations, *site.lookups),
         _("checks"): site.questions,
         _("tests of servers"): site.tests,
         _("rehearsals"): rehearsals,
@@ -150,6 +162,7 @@ def validate_site_folder(folder: Path | None) -> int:
     if (
         warnings
         or unused_limits
+        or obstacles
         or has_gaps
         or has_unused_files
         or (site.connection and (site.connection.list_weaknesses() or site.connection.malformed_entries))

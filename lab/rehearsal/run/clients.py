@@ -15,6 +15,7 @@ from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.handle import Replica
+from lab.replica.site.desks import route_through_appservers
 from lab.replica.site.diagnosis import explain_timeout_with_connect_string
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.left_out import list_titles
@@ -158,6 +159,9 @@ class Clients:
         """
         folder, run = self.record.folder, uuid.uuid4().hex[:8]
         module, options = self.replica.database.workload_config(self.scenario.home_servers)
+        if self.scenario.through_appservers:
+            homes = self.scenario.limits.servers
+            options = route_through_appservers(options, self.replica.site, self.replica.topology, homes)
         config = WorkloadConfig(
             epoch=self.record.epoch,
             history=str(folder.ledger_path),
@@ -168,7 +172,8 @@ class Clients:
             **options,
         )
         parameters = WorkloadParameters(run=run, pace=vars(self.scenario.pace), groups=dict(config.areas))
-        folder.update_run_json(lambda run: replace(run, parameters=parameters, reads=config.probed and not config.own))
+        reads = config.probed and (not config.own or bool(config.own.get("lookups")))
+        folder.update_run_json(lambda run: replace(run, parameters=parameters, reads=reads))
         load = self.replica.database.read_schema_load()
         left_out = list_titles(load.left_out)
         folder.update_run_json(lambda run: replace(run, left_out=left_out, schema_notes=load.describe()))
@@ -290,7 +295,8 @@ class Clients:
             counts: Counter[str] = Counter()
             for (_unused, kind), count in self.process.count_acknowledged().items():
                 counts[kind] += count
-            return all(counts[kind] >= self.scenario.served for kind in kinds)
+            has_read = counts[READ] or not self.replica.site.lookups
+            return bool(has_read) and all(counts[kind] >= self.scenario.served for kind in kinds)
 
         with suppress(LabError):
             timeout_s = self.scenario.pace.stretch_wait(RARE_OPERATION_TIMEOUT_S)

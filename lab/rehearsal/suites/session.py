@@ -91,14 +91,14 @@ def run_pytest(suite: RehearsalSuitePlugin, *options: str, plugins: Sequence[obj
     return output.getvalue() + errors.getvalue()
 
 
-def collect_rehearsals(site: Path | None = None) -> list[Rehearsal]:
-    """List the rehearsal tests that apply to a hospital, in the order of the plan.
+def collect_rehearsals(site: Path | None = None, *, not_offered_too: bool = False) -> list[Rehearsal]:
+    """List the rehearsal tests that apply to a hospital, in the order of the plan; or else all, unsorted.
 
     `site` is the hospital's folder. The default is the currently selected site. Raises BadInput.
     """
     suite = RehearsalSuitePlugin(SiteReplica(LabSettings(site=str(site or selected_site_folder() or ""))))
     run_pytest(suite, "--collect-only", "-qq", "-pno:cacheprovider")
-    return suite.planned
+    return list(suite.rehearsals.values()) if not_offered_too else suite.planned
 
 
 def first_rehearsal_of_procedure(procedure: str, trigger: str | None = None, target: str | None = None) -> Rehearsal:

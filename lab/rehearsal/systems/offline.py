@@ -13,6 +13,7 @@ from lab.core.text import SEMICOLON, _
 from lab.plan.paper.forms import generate_form_serial_numbers
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import STEADY_SECONDS, wait_for_steady_state
+from lab.rehearsal.run.people import NO_DEPARTMENTS
 from lab.rehearsal.run.runbook import Steps
 from lab.replica.site.binds import make_alias
 from lab.replica.site.database import SiteDatabase
@@ -26,6 +27,7 @@ PROCEDURE = "3.3.1-desktop"
 ANNOUNCER = "Zhao of the information centre"
 FORMS_PER_KIND = 5  # forms that are filled in of each kind
 PAPER = "paper"
+DEPARTMENT_STEPS = tuple(f"3.3.1-{letter}" for letter in "ACDEFG")
 
 
 @dataclass
@@ -103,6 +105,7 @@ class PaperFormsSimulation(OfflineWorkSimulation):
         Two steps are added to the base class's steps: fill in paper forms, and enter them into the database.
         """
         return {
+            **dict.fromkeys(DEPARTMENT_STEPS, lambda: NO_DEPARTMENTS),
             **super().staff_actions_by_clause(),
             "3.3.1-B": self._fill_in_paper_forms,
             "3.3.1-H": self._enter_forms_into_database,
@@ -126,7 +129,7 @@ class PaperFormsSimulation(OfflineWorkSimulation):
             for form in forms:
                 numbers = generate_form_serial_numbers(form, role, 1, forms=site.paper_forms_by_role)
                 for number in numbers[:FORMS_PER_KIND]:
-                    yield form.title.en, number
+                    yield site.operations_on_paper[form.prefix].name, number
 
     def _enter_forms_into_database(self) -> str:
         for operation, key, values in self.written:

@@ -19,6 +19,8 @@ import httpx
 import oracledb
 
 from lab.core.privacy import mask_patient_data
+from lab.plan.areas import PROBE_PATH
+from lab.replica.site.desks import NOT_REDIRECTED, AppserverTransport
 from lab.replica.site.logon import SiteConnectionFactory, resolve_only_replica_names
 from lab.replica.site.operation import DML, KEY, LEDGER
 from lab.replica.workload.__main__ import main
@@ -46,7 +48,8 @@ from lab.services.dbclient.refusals import (
 from lab.services.dbclient.settings import HisSettings
 
 PROBE_WRITE = f"UPDATE {LEDGER} SET kind = kind WHERE op_key = :1"  # a real commit that changes no value
-NOT_REDIRECTED = "application"  # the host in the URL of SQL clients that use their configured database
+LOOKUPS = "/lookups/"  # how the path of a lookup begins
+FIRST_ROWS = 100  # of a lookup, as on a screen
 APPLICATION_ERRORS = range(20_000, 21_000)  # ORA-20000 to ORA-20999: stored code rejects the operation
 
 
@@ -76,12 +79,14 @@ class HttpToSqlTransport(httpx.AsyncBaseTransport):
         """Run the SQL transaction named in the request's path, and return the outcome as an HTTP response.
 
         Status 200 means committed, 4xx and 503 mean not committed, and 504 means that the outcome is
-        unknown. A GET request only commits a test write.
+        unknown. A GET request is a lookup, or only commits a test write.
         """
         try:
-            if request.method == "GET":
+            if request.url.path == PROBE_PATH and request.method == "GET":
                 await self._operations.commit_test_write(self._probed_key, PROBE_WRITE)
                 return httpx.Response(200, json={"status": "ok"})
+            if request.method == "GET":
+                return httpx.Response(200, json=await self._look_up(request.url))
             operation, key = request.url.path.strip("/"), request.headers["Idempotency-Key"]
             return httpx.Response(
                 200, json=await self._execute_operation(Request(operation, key, json.loads(request.content)))
@@ -96,6 +101,19 @@ class HttpToSqlTransport(httpx.AsyncBaseTransport):
             cause = error.__cause__
             rule = isinstance(cause, oracledb.Error) and cause.args[0].code in APPLICATION_ERRORS
             return _error_response(409 if rule else 500, "rule_broken" if rule else "failed", str(cause))
+
+    async def _look_up(self, url: httpx.URL) -> Answer:
+        spec = self._specs[url.path.removeprefix(LOOKUPS)]
+        values = {name: spec["values"][alias] for name, alias in url.params.items()} | {KEY: ""}
+
+        async def work(cursor: oracledb.AsyncCursor) -> Answer:
+            rows = 0
+            for statement, binds in spec["statements"]:
+                await cursor.execute(statement, {name: values[name] for name in binds})
+                rows += len(await cursor.fetchmany(FIRST_ROWS)) if cursor.description else 0
+            return {"rows": rows}
+
+        return await self._operations.read(work)
 
     async def _execute_operation(self, request: Request) -> Answer:
         async def work(cursor: oracledb.AsyncCursor, request: Request) -> Answer:
@@ -154,23 +172,45 @@ class SingleOperationClientPool(ClientPool):
         return END_OF_VISIT
 
 
+@dataclass
+class LookupClientPool(SingleOperationClientPool):
+    """A pool of simulated clients that repeat one lookup. The ledger has it as a read, not as business."""
+
+    writes: bool = False
+
+    async def _run_with_random_binds(self, visit: Visit, client_number: int, send_request: SendRequestCallback) -> str:
+        binds = {name: self.patients.random.choice(values) for name, values in self.patients.lists.items()}
+        request = {"view": self.operation, "path": str(httpx.URL(LOOKUPS + self.operation, params=binds))}
+        client, key = f"{self.name} {self.operation} {client_number}", f"{visit['visit']}-{self.operation}"
+        await self.executors[client_number - 1].read(client, key, request, httpx.Response.json)
+        return END_OF_VISIT
+
+
 async def create_simulated_client_pools(
     config: WorkloadConfig, ledger: ClientRequestLogWriter, stack: AsyncExitStack
 ) -> list[ClientGroup]:
     """Create one group of simulated clients for each configured pair of transaction type and server."""
-    pace, operations, pools = config.pace, config.own["operations"], list[ClientGroup]()
+    pace, lookups, pools = config.pace, config.own.get("lookups", {}), list[ClientGroup]()
+    operations, route = config.own["operations"] | lookups, config.own.get("route")
     if logon := config.own.get("logon"):
         resolve_only_replica_names(logon["addresses"])
     for name, address in config.servers.items():
         specs = {kind: spec for kind, spec in operations.items() if name in spec["at"]}
         if not specs:
             continue
-        application = RedirectableSqlTransport(config, address, specs, stack)
+        application = RedirectableSqlTransport(config, route["dsn"] if route else address, specs, stack)
         await application.open_transport(NOT_REDIRECTED)
-        client = httpx.AsyncClient(transport=application, base_url=f"http://{NOT_REDIRECTED}")
+        if route:
+            appservers = await stack.enter_async_context(
+                httpx.AsyncClient(trust_env=False, timeout=pace.sql_request_timeout)
+            )
+            transport = AppserverTransport(application, appservers, route["health"], route["databases"])
+            client = httpx.AsyncClient(transport=transport, base_url=address)
+        else:
+            client = httpx.AsyncClient(transport=application, base_url=f"http://{NOT_REDIRECTED}")
         await stack.enter_async_context(client)
         pools += [
-            SingleOperationClientPool(
+            (LookupClientPool if kind in lookups else SingleOperationClientPool)(
                 name,
                 config.run,
                 PatientArrivalGenerator(spec["aliases"], Random(f"{config.seed} {name} {kind}")),

@@ -18,17 +18,18 @@ import oracledb
 
 from lab.core.errors import BadInput, StepFailed
 from lab.core.privacy import format_masked_row, mask_patient_data
-from lab.core.text import NEWLINE, SEMICOLON, Say, _
+from lab.core.text import NEWLINE, SEMICOLON, Say, _, labelled
 from lab.core.wait import wait_until
 from lab.replica.comparison import Contents, PossibleRowChanges
 from lab.replica.images.content import hash_values
 from lab.replica.large_tables import choose_summed_tables
 from lab.replica.site.binds import MAX_ROWS, convert_database_errors, list_bind_values, make_alias, resolve_aliases
+from lab.replica.site.counters import COUNTERS_SCRIPT
 from lab.replica.site.dump import is_data_pump_file_name
 from lab.replica.site.effects import PROGRESS, OperationEffects
 from lab.replica.site.left_out import SchemaLoad, list_accepting_names, list_mentioned
 from lab.replica.site.locustfile import require_locustfile_works
-from lab.replica.site.operation import KEY, LEDGER, ClientOperation, read_sql_statements
+from lab.replica.site.operation import DML, KEY, LEDGER, ClientOperation, read_sql_statements
 from lab.replica.site.reach import (
     count_table_changes,
     find_insert_only_columns,
@@ -46,6 +47,7 @@ from lab.replica.site.schema_load import (
     read_schema_load,
     store_schema_load,
 )
+from lab.replica.site.sequence_room import find_short_sequences, read_room
 from lab.replica.site.site import DATABASE, Site
 from lab.replica.snapshot import TABLES, Snapshot
 from lab.replica.workload.locust_users import LocustConfig
@@ -216,6 +218,9 @@ class SiteDatabase:
         known = {name.upper() for name in chain(*list_accepting_names(left_out))}
         for name in sorted(set(map(str.upper, self.site.accept_missing)) - known):
             say(_("warning: site.yml: `accept_missing` has {}, which is not left out").format(name))
+        with self.connect() as connection:
+            for obstacle in find_short_sequences(self.site, read_room(connection)):
+                say(_("warning: {}").format(labelled(*obstacle)))
         try:
             self._try_operations_and_checks()
         except BadInput as error:
@@ -227,7 +232,7 @@ class SiteDatabase:
 
     def _try_operations_and_checks(self) -> None:
         values, errors = self.read_possible_bind_variable_values(), list[BadInput]()
-        for operation in self.site.sql_operations:
+        for operation in (*self.site.sql_operations, *self.site.lookups):
             try:
                 self._require_operation_succeeds(
                     operation, {name: drawn[0] for name, drawn in values[operation.name].items()}
@@ -238,6 +243,11 @@ class SiteDatabase:
             first, *more = errors
             others = "".join(f"; {error.what}: {error.where}" for error in more)
             raise BadInput(first.what, where=f"{first.where}{others}", todo=first.todo)
+        if script := self.site.counters:  # only the query and DML: other statements cannot be rolled back
+            with self.connect() as connection, convert_database_errors(COUNTERS_SCRIPT):
+                for statement in (script.numbers, *filter(DML.match, script.statements)):
+                    connection.cursor().execute(statement)
+                connection.rollback()
         if self.build_locust_config:
             require_locustfile_works(self.build_locust_config(), self._read_keys_of_stored_requests)
         for answer in self.run_sql_checks():
@@ -278,7 +288,7 @@ class SiteDatabase:
         with self.connect() as connection:
             return {
                 operation.name: {name: list_bind_values(connection, operation, name) for name in operation.binds}
-                for operation in self.site.operations
+                for operation in (*self.site.operations, *self.site.lookups)
             }
 
     def make_client_config(self) -> dict[str, Any]:
@@ -288,7 +298,7 @@ class SiteDatabase:
         `aliases` has the choices for each bind, and `values` the value of each alias.
         """
         values = self.read_possible_bind_variable_values()
-        operations = {
+        specs = {
             operation.name: {
                 "every": operation.every,
                 "aliases": {name: [*map(make_alias, choices)] for name, choices in values[operation.name].items()},
@@ -296,12 +306,13 @@ class SiteDatabase:
                 "at": [DATABASE],
                 "statements": operation.statements,
             }
-            for operation in self.site.sql_operations
+            for operation in (*self.site.sql_operations, *self.site.lookups)
         }
         return {
             "user": self.site.owner,
             "password": self.password,
-            "operations": operations,
+            "operations": {operation.name: specs[operation.name] for operation in self.site.sql_operations},
+            "lookups": {lookup.name: specs[lookup.name] for lookup in self.site.lookups},
             "probed_key": self._read_installed_schema_hash(),
         }
 
@@ -322,7 +333,8 @@ class SiteDatabase:
         config = replace(
             self, dsn=dsn, password=password, site=replace(self.site, owner=schema, operations=self.site.sql_operations)
         ).make_client_config()
-        config["operations"] = {name: {**spec, "at": [server]} for name, spec in config["operations"].items()}
+        for kind in ("operations", "lookups"):
+            config[kind] = {name: {**spec, "at": [server]} for name, spec in config[kind].items()}
         if self.build_locust_config:
             url = f"http://{dsn.partition(':')[0]}"
             config["locust"] = asdict(replace(self.build_locust_config(), servers={server: url}))

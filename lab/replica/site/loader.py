@@ -23,12 +23,14 @@ from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.application import SiteApplicationSettings
 from lab.replica.site.connection import load_site_connection
+from lab.replica.site.counters import COUNTERS_SCRIPT, CounterScript, read_counter_script
 from lab.replica.site.dump import DUMP, is_data_pump_file_name, require_safe_importable_dump
 from lab.replica.site.export_order import list_skipped_migrations, order_statements, sort_schema_files
 from lab.replica.site.export_reader import ExportedStatement, add_mistyped_sign, is_script, read_export, remap_owner
 from lab.replica.site.export_runner import predict_left_out
 from lab.replica.site.left_out import LeftOut
 from lab.replica.site.locust_imports import find_import_problems, parse_python_file
+from lab.replica.site.lookups import list_lookups
 from lab.replica.site.operation import (
     MAX_INTERVAL_S,
     QUERY,
@@ -46,7 +48,9 @@ from standin.api import mistake
 
 SITE = "site.yml"
 # Names of files and folders that are not meant as input: hidden ones, documents and caches.
-NOT_INPUT = re.compile(r"\..*|.*\.(md|rst|pdf|docx)|(README|LICENSE)(\.txt)?|__pycache__", re.IGNORECASE)
+NOT_INPUT = re.compile(
+    r"\..*|.*\.(md|rst|pdf|docx)|(README|LICENSE)(\.txt)?|__pycache__|desktop\.ini|Thumbs\.db", re.IGNORECASE
+)
 OTHER_LOAD_SCRIPTS = (".http", ".jmx", ".saz", ".side", ".scala", ".js")
 
 
@@ -134,6 +138,7 @@ class _SiteLoader:
     _creates_schema: bool = False
 
     def load_site(self) -> Site:
+        self._refuse_notepad_suffixes()
         values = self._read_site_yml()
         self.engine = values.get("engine", self.engine)
         self.character_set = character_set = values.get("character_set", self.character_set)
@@ -155,7 +160,7 @@ class _SiteLoader:
         workload = self._load_workload(values.pop("workload", None))
         schema = tuple(self._list_schema_files())
         statements = self._load_schema(schema, character_set, values.get("owner", ""), values.get("exported", ""))
-        return Site(
+        site = Site(
             workload=workload,
             connection=connection,
             folder=self.folder,
@@ -168,7 +173,10 @@ class _SiteLoader:
             opening=tuple(self._load_emergency_sql(for_merge=False)),
             merge=tuple(self._load_emergency_sql(for_merge=True)),
             guessed_encodings=dict(self._find_guessed_encodings(statements)),
+            counters=self._load_counter_script(),
         )
+        lookups = tuple(list_lookups(site))
+        return replace(site, lookups=lookups, operations=tuple(item for item in site.operations if item not in lookups))
 
     @contextmanager
     def _record_errors_for_file(self, where: str) -> Iterator[None]:
@@ -177,6 +185,14 @@ class _SiteLoader:
             yield
         except BadInput as error:
             self.problems.append(where + COLON + BadInput(error.what, todo=error.todo).format_one_line())
+
+    def _refuse_notepad_suffixes(self) -> None:
+        """Record a problem for each file to which Notepad has added `.txt`. Windows hides that suffix."""
+        message = _("{}: Notepad has added .txt to this name. Rename it to {}")
+        for folder in ("", "operations", "checks", "emergency", "standby", "drills", "plan"):
+            for path in list_by_suffix(self.folder / folder, ".txt"):
+                if path.stem.lower().endswith((".sql", ".yml", ".py", ".ora")):
+                    self.problems.append(message.format(path.relative_to(self.folder), path.stem))
 
     def _read_site_yml(self) -> dict[str, Any]:
         """Return the valid settings in site.yml. Add a message to `self.problems` for each invalid setting."""
@@ -286,10 +302,10 @@ class _SiteLoader:
         for statement in schema:
             if statement.guessed_encoding:
                 yield replace(statement, line=0).place, statement.guessed_encoding
-        for folder in ("operations", "checks", "emergency"):
+        for folder in ("operations", "checks", "emergency", "standby"):
             for path in list_by_suffix(self.folder / folder, ".sql"):
                 with suppress(BadInput):  # recorded when the file is loaded
-                    file = read_sql_text(path, self.character_set, has_header=folder == "operations")
+                    file = read_sql_text(path, self.character_set, has_header=folder in ("operations", "standby"))
                     if file.guessed_encoding:
                         yield f"{folder}/{path.name}", file.guessed_encoding
 
@@ -342,7 +358,8 @@ class _SiteLoader:
 
     def _refuse_unknown_workload_files(self) -> None:
         """Record a problem for each file that looks like a workload, but that the lab would not run."""
-        unknown = [path for path in self.folder.glob("operations/[!.]*") if path.suffix.lower() not in (".sql", ".md")]
+        files = (path for path in self.folder.glob("operations/*") if not NOT_INPUT.fullmatch(path.name))
+        unknown = [path for path in files if not path.name.lower().endswith((".sql", ".sql.txt"))]
         unknown += list_by_suffix(self.folder, *OTHER_LOAD_SCRIPTS)
         if not (self.folder / LOCUSTFILE).exists():
             unknown += list_by_suffix(self.folder, ".har")
@@ -394,6 +411,14 @@ class _SiteLoader:
                     raise BadInput(what, todo=_("Use the link only to read tables and views, in static SQL"))
                 self._record_sql_syntax_errors(name, statements)
                 yield from written
+
+    def _load_counter_script(self) -> CounterScript | None:
+        with self._record_errors_for_file(COUNTERS_SCRIPT):
+            if (path := find_file(self.folder / COUNTERS_SCRIPT)).exists():
+                script = read_counter_script(path, self.character_set)
+                self._record_sql_syntax_errors(COUNTERS_SCRIPT, [script.numbers, *script.statements])
+                return script
+        return None
 
     def _validate_python_checks(self) -> Iterator[Path]:
         for path in sorted((self.folder / "checks").glob("*.py")):

@@ -24,6 +24,7 @@ from lab.replica.images.payload import write_sql_operations_json_file
 from lab.replica.playbook import find_playbook_problem
 from lab.replica.site.application import SiteApplicationSettings
 from lab.replica.site.connection import SiteConnection
+from lab.replica.site.counters import COUNTERS_SCRIPT, CounterScript
 from lab.replica.site.dump import is_data_pump_file_name
 from lab.replica.site.export_reader import ExportedStatement
 from lab.replica.site.left_out import LeftOut, find_unmet_needs
@@ -102,6 +103,8 @@ class Site:
         rows: The number of rows to generate in each empty table.
         schema: The SQL scripts and Data Pump files that create the schema, in order.
         schema_statements: The statements of these SQL scripts, with `owner` in place of `exported`.
+        lookups: The SQL operations that only read. They are not among `operations`.
+        counters: The script that sets the counters in its tables after a failover.
         questions: The files of consistency checks, which are queries that must return no row.
         tests: The testinfra files that check the servers.
         opening: The SQL statements that prepare the emergency database for use.
@@ -137,6 +140,8 @@ class Site:
     schema: tuple[Path, ...] = ()
     schema_statements: tuple[ExportedStatement, ...] = field(default=(), repr=False)
     operations: tuple[ClientOperation, ...] = ()
+    lookups: tuple[ClientOperation, ...] = ()
+    counters: CounterScript | None = None
     questions: tuple[Path, ...] = ()
     tests: tuple[Path, ...] = ()
     opening: tuple[str, ...] = ()
@@ -203,12 +208,15 @@ class Site:
         return tuple(operation for operation in self.operations if operation.statements)
 
     @property
+    def operations_on_paper(self) -> dict[str, ClientOperation]:
+        """The operations that have a paper form, by its letter: A, B, C, etc."""
+        return dict(zip(ascii_uppercase, (operation for operation in self.operations if operation.paper), strict=False))
+
+    @property
     def paper_forms_by_role(self) -> Forms:
-        """The paper forms that each staff role fills in during an outage. The forms are labelled A, B, C, etc."""
+        """The paper forms that each staff role fills in during an outage."""
         forms: dict[str, list[PaperForm]] = {}
-        for letter, operation in zip(
-            ascii_uppercase, (operation for operation in self.operations if operation.paper), strict=False
-        ):
+        for letter, operation in self.operations_on_paper.items():
             fields = tuple(Text(bind, bind) for bind in operation.binds)
             title = operation.title or operation.name
             forms.setdefault(operation.paper, []).append(PaperForm(letter, Text(title, title), fields, FORMS_AN_HOUR))
@@ -217,7 +225,7 @@ class Site:
     def list_sql_by_file(self) -> dict[str, str | None]:
         """Return the SQL that runs against the schema, by file. It is None for an application's, which is unknown."""
         texts: dict[str, str | None] = {}
-        for operation in self.sql_operations:
+        for operation in (*self.sql_operations, *self.lookups):
             queries = [source for source in operation.binds.values() if isinstance(source, str)]
             statements = [sql for sql, _binds in operation.statements]
             texts[f"operations/{operation.name}.sql"] = "\n;".join([*queries, *statements])
@@ -225,6 +233,8 @@ class Site:
             texts[f"checks/{path.name}"] = read_sql_text(path, self.character_set).text
         if self.opening or self.merge:
             texts["emergency/"] = "\n;".join([*self.opening, *self.merge])
+        if self.counters:
+            texts[COUNTERS_SCRIPT] = "\n;".join([self.counters.numbers, *self.counters.statements])
         if self.workload:
             texts["site.yml: workload.kept"] = self.workload.kept
             texts["application/"] = None
@@ -248,15 +258,18 @@ class Site:
             if objection := find_playbook_problem(playbook):
                 raise BadInput(objection, where=str(playbook))
 
-    def supports_fault(self, fault: str) -> bool:
+    def supports_fault(self, fault: str, *, in_drill: bool = False) -> bool:
         """Return whether the named fault can be injected into this hospital's replica.
 
         Some faults work only with the sample hospital, or with two programs on each application server.
+        In a drill, the desks of a site without an application depend on the sample's programs, through their health.
         Raises BadInput if the fault name is unknown.
         """
         if "ce01" in fault.split("-") and (own := self.application_settings) and "01" not in own.program_numbers:
             return False
-        return not get_fault_by_name(fault, self.folder).sample_only or self.package == DEFAULT_SITE
+        definition = get_fault_by_name(fault, self.folder)
+        stops_desks = in_drill and not self.application and not definition.needs_work
+        return not definition.sample_only or self.package == DEFAULT_SITE or stops_desks
 
     def choose_limits(self, planned: Limits, procedure: str, clauses: Sequence[str] = ()) -> dict[str, SiteLimit]:
         """Return the values of site.yml that replace the plan's limits `planned` in a rehearsal, by name.

@@ -21,9 +21,20 @@ USED = re.compile(
     r"(site|letterhead)\.(?i:yml)|Jenkinsfile|key\.env|application|changes|production|forms|runs|parts|part-\d+"
     r"|(operations|emergency)/[^/]+\.(?i:sql)|faults/[^_/][^/]*\.py|rehearsals/(.+/)?(test_[^/]*|[^/]*_test|conftest)\.py"
     r"|(drills|plan/clauses|plan/procedures)/[^/]+\.(?i:yml)|plan/(departures|roles|struck|traits)\.(?i:yml)"
-    r"|plan/playbooks/(roles|tasks|handlers|templates|files|vars|group_vars|host_vars)"
+    r"|standby/counters\.(?i:sql)|plan/playbooks/(roles|tasks|handlers|templates|files|vars|group_vars|host_vars)"
 )
-FOLDERS = ("schema", "operations", "checks", "emergency", "faults", "rehearsals", "drills", "plan", "workload")
+FOLDERS = (
+    "schema",
+    "operations",
+    "checks",
+    "emergency",
+    "standby",
+    "faults",
+    "rehearsals",
+    "drills",
+    "plan",
+    "workload",
+)
 
 
 def list_unused_files(site: Site, problems: Sequence[str] = ()) -> list[str]:

@@ -112,7 +112,7 @@ async def _handle_control_messages(
 
 def _rush(pools: Sequence[ClientPool], phase: RushPhase) -> None:
     """Share the extra visits among the pools. Those that take payments come first: a doubled one does most harm."""
-    chosen = [pool for pool in pools if pool.payment_line] or pools
+    chosen = [pool for pool in pools if pool.payment_line] or [pool for pool in pools if pool.writes]
     for pool in islice(cycle(chosen), RUSH_VISITS):
         if phase == RushPhase.QUEUE:
             pool.queue_rush_visit()

@@ -108,6 +108,7 @@ class ClientPool:
         lost_keys: The keys of the acknowledged operations that a failover has lost.
         sticky_cookies: For each program of the server, the `NAME=value` that keeps a client with it.
         payment_line: The step in which a patient pays, if there is one.
+        writes: False if the clients only read.
     """
 
     name: str
@@ -121,6 +122,7 @@ class ClientPool:
     lost_keys: set[str] = field(default_factory=set)
     sticky_cookies: Sequence[str] = ()
     payment_line: str = ""
+    writes: bool = True
     _loses_next_answer: bool = False
     _visit_count: int = 0
     _held: list[Visit] = field(default_factory=list)

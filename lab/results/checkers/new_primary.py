@@ -19,6 +19,7 @@ from lab.results.verdict import Finding, Outcome
 REDIRECT_STEPS = ("dr-failover-G", "dr-switchover-C")
 CLOSING_STEPS = ("dr-failover-B", "dr-switchover-B")
 SEQUENCES_STEP = "dr-failover-D"
+COUNTERS = "counters"  # in final.json, for each run of a site's script: the counts of numbers `lost`, `new`, `repeated`
 
 
 @checker(
@@ -30,6 +31,7 @@ def check_new_primary(run_data: RunData) -> Finding:
     """Check that each new primary served every group of clients, and accepted a logon to every service.
 
     After a failover, each sequence must be SEQUENCE_OFFSET increments higher, unless the playbook left it to a DBA.
+    If a site's script has set its counters, no number of the lost work may have been handed out again.
     The result is "unknown" if the clients were never redirected, or if a reading of the new primary is missing.
     """
     redirects = _list_steps(run_data, *REDIRECT_STEPS)
@@ -47,6 +49,16 @@ def check_new_primary(run_data: RunData) -> Finding:
         for name, increments in mark.detail.raised.items()
         if increments < SEQUENCE_OFFSET and name not in mark.detail.by_hand
     ]
+    counters = (run_data.final or {}).get(COUNTERS, ())
+    problems += [
+        _("{} numbers of the lost work were handed out again: correct standby/counters.sql").format(row["repeated"])
+        for row in counters
+        if row.get("repeated")
+    ]
+    if not problems and not all(row.get("new") for row in counters):
+        raise RunDataIncomplete(
+            _("`numbers` in standby/counters.sql showed no new number, or the old primary was not read")
+        )
     if not problems and not redirects:
         raise RunDataIncomplete(_("No client was redirected to another server"))
     unread = len(logons) < len(redirects) or len(sequences) < len(_list_steps(run_data, SEQUENCES_STEP))

@@ -99,6 +99,18 @@ class IdempotentOperationRunner:
             raise CommitOutcomeUnknown(str(failure))
         raise failure
 
+    async def read(self, work: Callable[[oracledb.AsyncCursor], Awaitable[Answer]]) -> Answer:
+        """Run `work` once, and roll back. Raises RetryableNotExecutedError or StatementFailed."""
+        deadline = asyncio.get_running_loop().time() + self._settings.request_timeout
+        try:
+            async with self._connections.acquire(deadline) as connection, asyncio.timeout_at(deadline):
+                with connection.cursor() as cursor:
+                    answer = await work(cursor)
+                await connection.rollback()
+                return answer
+        except (oracledb.Error, OSError, TimeoutError) as error:
+            raise to_client_error(error) from error
+
     async def _try_operation_once(self, request: Request, work: TransactionBody, deadline: float) -> Answer:
         commit_sent = False
         try:

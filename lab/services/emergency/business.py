@@ -12,6 +12,8 @@ import oracledb
 from lab.core.plugins import Plugin
 
 SEQUENCE_GAP = 100_000
+# The emergency server may still be opened with last night's copy, and then uses the numbers after one SEQUENCE_GAP.
+FAILOVER_SEQUENCE_GAP = 2 * SEQUENCE_GAP
 CALL_TIMEOUT_S = 60  # after this timeout, the main database is down or has failed over
 MERGE_GROUP_SIZE = 100  # operations per merge transaction
 

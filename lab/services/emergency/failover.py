@@ -22,21 +22,19 @@ import oracledb
 
 from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
-from lab.services.emergency.business import SEQUENCE_GAP, EmergencyPlugin
+from lab.services.emergency.business import FAILOVER_SEQUENCE_GAP, EmergencyPlugin
 from lab.services.emergency.checksums import read_plain_rows
 from lab.services.emergency.facts import TABLES, open_connection
 from lab.services.emergency.output import print_json, run_command_line
 
 SETTINGS = Path("/etc/lab-standby/failover.json")
-# The emergency server may still be opened with last night's copy, and then uses the numbers after one SEQUENCE_GAP.
-FAILOVER_SEQUENCE_GAP = 2 * SEQUENCE_GAP
 SQLPLUS, SQLPLUS_TIMEOUT_S = ("sqlplus", "-s", "/", "as", "sysdba"), 600
 SQLPLUS_SETTINGS = "SET HEADING OFF\nSET FEEDBACK OFF\nSET PAGESIZE 0\nSET LINESIZE 1000\nSET DEFINE OFF\n"
 END_MARK = "end-of-statement"
 SQL_ERROR = re.compile(r"^(?:ORA|SP2)-\d+.*", re.MULTILINE)
 SEQUENCE_POSITIONS = """SELECT '"' || sequence_owner || '"."' || sequence_name || '" '
 || last_number || ' ' || increment_by AS line FROM dba_sequences
-WHERE sequence_owner IN (SELECT username FROM dba_users WHERE oracle_maintained = 'N')"""
+WHERE cycle_flag = 'N' AND sequence_owner IN (SELECT username FROM dba_users WHERE oracle_maintained = 'N')"""
 WRONG_PASSWORD = (
     f"Write the owner's current password into {SETTINGS}, "
     "and into /etc/his/password on the second site's application server"
@@ -113,7 +111,7 @@ def _run_as_sysdba(*statements: str) -> list[str]:
 
 
 def _read_sequences() -> dict[str, tuple[int, int]]:
-    """Return `"OWNER"."NAME"` -> (position, increment) for the sequences of all schemas but Oracle's own."""
+    """Return `"OWNER"."NAME"` -> (position, increment) for the applications' sequences that do not cycle."""
     (output,) = _run_as_sysdba(SEQUENCE_POSITIONS)
     if error := SQL_ERROR.search(output):
         raise BadInput("The sequences cannot be read", where=error[0], todo="See `lab-standby status`")

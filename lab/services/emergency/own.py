@@ -21,9 +21,10 @@ from lab.services.emergency.business import (
 )
 
 # Sequences of identity columns cannot be altered, and need not be: the main system assigns new ids.
+# One that cycles, such as a queue number, repeats its numbers anyway.
 SEQUENCES = """
 SELECT sequence_name, last_number + increment_by * :raise_by FROM user_sequences
-WHERE sequence_name NOT LIKE 'ISEQ$$%'"""
+WHERE cycle_flag = 'N' AND sequence_name NOT LIKE 'ISEQ$$%'"""
 SELECT_OPERATIONS = "SELECT op_key, kind, request_hash, answer, instance FROM {ledger} ORDER BY created_at, op_key"
 FIND_OPERATION = "SELECT kind FROM {ledger} WHERE op_key = :op_key"
 INSERT_OPERATION = "INSERT INTO {ledger} (op_key, kind, request_hash, answer, instance) VALUES (:1, :2, :3, :4, :5)"

@@ -4,29 +4,39 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 
+from lab.core.text import _
 from lab.plan.catalogue import read_emergency_plan
-from lab.replica.site.site import Site
+from lab.replica.site.site import FEATURES, Site
 from lab.training.drills.drill import Drill, read_drills
+from lab.training.drills.fallback import FALLBACK_PROCEDURES
 
 
 def supported_drills(site: Site) -> list[Drill]:
     """Return the drills that can run with this hospital's configuration, in training course order."""
-    return [drill for drill in read_drills() if site_supports_drill(drill, site)]
+    return [drill for drill in read_drills() if not explain_missing(drill, site)]
 
 
-def site_supports_drill(drill: Drill, site: Site) -> bool:
-    """Return whether the drill can run with this hospital's configuration (`site`).
+def explain_missing(drill: Drill, site: Site) -> str:
+    """Return what the hospital lacks for the drill, or "" if it can run there."""
+    plan = read_emergency_plan()
+    needed = plan.traits(drill.procedure).drill_needs
+    if needed and needed not in site.features and not site.package:  # the sample gets its standby when it is needed
+        return _("it needs {}").format(FEATURES[needed])
+    if plan.procedure(drill.procedure).is_excluded_by_site:
+        return _("your plan does not have this procedure")
+    if not all(site.supports_fault(fault, in_drill=True) for fault, _target in drill.faults_with_targets):
+        return _("its fault needs the sample application, or two programs on a server")
+    return ""
 
-    The hospital's emergency plan must include the drill's procedure. The hospital must also have the
-    components that the drill uses, and support every fault that the drill injects.
-    """
-    in_the_plan = not read_emergency_plan().procedure(drill.procedure).is_excluded_by_site
-    equipped = read_emergency_plan().traits(drill.procedure).drill_needs in ("", *site.features)
-    return (
-        in_the_plan
-        and equipped
-        and all(site.supports_fault(injection.fault) for injection in drill.faults_with_targets)
+
+def goes_through_appservers(drill: Drill, site: Site) -> bool:
+    """Return whether the site's SQL operations must pass the application servers, for its desks to feel the drill."""
+    traits = read_emergency_plan().traits(drill.procedure)
+    is_about_appservers = traits.application_fails or not all(
+        site.supports_fault(x.fault) for x in drill.faults_with_targets
     )
+    moves_desks = drill.needs_second_site or drill.procedure in FALLBACK_PROCEDURES
+    return bool(site.sql_operations) and (moves_desks or (is_about_appservers and not site.has_http_operations))
 
 
 def first_drill_not_passed(drills: Sequence[Drill], passed_ids: Collection[str]) -> Drill | None:

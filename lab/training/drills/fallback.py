@@ -11,9 +11,11 @@ from dataclasses import dataclass
 from typing import Any, Protocol
 
 from lab.core.plugins import Plugin, load_plugin
+from lab.rehearsal.hospital import StaffSimulationPlugin
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.systems import offline
 from lab.rehearsal.systems.emergency import day as emergency
+from lab.training.drills.emergency_day import prepare_emergency_day
 
 PAPER_PROCEDURE = "4.2-departments"
 
@@ -44,7 +46,7 @@ class FallbackSystem(Protocol):
 
 @dataclass(frozen=True)
 class DrillFallbackSystemsPlugin(Plugin):
-    """A site's plugin that prepares fallback systems, such as the emergency server, for drills.
+    """A site's plugin that prepares the cashiers' PCs and the paper for drills.
 
     A site must provide this plugin if its features include `departments`.
     """
@@ -65,4 +67,8 @@ def prepare_fallback_system(procedure: str, context: RunContext) -> AbstractCont
     """
     if procedure not in FALLBACK_PROCEDURES:
         return nullcontext()
+    if procedure == emergency.PROCEDURE:
+        return prepare_emergency_day(
+            context.replica.site.load_site_plugin(StaffSimulationPlugin()).emergency_day(context)
+        )
     return load_plugin(DrillFallbackSystemsPlugin, context.replica.site.package).departments(procedure, context)

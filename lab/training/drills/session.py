@@ -36,7 +36,7 @@ from lab.results.checkers.overload import OVERLOAD_CPU_PRESSURE
 from lab.results.report.follower import ClientGroupStats, LiveClientRequestStats
 from lab.results.run_data import load_run_data
 from lab.training.drills import steps, words
-from lab.training.drills.course import site_supports_drill
+from lab.training.drills.course import explain_missing, goes_through_appservers
 from lab.training.drills.drill import Drill, require_known_name
 from lab.training.drills.engineer import ARRAY, SimulatedEngineer
 from lab.training.drills.fallback import FallbackSystem, prepare_fallback_system
@@ -58,11 +58,12 @@ def build_drill_scenario(drill: Drill, site: Site) -> Scenario:
 
     Raise BadInput if the drill cannot run with this hospital's configuration.
     """
-    if not site_supports_drill(drill, site):
-        what = _("That is practised with the sample's application only")
-        raise BadInput(what, where=drill.id)
+    if missing := explain_missing(drill, site):
+        raise BadInput(missing, where=drill.id)
     planned = Limits(rpo_s=read_emergency_plan().limits(drill.procedure, ()).rpo_s)
     limits = site.limits_with_site_overrides(planned, drill.procedure)
+    if through_appservers := goes_through_appservers(drill, site):
+        limits = replace(limits, servers=planned.servers)
     relaxed = Scenario(
         drill.procedure,
         drill.id,
@@ -70,6 +71,7 @@ def build_drill_scenario(drill: Drill, site: Site) -> Scenario:
         limits,
         purpose=DRILL,
         standby=drill.needs_second_site,
+        through_appservers=through_appservers,
     ).without_time_limits()
     return replace(relaxed, limits=replace(relaxed.limits, sample_gap_s=30.0))
 

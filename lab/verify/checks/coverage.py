@@ -48,7 +48,7 @@ def describe_untested_parts(
     """
     if not (changed_items or change.programs or change.playbook or change.variables):  # for these two, see trace.py
         yield Finding.not_tried(NO_TRACE)
-    statements = [text for operation in site.operations for text, _ in operation.statements]
+    statements = [text for operation in (*site.operations, *site.lookups) for text, _ in operation.statements]
     programs = (
         read_text_of_files_and_archives(site.list_release_files(change.programs)).values()
         if site.has_http_operations

@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from lab.core.text import _
+from lab.core.text import _, labelled
+from lab.plan.catalogue import read_emergency_plan
+from lab.rehearsal.obstacles import find_obstacles
 from lab.replica.site.loader import read_site
 from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.timeouts import describe_long_timeouts
@@ -22,6 +24,15 @@ def check_change(trial: Trial) -> Iterator[Finding]:
         yield Finding.refusal(error)
         return
     site = read_site(settings.site)
+    programme = trial.report.programme
+    planned = {
+        read_emergency_plan().clause(clause).procedure
+        for rehearsal in (*programme.fallbacks, *programme.rehearsals)
+        for clause in rehearsal.clauses
+    }
+    for procedure, message in find_obstacles(site):
+        finding = Finding.refusal if procedure in planned else Finding.caveat
+        yield finding(labelled(procedure, message))
     yield from map(Finding.harm, describe_long_timeouts(change, site))
     yield from map(Finding.limit, describe_engine_differences(change, site, settings.engine))
     yield from map(Finding.limit, describe_missing_fallbacks(change, site))

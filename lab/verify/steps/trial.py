@@ -11,6 +11,9 @@ A step is a function that takes the `Trial` and yields findings. If all is well,
 `Finding.harm(message)` gives NO-GO, and `Finding.doubt(message)` CANNOT TELL; the later steps are then skipped.
 `Finding.needs_acceptance(message, name)` gives CANNOT TELL unless the change's file accepts the name.
 `Finding.caveat(message)` and `Finding.not_tried(message)` allow a GO, which shows them.
+
+`_` comes from `lab.core.text`; `make generate` lists the messages that still need their Chinese.
+To test a step without Docker, use `tests/unit/verify/fake_replica.py`.
 """
 
 from __future__ import annotations
@@ -47,7 +50,7 @@ class Trial:
         report: The change (`report.change`), the settings, and the results so far.
         keep: Whether the replica stays afterwards.
         cleanups: What to undo when the trial ends.
-        is_changed: Whether the change has been begun. From then on, a failed step is a doubt, and no error.
+        is_changed: Whether `apply` has begun the change. From then on, a failed step is a doubt, and no error.
         replica: The running replica, from `build`. `replica.exec(server, argv)` runs a command on it.
         original: The replica before the change, and what differs from that, from `baseline`.
         tracker: The servers' state, which reboots them, from `baseline`.

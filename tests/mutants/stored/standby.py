@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+from lab.results.checkers.new_primary import COUNTERS
 from lab.results.failovers import (
     SITE_SAMPLES,
     idempotency_key_for_reentry,
@@ -149,6 +150,18 @@ def service_refuses_logons(run: RunData) -> RunData:
 def second_schema_not_raised(run: RunData) -> RunData:
     """A second schema's sequence is higher only by its cached numbers."""
     return with_reading(run, Kind.RAISED_SEQUENCES, raised={"LIS.SAMPLES_SEQ": 32}, by_hand=[])
+
+
+@mutant("new-primary", PROCEDURE)
+def counter_set_too_low(run: RunData) -> RunData:
+    """A site's script leaves its invoice counter below the numbers of the lost work."""
+    return with_rows(run, COUNTERS, [{"lost": 40, "new": 55, "repeated": 30}])
+
+
+@mutant("new-primary", PROCEDURE, says=Outcome.UNKNOWN)
+def counters_not_compared(run: RunData) -> RunData:
+    """A site's script has run, but the old primary's numbers were never read."""
+    return with_rows(run, COUNTERS, [{}])
 
 
 @mutant("new-primary", PROCEDURE, says=Outcome.UNKNOWN)

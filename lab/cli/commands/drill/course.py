@@ -5,6 +5,7 @@ from __future__ import annotations
 import getpass
 import random
 import time
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
 import click
@@ -16,19 +17,19 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder, state_root_folder
-from lab.core.text import _
+from lab.core.text import _, labelled
 from lab.plan.catalogue import read_emergency_plan
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.training.drills import register, words
-from lab.training.drills.course import first_drill_not_passed, supported_drills
+from lab.training.drills.course import explain_missing, first_drill_not_passed, supported_drills
 from lab.training.drills.debrief import (
     build_debriefing_text,
     feedback_for_quiz_answers,
     quiz_questions,
     recommend_next_drill,
 )
-from lab.training.drills.drill import Drill, get_drill_by_name
+from lab.training.drills.drill import Drill, get_drill_by_name, read_drills
 from lab.training.drills.launcher import start_drill_in_background, wait_for_drill_result
 from lab.training.drills.state import SECRET_EVENT_KINDS, DrillState
 
@@ -94,9 +95,13 @@ def list_drills_with_scores(options: Options, who: str) -> None:
     """List all drills with the trainee's scores."""
     drills = available_drills()
     answer = {drill.id: drill.model_dump(include={"procedure", "difficulty", "course", "par"}) for drill in drills}
-    options.print_json_or_prose(
-        answer, _format_drill_table(drills, _read_scores_of_passed_drills(_identify_trainee(options, who)))
-    )
+    lines = [_format_drill_table(drills, _read_scores_of_passed_drills(_identify_trainee(options, who)))]
+    site, by_reason = read_site(selected_site_folder()), defaultdict(list)
+    for drill in read_drills():
+        if missing := explain_missing(drill, site):
+            by_reason[missing].append(drill.id)
+    lines += [labelled(_("not offered"), labelled(", ".join(names), missing)) for missing, names in by_reason.items()]
+    options.print_json_or_prose(answer, words.LINES.join(lines))
 
 
 @click.command(
@@ -114,6 +119,8 @@ def list_drills_with_scores(options: Options, who: str) -> None:
 def start_drill_command(options: Options, name: str | None, who: str, unannounced: bool, **details: str) -> None:
     """Start a drill, and print the incident ticket that describes the problem to the trainee."""
     trainee, drills = _identify_trainee(options, who, **details), available_drills()
+    if name and (missing := explain_missing(named := get_drill_by_name(name), read_site(selected_site_folder()))):
+        raise BadInput(missing, where=named.id, todo=_("Choose one from `lab drill list`"))
     drill = (
         get_drill_by_name(name, drills)
         if name

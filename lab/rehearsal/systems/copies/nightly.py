@@ -13,7 +13,8 @@ from lab.replica.images.engines.registry import get_engine
 from lab.services.emergency.tables import list_transaction_tables
 
 SEQUENCES = """
-SELECT sequence_name, last_number, increment_by FROM user_sequences WHERE sequence_name NOT LIKE 'ISEQ$$%'"""
+SELECT sequence_name, last_number, increment_by FROM user_sequences
+WHERE cycle_flag = 'N' AND sequence_name NOT LIKE 'ISEQ$$%'"""
 
 
 @dataclass(frozen=True)

@@ -7,8 +7,9 @@ from dataclasses import dataclass, field
 from types import TracebackType
 from typing import Any, Self
 
-from lab.core.errors import LabError, StepFailed
+from lab.core.errors import BadInput, LabError, StepFailed
 from lab.core.text import _
+from lab.core.wait import wait_until
 from lab.rehearsal.readings.snapshots import get_snapshots
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import wait_for_database
@@ -37,6 +38,7 @@ INCLUDED_PROCEDURES = {PROCEDURE: "3.2.1-nightly-copy"}  # its rehearsal begins 
 DECLARER = "Zhao of the information centre"
 BATCH = "rehearsal"
 DEPARTMENT_STEPS = tuple(f"3.2.1-{letter}" for letter in "JKLNOQ")
+RESPONSE_TIMEOUT_S = 15.0  # how long the clients wait for the emergency server
 SYNC_TIMEOUT_S = 5  # seconds for a pair that has nothing to synchronise with
 
 
@@ -101,6 +103,20 @@ class EmergencyServerPeriod:
             "3.2.1-M": self._run_emergency_workload,
             "repair": self._repair_main_system,
         }
+
+    def open_desks(self) -> None:
+        """Send the desks to the emergency server in a drill. Raises LabError unless the trainee has opened it."""
+        site, server = self.context.replica.site, self.server
+        if site.package or site.application:
+            what = _("the clients to get a response from {}").format(server.url)
+            wait_until(server.is_application_working, RESPONSE_TIMEOUT_S, what)
+        elif not (server.status()["opening"] or {}).get("opened"):
+            raise BadInput(_("The clients have tried {}: its database is not open for them").format(server.name))
+        if self.clients is None:
+            self._begin_work()
+
+    def _begin_work(self) -> None:
+        self._start_clients()
 
     def stop_clients(self) -> None:
         """Stop the emergency system's clients; a second call does nothing."""

@@ -14,6 +14,7 @@ from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.people import REPAIRED, SEQUENCES_NOT_RAISED
 from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target
+from lab.rehearsal.systems.standby.counters import get_counters
 from lab.rehearsal.systems.standby.losses import get_losses
 from lab.rehearsal.systems.standby.readings import get_new_primary
 from lab.replica.docker.standby import find_primary_site, make_broker_client
@@ -107,6 +108,7 @@ class StandbySite:
 
         def compare() -> str:
             reply = get_losses(self.context).compare_with_old_primary()
+            get_counters(self.context).compare_with_old_primary()
             get_new_primary(self.context).read_old_primary()
             return reply
 

@@ -35,9 +35,9 @@ def make_status(main: dict, dr: dict) -> LabStatus:
 
 
 def make_screen(status: LabStatus) -> StatusScreenContent:
-    return StatusScreenContent(
-        path=group_server_states_by_tier(TOPOLOGY, status, ["dbserver-a"], EmergencyServerStatus(1, (), False))
-    )
+    emergency = EmergencyServerStatus(1, (), False)
+    path = group_server_states_by_tier(TOPOLOGY, status, ["dbserver-a"], emergency, is_checked=True)
+    return StatusScreenContent(path=path, has_fault=bool(status.problems), doubt="")
 
 
 @pytest.mark.parametrize(

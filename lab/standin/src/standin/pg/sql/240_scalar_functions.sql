@@ -83,6 +83,7 @@ BEGIN
   IF wanted = 'BINARY' THEN RETURN (convert_to($1, 'UTF8') || '\x00'::bytea)::sys.raw; END IF;
   IF wanted = 'BINARY_CI' THEN RETURN (convert_to(pg_catalog.lower($1), 'UTF8') || '\x00'::bytea)::sys.raw; END IF;
   IF wanted = 'BINARY_AI' THEN RETURN (convert_to(pg_catalog.lower(regexp_replace(normalize($1, NFD), '[\u0300-\u036f]', '', 'g')), 'UTF8') || '\x00'::bytea)::sys.raw; END IF;
+  IF wanted = 'SCHINESE_PINYIN_M' THEN RETURN sys.pinyin_key($1)::sys.raw; END IF;
   RAISE EXCEPTION USING ERRCODE = 'O3001', MESSAGE = 'unimplemented feature: NLS_SORT ' || wanted;
 END $$;
 CREATE FUNCTION vsize(text) RETURNS numeric LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS $$SELECT octet_length($1)::numeric$$;

@@ -1,0 +1,2 @@
+DROP INDEX ix_ghjl_zs ONLINE;
+ALTER TABLE ghjl SET UNUSED (zs) ONLINE;

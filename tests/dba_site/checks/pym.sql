@@ -1,0 +1,1 @@
+SELECT brid FROM brxx WHERE NVL(pym, '?') NOT IN ('ZM', 'OYL', 'HGF');
