@@ -112,7 +112,7 @@ test-standin: $(DEVELOPS) ## All of the stand-in's tests, the drivers' own whole
 	@$(BIN)/pytest -m "" $(SIDE_BY_SIDE) $(STANDIN) tests/integration/sample/his tests/integration/replica tests/integration/services/dbclient
 	@$(BIN)/pytest -m "" tests/machine/test_standin_*.py
 
-test-setups: privileges $(DEVELOPS) ## The default suite with RAC's timing, a site's application, and the double of XE; goes on where it was stopped
+test-setups: privileges $(DEVELOPS) ## The default suite with RAC's timing, a site's application, a DBA's export, and the double of XE; goes on where it was stopped
 	@$(BIN)/python -m tests.setups $(SETUPS)
 
 .PHONY: box

@@ -1,7 +1,6 @@
 # yaml-language-server: $schema=../../../../../docs/schemas/struck.json
 # What the sample's plan has and yours has not: the id of a clause or of a whole procedure, and the reason. The rest is yours, too.
 3.1-one-G: Our clients log on to the database again by themselves.
-3.1.2-appservers: Our clients use the database directly.
 3.2.1-J: Nobody registers here.
 3.2.1-K: Nobody pays here.
 3.2.1-L: Nobody queues here.
