@@ -30,6 +30,7 @@ SETTINGS = {
     "ANSIBLE_DEPRECATION_WARNINGS": "false",
     "ANSIBLE_TRANSFORM_INVALID_GROUP_CHARS": "ignore",
     "ANSIBLE_NOCOLOR": "true",
+    "PYTHONWARNINGS": "ignore",  # a library's warning would stand where Ansible's error is expected
     "LC_ALL": "C.UTF-8",
 }
 MAX_TEMPLATE_DEPTH = 10

@@ -270,7 +270,8 @@ def _prepare_environment() -> dict[str, str]:
     """
     for name in [name for name in os.environ if name.startswith("ANSIBLE_")]:
         os.environ.pop(name, None)
-    return {"ANSIBLE_CONFIG": str(RESOURCES / "ansible.cfg"), "LC_ALL": "C.UTF-8", "PYTHONPATH": str(PROJECT)}
+    python = {"PYTHONPATH": str(PROJECT), "PYTHONWARNINGS": "ignore"}  # a library's warning is no error of a playbook
+    return {"ANSIBLE_CONFIG": str(RESOURCES / "ansible.cfg"), "LC_ALL": "C.UTF-8", **python}
 
 
 def ansible_mitogen_env_variables() -> dict[str, str]:

@@ -132,7 +132,7 @@ def validate_site_folder(folder: Path | None) -> int:
         echo(warning)
     if errors := dict.fromkeys([*problems, *find_private_files_open_to_git(place.resolve())]):
         with suppress(BadInput):  # the plan's own error is among the errors
-            _print_unused_files(site, problems)  # such a file may be the cause, as sqlnet.ora for an unknown alias
+            _print_unused_files(site, [*errors])  # such a file may be the cause, as sqlnet.ora for an unknown alias
         echo(NEWLINE.join(errors))
         return 2
     for note in note_files_in_gbk(place) if site.character_set == "ZHS16GBK" else ():

@@ -63,7 +63,7 @@ def test_a_pipelines_comment_shows_the_command_and_its_answer_as_text(tmp_path):
     answer = "```\n<b>*.dmp</b>\n"
     (tmp_path / "answer").write_text(answer)
     script = f"""
-    mkdir -p .ci .venv/bin; cp {shlex.quote(str(EXAMPLE))}/.ci/job .ci; echo environment: >Makefile
+    mkdir -p .ci .venv/bin; cp {shlex.quote(str(EXAMPLE))}/.ci/job .ci; echo python environment: >Makefile
     echo 'shift; exec "$@"' >.venv/bin/sudo; echo 'cat answer' >.venv/bin/lab
     chmod +x .venv/bin/*; .ci/job verify '_new_/<a>*.yml'"""
     environment = {"PATH": f"{tmp_path}/.venv/bin:{os.environ['PATH']}"}

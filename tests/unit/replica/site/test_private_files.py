@@ -39,7 +39,7 @@ def test_the_check_names_what_git_has_or_would_take(site: Path, capsys: pytest.C
     capsys.readouterr()
     assert main(["site", "check", str(site)]) == 2
     names = [line.partition(":")[0] for line in capsys.readouterr().out.splitlines()]
-    assert names == [".gitignore", "bmc.password", ".lab/", "HIS.DMP"]
+    assert names == ["warning", ".gitignore", "bmc.password", ".lab/", "HIS.DMP"]  # the warning names A.class
 
 
 def test_an_existing_state_folder_is_closed_to_others_and_to_git(site: Path, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -52,7 +52,7 @@ def test_a_string_or_comment_hides_nothing_that_follows(text: str) -> None:
 def test_every_schema_file_splits_into_statements_that_oracle_knows() -> None:
     for version in read_schema_files():
         for statement in split_statements(version.text):
-            assert statement.split()[0] in ("CREATE", "COMMENT"), f"{version.name}: {statement[:60]}"
+            assert statement.split()[0] in ("CREATE", "ALTER", "COMMENT"), f"{version.name}: {statement[:60]}"
 
 
 def test_two_files_of_one_number_are_refused(tmp_path) -> None:
