@@ -28,7 +28,7 @@ from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.checkers.outage import MIN_P99_ANSWERS
 from lab.results.checkers.user_outages import HANGING_S
 from lab.results.details import RedirectDetail, WorkloadDetail
-from lab.results.history import LOCUST, LOCUST_USER, PROBE, READ, IncrementalLedgerReader
+from lab.results.history import LOCUST, LOCUST_USER, PROBE, READ, IncrementalLedgerReader, read_ledger
 from lab.results.metadata import WorkloadParameters
 from lab.results.state_diff import Facts
 from lab.results.summary import describe_rate
@@ -295,8 +295,14 @@ class Clients:
             counts: Counter[str] = Counter()
             for (_unused, kind), count in self.process.count_acknowledged().items():
                 counts[kind] += count
-            has_read = counts[READ] or not self.replica.site.lookups
-            return bool(has_read) and all(counts[kind] >= self.scenario.served for kind in kinds)
+            return all(counts[kind] >= self.scenario.served for kind in kinds) and has_looked_up()
+
+        def has_looked_up() -> bool:
+            if not self.replica.site.lookups:
+                return True
+            return any(
+                record.operation == READ and record.response for record in read_ledger(self.record.folder.ledger_path)
+            )
 
         with suppress(LabError):
             timeout_s = self.scenario.pace.stretch_wait(RARE_OPERATION_TIMEOUT_S)
