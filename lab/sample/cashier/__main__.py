@@ -205,6 +205,8 @@ def import_pc_charges_into_main_db(
     click.echo(
         json.dumps({**asdict(result), "clean": result.totals_match_without_conflicts}, ensure_ascii=False, default=str)
     )
+    for conflict in result.conflicts:
+        click.echo(f"cashier: {conflict.why}", err=True)
     sys.exit(0 if result.totals_match_without_conflicts else 1)
 
 
@@ -284,9 +286,11 @@ def verify_and_print_transactions(file: Path, keys: Path) -> None:
 def _connect_to_main_database(user: str, dsn: str) -> Iterator[oracledb.Connection]:
     import oracledb
 
+    if not os.environ.get("HIS_PASSWORD"):
+        raise BadInput("$HIS_PASSWORD is not set", todo=f"Set it to the password of {user}")
     oracledb.defaults.fetch_decimals = True
     try:
-        with oracledb.connect(user=user, password=os.environ.get("HIS_PASSWORD", ""), dsn=dsn) as connection:
+        with oracledb.connect(user=user, password=os.environ["HIS_PASSWORD"], dsn=dsn) as connection:
             yield connection
     except oracledb.Error as error:
         raise BadInput("The main database reported an error", where=f"{dsn}: {error}") from None

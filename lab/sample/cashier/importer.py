@@ -24,6 +24,7 @@ from lab.sample.cashier.reference_data import OfflineReferenceData
 from lab.sample.cashier.settling import Decisions, ImportConflict
 from lab.sample.cashier.shiftreport import group_consecutive_numbers
 from lab.sample.cashier.trail import find_audit_trail_problems, find_printed_shift_report_mismatches
+from lab.sample.cashier.typed_numbers import clean_check_code
 
 PROGRAM = "IMPORT"  # the INSTANCE of its rows in OPERATIONS
 SPOT_CHECKS = 3  # invoice copies to spot-check per batch, for insured and for uninsured patients each
@@ -134,9 +135,14 @@ def import_transactions(
         *find_printed_shift_report_mismatches(transaction_file, printouts.reports),
     ]
     problems += _find_invoice_number_gaps(connection, valid, reference_by_version, accounted_for)
+    unknown = sorted(printouts.invoices.keys() - numbers)
+    problems += [
+        f"invoice {number}: you gave its check code, but the PC has recorded no such number" for number in unknown
+    ]
     imported = [record for record in valid if record["op_key"] in digests]
     problems += _find_late_decisions(printouts.decisions, imported, fresh, settled)
-    problems += _list_unverified_sampled_invoices(connection, transaction_file, valid, printouts)
+    if not rejected:  # each further invoice could change the sample
+        problems += _list_unverified_sampled_invoices(connection, transaction_file, printouts)
     conflicts += [*rejected, *(UnresolvedImportConflict("", problem) for problem in problems)]
     counts = len(fresh) - len(rejected), len(valid) - len(fresh)
     return ImportResult(
@@ -174,14 +180,13 @@ def _split_valid_and_conflicts(
 
 def _find_invoice_check_code_mismatch(record: Record, printouts: ValuesFromPaperPrintouts) -> str:
     code = printouts.invoices.get(record["invoice_no"]) if record["record"] == "charge" else None
-    fits = code is None or "".join(code.split()).lower() == invoice_check_code(record)
+    fits = code is None or clean_check_code(code) == clean_check_code(invoice_check_code(record))
     return "" if fits else "the check code on its copy does not fit: it was mistyped, or the sale was changed since"
 
 
 def _list_unverified_sampled_invoices(
     connection: oracledb.Connection,
     transaction_file: TransactionFile,
-    valid_records: Sequence[Record],
     printouts: ValuesFromPaperPrintouts,
 ) -> Iterator[str]:
     """Choose a sample of invoices, and yield a message for each whose paper copy is not yet checked.
@@ -192,7 +197,7 @@ def _list_unverified_sampled_invoices(
     with connection.cursor() as cursor:
         imported = dict(cursor.execute(IMPORTED_AT, source=transaction_file.pc.source_column_value).fetchall())
     groups = defaultdict(list)
-    for record in valid_records:
+    for record in transaction_file.records:  # also one whose code does not fit: it must not drop out of the sample
         if record["record"] == "charge" and record["op_key"] in imported:
             rank = hash_transaction_record({record["op_key"]: str(imported[record["op_key"]])})
             groups[str(record.get("batch")), bool(record["insurance_type"])].append((rank, record["invoice_no"]))

@@ -72,7 +72,10 @@ def _require_roll_of_unused_number(cursor: oracledb.Cursor, cashier_id: int, num
     if roll is None:
         raise ImportConflict(f"invoice {number} is on no roll of cashier {cashier_id}", "number=NUMBER")
     if used := cursor.execute(NUMBER_USED, invoice_no=number).fetchone():
-        raise ImportConflict(f"invoice {number} is already in the main system, for {used[0]}", "number=NUMBER")
+        raise ImportConflict(
+            f"invoice {number} is already in the main system, as {used[0]}: compare both with the paper",
+            "number=NUMBER",
+        )
     return int(roll[0])
 
 

@@ -15,6 +15,7 @@ from lab.sample.cashier.audit import (
 )
 from lab.sample.cashier.collection import TransactionFile
 from lab.sample.cashier.records import TRANSACTION_KINDS
+from lab.sample.cashier.typed_numbers import clean_check_code
 
 
 def find_audit_trail_problems(transaction_file: TransactionFile) -> Iterator[str]:
@@ -38,7 +39,8 @@ def find_printed_shift_report_mismatches(
     `printed_check_codes` lists the check codes that are printed on those reports.
     """
     codes = {shift_report_check_code(entry.seq, entry.hash): entry for entry in transaction_file.trail}
-    given = {"".join(paper.split()).lower() for paper in printed_check_codes}
+    known = {clean_check_code(code): code for code in codes}
+    given = {known.get(clean_check_code(paper), paper) for paper in printed_check_codes}
     for paper in sorted(given - codes.keys()):
         yield f"the shift report {paper} is not this file's: sales were changed or deleted since it was printed"
     open_sales: list[AuditTrailEntry] = []

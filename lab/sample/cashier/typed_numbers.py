@@ -25,6 +25,11 @@ def clean_identifier(text: str) -> str:
     return "".join(filter(str.isprintable, to_half_width(text))).replace(" ", "")
 
 
+def clean_check_code(text: str) -> str:
+    """Return a code that was read from paper in small letters, and without its hyphens."""
+    return clean_identifier(text).replace("-", "").lower()
+
+
 def clean_amount(text: str) -> str:
     """Return an amount in yuan as a plain decimal number. Raises ValueError if it is none."""
     return _remove_separators(AMOUNT, to_half_width(text).removeprefix("¥").removesuffix("\u5143").strip())

@@ -154,7 +154,7 @@ def test_trying_the_operations_leaves_nothing_behind(database: SiteDatabase) -> 
         ),
         (
             "operations/x.sql",
-            "/* {every: 1, binds: {a: [2026-01-01]}} */ DELETE FROM postings WHERE file_no = :a;",
+            "/* {every: 1, binds: {a: SELECT SYSDATE FROM dual}} */ DELETE FROM postings WHERE file_no = :a;",
             "x.sql: a: it is a date",
         ),
     ],

@@ -120,6 +120,7 @@ at("language").addEventListener("click", () => {
   language = language === "zh" ? "en" : "zh";
   localStorage.setItem("language", language);
   speak();
+  if (at("message").className === "good") tell("");  // it is in the other language; a failure must stay
   if (situation) show(situation);
 });
 TABS.forEach((name) => document.querySelector(`[data-tab=${name}]`).addEventListener("click", () => turn(name)));

@@ -1,5 +1,7 @@
 """Whatever a PC accepts is imported: on the right patient, once, and at once or after `--settle`."""
 
+from dataclasses import replace
+
 import pytest
 
 from lab.core.errors import BadInput
@@ -154,3 +156,20 @@ def test_a_bad_decision_imports_nothing(day, scan):
         with pytest.raises(BadInput):
             day.settled(*decisions)
     assert booked_on(day, sale) is None
+
+
+@pytest.mark.thorough
+def test_an_invoice_whose_code_does_not_fit_stays_in_the_sample(day, scan):
+    for _ in range(5):
+        sell_scans(day, scan, patient_name="丙")
+    collected, papers = day.collected(), day.papers()
+
+    def wanted(codes):
+        conflicts = day.imported(collected, replace(papers, invoices=codes)).conflicts
+        return [int(conflict.why.split()[-2]) for conflict in conflicts if "read the check code" in conflict.why]
+
+    first, *others = wanted({})
+    assert (len(others), wanted({first: "wrong"})) == (2, others)
+    typed = {number: code.replace("-", "").upper() for number, code in papers.invoices.items()}
+    assert day.imported(collected, replace(papers, invoices=typed)).conflicts == ()
+    assert "no such number" in day.imported(collected, replace(papers, invoices={**typed, 1: "a"})).conflicts[0].why

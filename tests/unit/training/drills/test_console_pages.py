@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -13,7 +14,9 @@ from lab.cli import main
 from lab.core.text import VARIABLE
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.faults.registry import _write_unhealed_faults_file
-from lab.results.report.page import write_report
+from lab.results.report.page import render_report_html, write_report
+from lab.results.run_data import load_run_data
+from lab.results.store import read_verdict_checking_signature
 from lab.training.console import classroom
 from lab.training.console.app import ConsoleAccessTokens, make_app
 from lab.training.console.fault_groups import group_faults
@@ -165,3 +168,12 @@ def test_a_wrong_address_gets_a_page(browser, path: str, reason: str) -> None:
     assert answer.is_client_error
     assert answer.text.startswith("<!doctype html>")
     assert reason in answer.text
+
+
+def test_a_drills_report_does_not_say_pass() -> None:
+    stored = rehearsed("2026-12-01T04:00:00+00:00", 4.0)
+    run, verdict = load_run_data(stored.path), read_verdict_checking_signature(stored.path)
+    assert 'class="verdict pass"' in render_report_html(run, verdict)
+    page = render_report_html(replace(run, run=replace(run.run, purpose="drill")), verdict)
+    assert 'class="verdict' not in page
+    assert "That is not its score" in page
