@@ -37,10 +37,12 @@ class Setup:
     Attributes:
         command: What runs the suite.
         prepare: Takes the set-up's folder, and returns further environment variables.
+        afterwards: Further commands that must end with 0 when the suite has passed. They run in that folder.
     """
 
     command: list[str]
     prepare: Callable[[Path], dict[str, str]] = lambda folder: {}
+    afterwards: tuple[list[str], ...] = ()
 
 
 def make_site_with_standby(folder: Path) -> dict[str, str]:
@@ -60,7 +62,14 @@ def build_xe_double(_folder: Path) -> dict[str, str]:
 SETUPS = {
     "rac-timing": Setup([*LAB, "rehearse", "--timing", "rac", "--lang", "zh"]),
     "two-programs": Setup([*LAB, "rehearse"], make_site_with_standby),
-    "dba-site": Setup([*LAB, "rehearse"], lambda folder: {"LAB_SITE": str(dba_site.write_site(folder / "county"))}),
+    "dba-site": Setup(
+        [*LAB, "rehearse"],
+        lambda folder: {"LAB_SITE": str(dba_site.write_site(folder / "county"))},
+        (
+            [*LAB, "drill", "selftest", "back-from-lunch", "half-way", "flooded", "not-before-tomorrow"],
+            [*LAB, "verify", "county/changes/column.yml"],
+        ),
+    ),
     "xe-double": Setup(["make", "--no-print-directory", "-C", str(PROJECT), "rehearse-oracle"], build_xe_double),
 }
 
@@ -88,6 +97,8 @@ def run_setup(name: str, folder: Path) -> bool:
     deselect = [f"--deselect={row['test']}" for row in planned if row["test"] not in tests]
     try:
         status = subprocess.call(setup.command, env=environment | {"PYTEST_ADDOPTS": shlex.join(deselect)})
+        for command in setup.afterwards:
+            status = status or subprocess.call(command, env=environment, cwd=folder)
     finally:
         subprocess.call([*LAB, "down"], env=environment)
     return status == 0 and not list_open_tests(planned, runs)

@@ -12,16 +12,17 @@ from lab.core.errors import BadInput, suggest_names
 from lab.core.suffixes import list_by_suffix
 from lab.core.text import SEMICOLON, Text, _, escaped, labelled
 from lab.core.textfile import read_user_file
-from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
+from lab.plan.catalogue import EmergencyPlan, read_base_plan, read_emergency_plan
 from lab.plan.inventory import find_inventory_file
 from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure
 from lab.plan.production import read_production_inventory
 from lab.plan.servers import list_replica_servers, select_servers
+from lab.rehearsal.suites.coverage import coverage_claimed_by_tests
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.site.operation import read_client_operation_file
 from lab.replica.site.sequence_room import Obstacle
-from lab.replica.site.site import Site
+from lab.replica.site.site import FEATURES, Site
 from lab.results.checkers.judge import CHECKERS
 from lab.training.drills.drill import SITE_DRILLS_FOLDER, load_drills_from_folder
 
@@ -53,6 +54,7 @@ def find_plan_drill_and_form_errors(folder: Path, character_set: str = DEFAULT_C
 def describe_procedures(site: Site, rehearsals: Sequence[Rehearsal], obstacles: Sequence[Obstacle]) -> Iterator[str]:
     """Yield a line for each of the plan's procedures: that it can be rehearsed, or all that it lacks."""
     plan = read_emergency_plan(site_plan=site.folder / "plan")
+    checked = {item.clause.procedure for item in coverage_claimed_by_tests(plan, (), site.folder) if item.checked_by}
     yield _("Procedures:")
     for name in plan.procedures:
         own = [
@@ -67,6 +69,8 @@ def describe_procedures(site: Site, rehearsals: Sequence[Rehearsal], obstacles: 
             state = _("warning: {}").format(SEMICOLON.join(lacks))
         elif plan.procedures[name].is_excluded_by_site:
             state = _("your plan does not have this procedure")
+        elif own and name not in checked and name in read_base_plan().procedures:
+            state = _("it needs {}").format(FEATURES["departments"])  # only the sample has checkers for it
         else:
             state = _("can be rehearsed") if own else _("it needs {}").format(_("a test in rehearsals/"))
         yield Text("  ", "  ") + labelled(name, state)

@@ -2,6 +2,7 @@
 
 import pytest
 
+from lab.cli import main
 from lab.core.errors import BadInput
 from lab.rehearsal.obstacles import find_obstacles
 from lab.replica.site.loader import read_site
@@ -106,3 +107,15 @@ def test_notepads_suffix_is_named_and_the_hidden_files_of_windows_are_ignored(fo
     (folder / "checks/pym.sql").rename(folder / "checks/pym.sql.txt")
     with pytest.raises(BadInput, match=r"Rename it to pym\.sql"):
         read_site(folder)
+
+
+@pytest.mark.slow
+def test_the_check_says_of_each_procedure_what_it_lacks(folder, capsys):
+    (folder / "schema/4.sql").write_text("CREATE SEQUENCE s MAXVALUE 150000;")
+    assert main(["site", "check", str(folder)]) == 0
+    output = capsys.readouterr().out
+    assert "3.2.1-emergency-server: can be rehearsed" in output
+    assert "dr-failover: warning: the sequence S has 150,000 numbers left" in output
+    assert "3.1.2-appservers: it needs an application" in output
+    assert "4.2-departments: it needs the sample hospital's departments" in output
+    assert "no problems found" not in output
