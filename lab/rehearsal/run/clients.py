@@ -159,8 +159,7 @@ class Clients:
         """
         folder, run = self.record.folder, uuid.uuid4().hex[:8]
         module, options = self.replica.database.workload_config(self.scenario.home_servers)
-        if self.scenario.through_appservers:
-            homes = self.scenario.limits.servers
+        if homes := self.scenario.through_appservers:
             options = route_through_appservers(options, self.replica.site, self.replica.topology, homes)
         config = WorkloadConfig(
             epoch=self.record.epoch,

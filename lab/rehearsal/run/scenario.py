@@ -37,7 +37,7 @@ class Scenario:
         timing: The timing profile that the cluster has during the test.
         purpose: The kind of run, which selects the checkers; see `lab.results.checkers.checker`.
         home_servers: The application servers whose clients are started. None means all servers.
-        through_appservers: Whether a site's SQL operations need the application servers (`site/desks.py`).
+        through_appservers: The application servers that a site's SQL operations must pass (`site/desks.py`).
         load_share: The share (0 to 1) of the full rate to which `pace` is limited. None lets the machine decide.
         served: How many successful operations of each kind to wait for.
         warm_up_s: Seconds of undisturbed service after the clients start.
@@ -66,7 +66,7 @@ class Scenario:
     timing: TimingProfile = TimingProfile.DEFAULT
     purpose: str = ""
     home_servers: tuple[str, ...] | None = None
-    through_appservers: bool = False
+    through_appservers: tuple[str, ...] = ()
     pace: RateAndTimeouts = field(default_factory=RateAndTimeouts)
     load_share: float | None = None
     seed: int = 1

@@ -8,7 +8,7 @@ from lab.core.text import _
 from lab.plan.catalogue import read_emergency_plan
 from lab.replica.site.site import FEATURES, Site
 from lab.training.drills.drill import Drill, read_drills
-from lab.training.drills.fallback import FALLBACK_PROCEDURES
+from lab.training.drills.fallback import uses_fallback_system
 
 
 def supported_drills(site: Site) -> list[Drill]:
@@ -35,7 +35,7 @@ def goes_through_appservers(drill: Drill, site: Site) -> bool:
     is_about_appservers = traits.application_fails or not all(
         site.supports_fault(x.fault) for x in drill.faults_with_targets
     )
-    moves_desks = drill.needs_second_site or drill.procedure in FALLBACK_PROCEDURES
+    moves_desks = drill.needs_second_site or uses_fallback_system(drill.procedure)
     return bool(site.sql_operations) and (moves_desks or (is_about_appservers and not site.has_http_operations))
 
 

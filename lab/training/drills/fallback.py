@@ -59,13 +59,18 @@ class DrillFallbackSystemsPlugin(Plugin):
 FALLBACK_PROCEDURES = (emergency.PROCEDURE, offline.PROCEDURE, PAPER_PROCEDURE)
 
 
+def uses_fallback_system(procedure: str) -> bool:
+    """Return whether a drill of this procedure ends on the emergency server, on the cashiers' PCs or on paper."""
+    return procedure in FALLBACK_PROCEDURES
+
+
 def prepare_fallback_system(procedure: str, context: RunContext) -> AbstractContextManager[FallbackSystem | None]:
     """Return a context manager that prepares a drill's fallback system, such as the emergency server.
 
     The caller must enter it before injecting the fault. It yields the fallback system, or None if the
     emergency procedure does not use one.
     """
-    if procedure not in FALLBACK_PROCEDURES:
+    if not uses_fallback_system(procedure):
         return nullcontext()
     if procedure == emergency.PROCEDURE:
         return prepare_emergency_day(

@@ -16,7 +16,7 @@ NAME_THEIR_PROCEDURES = {
     *(f"rehearsal/systems/{name}.py" for name in ("disk_array", "emergency/day", "offline")),
     "rehearsal/systems/standby/site.py",
     # the training on the fallback systems and the second site
-    *("training/drills/fallback.py", "training/drills/session.py"),
+    *("training/drills/emergency_day.py", "training/drills/fallback.py", "training/drills/session.py"),
     *("training/exercises/programme.py", "training/exercises/role_cards.py"),
     "plan/paper/pack.py",  # the forms for the work on paper
     "replica/health/check.py",  # each check declares the procedures that need it

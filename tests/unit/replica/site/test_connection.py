@@ -183,7 +183,7 @@ def test_site_check_shows_the_review(tmp_path: Path, capsys: Any, name: str, sta
     with (tmp_path / "site.yml").open("a") as file:
         file.write(f"connect: {{string: staff, hosts: {{{name}: [rac-scan.example.org]}}}}\n")
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr("lab.cli.commands.site.collect_rehearsals", lambda _: [])
+        patch.setattr("lab.cli.commands.site.collect_rehearsals", lambda _, **__: [])
         patch.setattr("lab.replica.site.site.find_playbook_problem", lambda _: "")
         assert main(["site", "check", str(tmp_path)]) == status
     assert message in capsys.readouterr().out

@@ -252,9 +252,10 @@ def test_a_site_without_a_name_never_means_the_sample(chosen: Path) -> None:
 
 def test_a_drill_about_the_samples_application_is_not_offered(chosen: Path, capsys: pytest.CaptureFixture[str]) -> None:
     assert main(["drill", "list"]) == 0
-    assert "eight-digits" not in capsys.readouterr().out
+    table, _, others = capsys.readouterr().out.partition("not offered: ")
+    assert ("eight-digits" in table, "eight-digits" in others) == (False, True)
     assert main(["drill", "start", "eight-digits"]) == 2
-    assert "Unknown drill 'eight-digits'. Use one of nobody-noticed" in capsys.readouterr().err
+    assert "it needs the sample hospital's departments (eight-digits)" in capsys.readouterr().err
 
 
 def test_git_ignores_the_runs(folder: Path) -> None:

@@ -36,7 +36,8 @@ def test_the_examples_plan_is_covered_except_where_it_has_no_checker_or_script()
         item for item in coverage_claimed_by_tests(PLAN, collect_rehearsals(EXAMPLE), EXAMPLE) if not item.clause.struck
     ]
     uncovered = [item.clause.id for item in plan if not item.is_rehearsed_and_checked]
-    assert uncovered == ["3.2.1-G", "3.2.1-M", "3.2.1-P", "3.3.1-B"]
+    needs_application = [item.clause.id for item in plan if item.clause.procedure == "3.1.2-appservers"]
+    assert uncovered == [*needs_application, "3.2.1-G", "3.2.1-M", "3.2.1-P", "3.3.1-B"]
     assert "5.1-standby-C" in {item.clause.id for item in plan}
     assert list(find_plan_drill_and_form_errors(EXAMPLE)) == []
 

@@ -55,9 +55,9 @@ def test_without_an_operation_for_it_there_is_no_day_on_paper() -> None:
 
 def test_the_default_suite_has_the_remaining_rehearsals() -> None:
     performed = {clause for scenario in collect_rehearsals(EXAMPLE) if scenario.daily for clause in scenario.clauses}
-    assert performed == {
-        clause.id for clause in read_emergency_plan(site_plan=EXAMPLE / "plan").clauses.values() if not clause.struck
-    }
+    clauses = read_emergency_plan(site_plan=EXAMPLE / "plan").clauses.values()
+    needs_application = "3.1.2-appservers"
+    assert performed == {clause.id for clause in clauses if not clause.struck and clause.procedure != needs_application}
 
 
 def test_a_drill_is_practised_with_the_sites_clients() -> None:
@@ -68,9 +68,13 @@ def test_a_drill_is_practised_with_the_sites_clients() -> None:
 
 def test_drills_about_the_samples_application_are_left_out() -> None:
     offered = {drill.id for drill in supported_drills(SITE)}
-    assert {"blue-screen", "both-dark", "red-lamp"} <= offered < {drill.id for drill in supported_drills(SAMPLE)}
-    assert not offered & {"eight-digits", "pen-and-paper", "closed-door", "locked-out"}
-    with pytest.raises(BadInput, match="sample's application only"):
+    assert (
+        {"blue-screen", "both-dark", "red-lamp", "closed-door", "locked-out"}
+        <= offered
+        < {drill.id for drill in supported_drills(SAMPLE)}
+    )
+    assert not offered & {"eight-digits", "pen-and-paper", "hotfix", "leaking"}
+    with pytest.raises(BadInput, match="sample hospital's departments"):
         build_drill_scenario(get_drill_by_name("eight-digits"), SITE)
 
 

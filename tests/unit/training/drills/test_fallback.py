@@ -19,13 +19,14 @@ from lab.sample.cashier.keys import public_key_to_text
 from lab.sample.drills import (
     PAPER_SUPPLY_HOURS,
     PRICES,
-    EmergencyServerDrillTask,
     OfflineCashierPcDrillTask,
     PaperFormsDrillTask,
 )
+from lab.sample.emergency_day import OutpatientSimulation
 from lab.sample.forms import FORMS
 from lab.sample.pc import SimulatedCashierPc
 from lab.training.drills import words
+from lab.training.drills.emergency_day import EmergencyServerDrillTask
 from tests.unit.sample.cashier.world import SECRET, World, base_data
 
 pytestmark = pytest.mark.slow
@@ -54,11 +55,21 @@ def on_emergency_server(served: int = 0, *, answers: bool = True) -> tuple[Emerg
         count_acknowledged=lambda since: Counter({("emergency-server", "charge"): served} if served else {})
     )
     steps = {f"3.2.1-{letter}": lambda letter=letter: done.append(letter) for letter in "JKLMNOQ"}
-    day = SimpleNamespace(
-        clients=clients if served else None, server=FakeServer(answers=answers), staff_actions_by_clause=lambda: steps
-    )
     record = SimpleNamespace(now=lambda: 100.0, say=lambda _: None)
-    context = SimpleNamespace(record=record)
+    config = SimpleNamespace(client_group=lambda _server: "outpatient")
+    context = SimpleNamespace(
+        record=record,
+        replica=SimpleNamespace(site=SimpleNamespace(package="lab.sample")),
+        clients=SimpleNamespace(process=SimpleNamespace(config=config)),
+    )
+
+    class Day(OutpatientSimulation):
+        server = FakeServer(answers=answers)
+
+        def staff_actions_by_clause(self):
+            return steps
+
+    day = Day(context, clients=clients if served else None)
     return EmergencyServerDrillTask(context, day), done  # type: ignore[arg-type]
 
 
@@ -78,7 +89,7 @@ def test_only_outpatients_move_to_the_emergency_server_with_their_invoice_number
 
 
 def test_the_outpatients_do_not_move_to_a_server_that_does_not_answer(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lab.sample.drills.RESPONSE_TIMEOUT_S", 0.2)
+    monkeypatch.setattr("lab.rehearsal.systems.emergency.day.RESPONSE_TIMEOUT_S", 0.2)
     place, done = on_emergency_server(answers=False)
     with pytest.raises(TimedOut, match="a response from"):
         place.handle_tell_command("appserver-1", "emergency-server")
