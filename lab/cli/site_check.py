@@ -62,8 +62,11 @@ def describe_procedures(site: Site, rehearsals: Sequence[Rehearsal], obstacles: 
             for rehearsal in rehearsals
             if name in (rehearsal.procedure, *(plan.clause(clause).procedure for clause in rehearsal.clauses))
         ]
+        state: str
         reasons = Counter(rehearsal.why_not_offered for rehearsal in own)
-        if own and "" not in reasons:
+        if plan.traits(name).needs_standby and not site.standby:
+            state = _("it needs {}").format(FEATURES["standby"])
+        elif own and "" not in reasons:
             state = reasons.most_common(1)[0][0]
         elif lacks := [message for procedure, message in obstacles if procedure == name]:
             state = _("warning: {}").format(SEMICOLON.join(lacks))

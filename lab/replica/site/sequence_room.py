@@ -50,7 +50,10 @@ def predict_room(site: Site) -> Iterator[tuple[str, int]]:
 
 def find_short_sequences(site: Site, rooms: Iterable[tuple[str, int]]) -> Iterator[Obstacle]:
     """Yield an obstacle for each sequence, and each of the site's procedures that raises it beyond its end."""
-    message = _("the sequence {} has {:,} numbers left, and must be raised by {:,}. Give it a larger range, or CYCLE")
+    message = _(
+        "the sequence {} has {:,} numbers left, so raising it by {:,} will fail. "
+        "Widen it and its columns; use CYCLE only if its numbers may repeat"
+    )
     for name, room in rooms:
         for procedure, gap in GAPS.items():
             if room < gap and (site.standby or procedure != "dr-failover"):

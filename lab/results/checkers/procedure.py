@@ -55,12 +55,15 @@ def check_steps_in_order(run_data: RunData) -> Finding:
     for _unused, inside in groupby(required.inside, key=_section_number_of_clause):
         problems += _find_steps_out_of_order([steps[clause] for clause in inside if clause in steps])
     problems += _find_steps_out_of_order([steps[clause] for clause in required.procedure if clause in steps])
+    unplayed = [mark.clause for mark in performed if mark.detail.reply_code == ReplyCode.NOT_PERFORMED]
+    played = len(performed) - len(unplayed)
+    summary = _("{0} of {1} steps performed, {2} problems").format(played, len(wanted), len(problems))
+    if unplayed:
+        summary = _("{}; only confirmed: {}").format(summary, ", ".join(unplayed))
     return Finding(
         "steps-in-order",
         Outcome.FAIL if problems else Outcome.PASS,
-        _("{0} of {1} steps performed, {2} problems").format(len(performed), len(wanted), len(problems))
-        if wanted
-        else _("no procedure rehearsed"),
+        summary if wanted else _("no procedure rehearsed"),
         {"steps": len(performed), "seconds": round(sum(mark.end - mark.time for mark in performed), 1)},
         tuple(problems),
     )

@@ -147,3 +147,14 @@ def test_declared_sequences_and_modified_servers_are_caveats() -> None:
     assert verdict.verdict is PASS
     assert "LIS.SHORT" in str(verdict.caveats)
     assert "dbserver-a differed from its image" in str(verdict.caveats)
+
+
+def test_a_step_that_was_only_confirmed_is_not_counted_as_performed() -> None:
+    def confirm_only(mark):
+        detail = replace(mark.detail, reply_code="not-performed") if mark.clause == "dr-failover-E" else mark.detail
+        return replace(mark, detail=detail)
+
+    run = with_marks(recorded(RECORDING), "step", confirm_only)
+    summary = run_checker("steps-in-order", CHECKERS["steps-in-order"], run).summary
+    played, _of, wanted, *_rest = summary.split()
+    assert (int(wanted) - int(played), summary.endswith("only confirmed: dr-failover-E")) == (1, True)
