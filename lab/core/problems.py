@@ -91,6 +91,10 @@ class Code(Enum):
     NOT_ASKED = _("{} could not be asked: {}"), "not checked"
     ANSWER_NOT_UNDERSTOOD = _("the answer of {} was not understood"), "not checked"
     TIE_NOT_KNOWN = _("corosync-quorumtool does not say which node wins a tie"), "not checked"
+    PROGRAM_TOO_OLD = _("{} is too old to be asked"), "not checked"
+    FENCE_TARGET_NOT_KNOWN = _("which server {} would switch off; it is no described BMC"), "not checked"
+    PATHS_NOT_KNOWN = _("the paths to the disk array: {}"), "not checked"
+    EXPIRY_NOT_READ = _("the expiry of the account {}, which is not a local one"), "not checked"
     CHECK_FAILED = _("`{}` failed: {}")
     # Servers
     SERVER_STATE = _("the server is {}")
@@ -104,6 +108,8 @@ class Code(Enum):
     UNIT_HANGS = _("{} hangs", context="problems")
     UNIT_CRASHED = _("{} crashed {:.0f} s ago (restarts: {})"), "warning"
     SERVERS_DIFFER = _("{} differs between {} and {}")
+    FILE_INVALID = _("{} has a mistake, so {} would not start again: {}")
+    FILE_NOT_LOADED = _("{} differs from what runs: {} is {} in the file, and {} now")
     EXPIRED = _("{} has expired")
     EXPIRING = _("{} expires on {}"), "warning"
     BMC_UNREACHABLE = _("the BMC cannot be queried: {}")
@@ -127,6 +133,8 @@ class Code(Enum):
     FENCING_OFF = _("fencing is switched off")
     NO_FENCE_DEVICE = _("the cluster has no fence device")
     CANNOT_FENCE = _("cannot fence the other node: check the fence agent, the BMC, its password and its certificate")
+    FENCES_SURVIVOR = _("{}, the fence device for {}, reaches the BMC of {}: the surviving node would be switched off")
+    FENCES_OTHER_SERVER = _("{}, the fence device for {}, reaches {}, and not that node's BMC {}")
     NODE_OFFLINE = _("{} is not online")
     NODE_STATE = _("{1} is {0}")
     NODE_GETS_NO_ANSWER = _("{} gets no answer from the database")
@@ -138,6 +146,16 @@ class Code(Enum):
     RESOURCE_STOPPED = _("{} is not running")
     RESOURCE_FAILED = _("recorded failure: {}")
     RESOURCE_TWICE = _("{} runs on more than one node")
+    RESOURCES_APART = _("the service's resources run on different nodes: {}")
+    WOULD_RUN_APART = _(
+        "after a crash, the service's resources would run on different nodes: {}. Put them in one group"
+    )
+    ADDRESS_CANNOT_START = _("the address {} cannot start on this node: {}")
+    SCAN_MISLEADS = _("SCAN sends the clients of the database on {} to {}, which does not have it ({})")
+    MOVES_BACK = (
+        _("after a repair, {} would move back to {} by itself: the preference {:g} is above the stickiness {:g}"),
+        "warning",
+    )
     VIP_MOVED = _("the VIP of {} is on the other node, where it refuses clients")
     RESOURCE_BANNED = _("{} is banned from {}")
     RESOURCE_PINNED = _("{} is pinned to {}, and would move back there")
@@ -207,6 +225,8 @@ class Code(Enum):
     ARRAY_DOWN = _("array: no controller owns the disks")
     ARRAY_RESYNC = _("array: {} regions differ")
     ARRAY_PATH = _("array: {1}'s path by {0} has failed")
+    PATHS_ON_ONE_FABRIC = _("array: all of this node's paths use one switch ({})")
+    PATHS_TO_ONE_CONTROLLER = _("array: all of this node's paths lead to one controller ({})")
     # The application
     COMMIT_FAILS = _("the test transaction failed")
     HTTP_SILENT = _("does not answer clients on port 80: check the HttpServer and the firewall")
@@ -219,6 +239,7 @@ class Code(Enum):
     HTTP_RELOAD_FAILED = _("HAProxy does not run its saved configuration: its reload failed. Correct {}, and reload it")
     HTTP_NOT_RELOADED = _("HAProxy does not run its saved configuration: {} has changed since"), "warning"
     HTTP_PROGRAM_DOWN = _("HAProxy does not use {}, whose health check fails: {}")
+    HTTP_NO_HEALTH_CHECK = _("HAProxy does not check {}, so its clients would stay with it if it hung")
     HTTP_NOT_USED = _("HAProxy does not use {}: {}")
     # An application server's way to the database
     CONNECT_STRING_WEAK = _("check the application's connect string: {1}"), "warning"  # subject: the review's code

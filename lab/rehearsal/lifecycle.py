@@ -90,7 +90,8 @@ def _run_test_body(context: RunContext, test_body: Callable[[], object], errors:
                 context.clients.wait_for_service(settle_in_background=True)
     except (LabError, AssertionError, pytest.fail.Exception) as error:
         context.record.say(describe_error(context.replica, error).partition("\n")[0])
-        reason = store_cluster_state(context.replica, context.record.folder.log_folder, "before-repair")
+        faulty = [host for _fault, host in context.faults.active]
+        reason = store_cluster_state(context.replica, context.record.folder.log_folder, "before-repair", faulty)
         if reason and isinstance(error, TimedOut):
             error.where = SEMICOLON.join(filter(None, (reason, error.where)))
         errors.callback(_raise_unless_interrupted, error)  # also where the final reads fail because of it

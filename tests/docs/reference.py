@@ -21,6 +21,8 @@ from lab.plan.limits import Limits
 from lab.plan.oracle_notes import NOT_RUN, read_oracle_notes
 from lab.rehearsal.run.targets import Target
 from lab.replica.faults.catalogue import load_fault_definitions
+from lab.replica.health.check import CHECKS, RUNNING
+from lab.replica.health.runner import list_parameters
 from lab.replica.site.values import SiteFile
 from lab.results.checkers.checker import CheckerCategory
 from lab.results.checkers.judge import CHECKERS
@@ -130,6 +132,20 @@ def describe_checkers() -> Blocks:
                 yield f"**{escape(checker.asks)}**"
                 yield read_docstring_with_values(checker.check)
                 yield " ".join(f"*{note}*" for note in notes if notes[note])
+
+
+def describe_links() -> Blocks:
+    """List the health checks by the procedures that need them."""
+    by_procedures: dict[tuple[str, ...], list[tuple[str, ...]]] = {}
+    for function, check in sorted(CHECKS.items(), key=lambda item: (len(item[1].needed_by), item[1].cluster)):
+        only = ", ".join(filter(None, (check.cluster, "replica" * ("replica" in list_parameters(function)))))
+        servers = "all" if set(RUNNING) <= set(check.on) else ", ".join(check.on)
+        claim = (inspect.getdoc(function) or "").partition("\n")[0].removeprefix("Check that ")
+        row = (f"`{check.name or function.__name__}`", servers + (f" (only {only})" if only else ""), claim)
+        by_procedures.setdefault(tuple(check.needed_by), []).append(row)
+    for procedures, rows in by_procedures.items():
+        yield "## " + (", ".join(procedures) or "Every procedure, on the servers that its runbook uses")
+        yield format_table(("link", "servers", "it shows that"), sorted(rows))
 
 
 def read_limit_meanings() -> dict[str, str]:
@@ -260,6 +276,7 @@ PARTS: dict[str, Callable[..., Blocks]] = {
     "faults": describe_faults,
     "targets": describe_targets,
     "checkers": describe_checkers,
+    "links": describe_links,
     "limits": describe_limits,
     "site-file": describe_site_file,
     "oracle-notes": describe_oracle_notes,

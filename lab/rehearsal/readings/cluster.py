@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -12,11 +12,14 @@ from xml.etree.ElementTree import Element, ParseError, fromstring
 from lab.core.errors import LabError
 from lab.core.ownership import replace_file
 from lab.core.privacy import list_secret_values, mask_log
+from lab.core.problems import Code
 from lab.core.text import SEMICOLON, _
 from lab.rehearsal.run.record import RunRecord
-from lab.replica.faults.processes import is_running
+from lab.replica.faults.processes import is_host_powered_off, is_running
 from lab.replica.faults.switchover import GROUP
 from lab.replica.handle import Replica
+from lab.replica.health.checks.scan import find_wrong_redirects
+from lab.replica.health.needed import describe_resources_apart, find_nodes_running
 from lab.results.details import HostDetail, NodeFailoverDetail, ResourceDetail
 from lab.results.records import Record
 from lab.results.timeline import NO_DETAIL, EntryKind, Kind
@@ -37,8 +40,10 @@ FENCED = re.compile(r"Operation 'off' .*?(?:targeting|\[\d+\]).*?(?P<host>dbserv
 STARTED = re.compile(r"Result of start operation for (?P<resource>storage|database|vip) on (?P<host>\S+): (ok|0)")
 
 
-def store_cluster_state(replica: Replica, folder: Path, moment: str) -> str:
+def store_cluster_state(replica: Replica, folder: Path, moment: str, faulty: Collection[str] = ()) -> str:
     """Store the state and the log of each running node as `cluster-NODE-MOMENT.log`, masked.
+
+    `faulty` are the servers that the rehearsal itself has broken.
 
     Returns:
         What keeps the cluster from running the database, such as a failed action; "" if no node names anything.
@@ -51,11 +56,22 @@ def store_cluster_state(replica: Replica, folder: Path, moment: str) -> str:
             text = "".join(f"===== {command}\n{answer}\n" for command, answer in answers.items())
             replace_file(folder / f"cluster-{node.name}-{moment}.log", (text or "It is off or frozen.\n").encode())
             with suppress(ParseError, KeyError):  # its cluster does not run
-                reasons += _list_reasons(fromstring(answers[STATUS]), fromstring(answers[CONSTRAINTS]), answers[WHY])
+                status = fromstring(answers[STATUS])
+                reasons += _list_reasons(status, fromstring(answers[CONSTRAINTS]), answers[WHY])
                 has_answered = True
+                if find_nodes_running(status, "database") == find_nodes_running(status, "vip") == {node.name}:
+                    reasons += [problem.text for problem in find_wrong_redirects(replica, node.name)][:1]
     if not has_answered:
-        return _("no node's cluster answers")
+        return _explain_silence(replica, faulty)
     return SEMICOLON.join(list(dict.fromkeys(reasons))[:MAX_REASONS])
+
+
+def _explain_silence(replica: Replica, faulty: Collection[str]) -> str:
+    sound = [node.name for node in replica.topology.group("dbservers") if node.name not in faulty]
+    with suppress(LabError, OSError):
+        if len(sound) == 1 and is_host_powered_off(replica, sound[0]):
+            return _("the surviving node {} was switched off: check the fence devices").format(sound[0])
+    return _("no node's cluster answers")
 
 
 def _ask_node(replica: Replica, node: str) -> dict[str, str]:
@@ -77,6 +93,8 @@ def _list_reasons(status: Element, constraints: Element, why: str) -> Iterator[s
         if failure.get("task") != "monitor" or failure.get("interval") == "0":  # a monitor only detects the fault
             cause = failure.get("exitreason") or f"{failure.get('exitstatus')}, {failure.get('status')}"
             yield _("the action {} failed on {}: {}").format(failure.get("op_key"), failure.get("node"), cause)
+    if apart := describe_resources_apart(status, ("database", "storage", "vip")):
+        yield Code.RESOURCES_APART(apart).text
     if status.find("summary/current_dc[@with_quorum='false']") is not None:
         yield _("a node has no quorum")
     for state in ("unclean", "standby", "maintenance"):

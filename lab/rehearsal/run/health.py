@@ -48,7 +48,8 @@ PERMANENT_ERRORS = {  # waiting does not help
     *(Code.ENGINE_MISSING, Code.UNIT_DISABLED, Code.SERVERS_DIFFER, Code.HTTP_CONFIGURATION, Code.SEQUENCE_EXHAUSTED),
     *(Code.STANDBY_NEEDS_REINSTATEMENT, Code.STANDBY_RESTRICTED, Code.NAME_RESOLVES_WRONGLY),
     *(Code.MAINTENANCE_MODE, Code.RESOURCE_UNMANAGED, Code.OLD_PASSWORD, Code.WRONG_DATABASE),
-    *(Code.ENGINE_FORBIDDEN, Code.HTTP_RELOAD_FAILED),
+    *(Code.ENGINE_FORBIDDEN, Code.HTTP_RELOAD_FAILED, Code.HTTP_NO_HEALTH_CHECK, Code.FILE_INVALID),
+    *(Code.FENCES_SURVIVOR, Code.FENCES_OTHER_SERVER, Code.PATHS_ON_ONE_FABRIC, Code.PATHS_TO_ONE_CONTROLLER),
 }
 # Clients work during these checks, so their commands have a low priority (`ContainerShell`).
 PARALLEL_CHECKS = 3
@@ -56,7 +57,8 @@ DIAGNOSIS_AFTER_S = 10.0
 # Nor does it help with these, on a server that has booted and is not recovering from a fault.
 NEED_REPAIR = {
     *(Code.UNIT_FAILED, Code.UNIT_STOPPED, Code.UNIT_HANGS, Code.DISK_FULL, Code.INODES_USED_UP, Code.EXPIRED),
-    *(Code.MONITOR_OFF, Code.CRASH_NOT_RECOVERED),
+    *(Code.MONITOR_OFF, Code.CRASH_NOT_RECOVERED, Code.WOULD_RUN_APART, Code.RESOURCES_APART),
+    *(Code.ADDRESS_CANNOT_START, Code.SCAN_MISLEADS, Code.FILE_NOT_LOADED),
 }
 UNANSWERED = {  # an overloaded machine can cause these
     *(Code.COMMIT_FAILS, Code.HTTP_SILENT, Code.LOGON_REFUSED, Code.CANNOT_SERVE, Code.UNIT_HANGS, Code.UNREACHABLE),

@@ -16,6 +16,7 @@ APPLIANCES = ("controllers", "disks", "bmcs")  # only a replica's have a shell
 ONE_NODE, BOTH_NODES, ARRAY = "3.1-one-node", "3.1-both-nodes", "3.1.1-array"
 NIGHTLY, EMERGENCY, DESKTOP = "3.2.1-nightly-copy", "3.2.1-emergency-server", "3.3.1-desktop"
 SWITCHOVER, FAILOVER, REINSTATE = "dr-switchover", "dr-failover", "dr-reinstate"
+PACEMAKER, RAC = "Pacemaker", "RAC"
 
 
 class HealthCheckAborted(Exception):
@@ -28,7 +29,7 @@ class HealthCheckAborted(Exception):
 
 @dataclass(frozen=True)
 class Check:
-    """A decorator that registers a function as a health check.
+    """A decorator that registers a function as a health check. The first line of its docstring says what it shows.
 
     The function must have a parameter `server`. If it has a parameter `procedure`, it is called once for
     each recovery procedure. If it has a parameter `replica`, it runs only on a replica, never in production.
@@ -42,6 +43,7 @@ class Check:
         measures: True if the check causes load, or if load changes its result. Such a check is skipped
             for the status lights of a drill.
         quick: True if the check is fast enough to repeat every second while the cluster recovers.
+        cluster: PACEMAKER or RAC, if the check is only for that kind of pair.
         name: The check's name in the output of `lab ready`. The default is the function's name.
     """
 
@@ -50,6 +52,7 @@ class Check:
     history: bool = False
     measures: bool = False
     quick: bool = False
+    cluster: str = ""
     name: str = ""
 
     def __call__(self, function: CheckFunction) -> CheckFunction:

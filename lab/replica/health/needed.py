@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from itertools import chain
 from xml.etree.ElementTree import Element
 
 from lab.core.problems import Problem, Severity
+from lab.core.text import SEMICOLON, _
 from lab.replica.health.check import HealthCheckAborted
 from lab.replica.health.server import HealthCheckTarget
 
@@ -31,6 +33,21 @@ def list_fence_devices(cluster: Element) -> list[str]:
     """List the fence devices in the output of `crm_mon`."""
     resources = cluster.iter("resource")
     return [resource.attrib["id"] for resource in resources if resource.attrib["resource_agent"].startswith("stonith:")]
+
+
+def find_nodes_running(status: Element, resource: str) -> set[str]:
+    """Return the nodes that run a resource, in the output of `crm_mon` or in a simulation's."""
+    nodes = status.findall(f"resources//resource[@id='{resource}'][@role='Started']/node")
+    return {node.attrib["name"] for node in nodes}
+
+
+def describe_resources_apart(status: Element, resources: Sequence[str]) -> str:
+    """Say where the first resource runs, and which of the others run elsewhere. Return "" if none does."""
+    places = {name: nodes for name in resources if (nodes := find_nodes_running(status, name))}
+    home = places.get(resources[0], set())
+    apart = [name for name, nodes in places.items() if home and nodes.isdisjoint(home)]
+    parts = [_("{} on {}").format(name, ", ".join(sorted(places[name]))) for name in apart and [resources[0], *apart]]
+    return SEMICOLON.join(parts)
 
 
 def as_warning(problem: Problem) -> Problem:

@@ -8,7 +8,7 @@ import re
 import threading
 from collections.abc import AsyncIterator, Callable, Sequence
 from concurrent.futures import Future
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -21,6 +21,7 @@ from lab.core.text import _
 from lab.core.tnsnames import TNSNAMES, read_tnsnames
 
 LIBRARY_PATH = "PATH" if os.name == "nt" else "LD_LIBRARY_PATH"
+TCP_TIMEOUT_S = 3  # for each address, unless the connect string has its own
 THIN_MODE_LIMITS = {
     "DPY-3001": _("the database requires a feature such as native network encryption or checksums"),
     "DPY-3010": _("the database is Oracle 11g or older"),
@@ -78,10 +79,24 @@ class ClientSession:
         return await _call_in_thread(lambda: self.connection.cursor().execute(query, list(parameters)).fetchall())
 
 
+def sum_waits_for_silent_addresses(dsn: str) -> float:
+    """Return the seconds that a logon takes longer if only the last address of a connect string answers."""
+    parameters = oracledb.ConnectParams(tcp_connect_timeout=TCP_TIMEOUT_S)
+    with suppress(oracledb.Error):  # the logon reports it, unless an Oracle client understands it
+        parameters.parse_connect_string(dsn)
+    hosts, waits = parameters.host, parameters.tcp_connect_timeout
+    longest = max(waits) if isinstance(waits, list) else waits
+    return (len(hosts) - 1) * longest if isinstance(hosts, list) else 0
+
+
 @asynccontextmanager
-async def connect_through_client(dsn: str, **logon: Any) -> AsyncIterator[Any]:
-    """Yield a session like `oracledb.connect_async`, which works only in thin mode. Raises oracledb.Error."""
-    connection = await _call_in_thread(lambda: oracledb.connect(dsn, **logon))
+async def connect_in_thread(dsn: str, timeout_s: int, **logon: Any) -> AsyncIterator[Any]:
+    """Yield a session like `oracledb.connect_async`, which needs thin mode, and stays at a silent first address.
+
+    The database stops a query after `timeout_s`, also if the caller has given up. Raises oracledb.Error.
+    """
+    connection = await _call_in_thread(lambda: oracledb.connect(dsn, tcp_connect_timeout=TCP_TIMEOUT_S, **logon))
+    connection.call_timeout = (timeout_s + 1) * 1000  # after the caller's own limit
     yield ClientSession(connection, await _call_in_thread(lambda: connection.version))
     await _call_in_thread(connection.close)  # after an error this could hang; the driver then closes it later
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
@@ -11,14 +12,13 @@ from prometheus_client import CollectorRegistry, Gauge, generate_latest
 from rich.box import SIMPLE_HEAD
 from rich.table import Table
 
-from lab.core.problems import Problem, Severity, format_problem_lines
+from lab.core.problems import Code, Problem, Severity, format_problem_lines
 from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local
-from lab.replica.health.check import CHECKS, FAILOVER, ONE_NODE, SWITCHOVER
-from lab.replica.health.checks.backups import check_nightly_db_copy_is_recent
+from lab.replica.health.check import FAILOVER, ONE_NODE, SWITCHOVER
 from lab.replica.health.checks.data_guard import DataGuardStatus, read_data_guard_status
-from lab.replica.health.checks.database import check_database_is_usable
 from lab.replica.health.checks.rac import RacStatus, read_rac_status
+from lab.replica.health.links import BEYOND_ANY_RIGHT, is_unanswered, leaves_link_open, list_links_without_server
 from lab.replica.health.runner import CheckResult, list_applicable_procedures, run_checks
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.health.targets import Runs
@@ -40,17 +40,7 @@ STATES = dict(
         strict=True,
     )
 )
-# A right or an answer is missing for a described part. The exit status is never 0 with these.
-UNANSWERED = (
-    "no-right|not-reached|not-asked|answer-not-understood|query-rejected|query-timed-out|view-too-slow|primary-not-read"
-)
-# With these, too little is known to call a procedure ready.
-NEVER_READY = (
-    f"{UNANSWERED}|not-described:database|not-described:data_guard|not-described:nightly_copy"
-    "|not-described:the passive node|tie-not-known"
-)
-# Their procedures are not ready without them, and they do not run if no server of their group is described.
-REQUIRED_CHECKS = (check_database_is_usable, check_nightly_db_copy_is_recent)
+WORST_FIRST = ("not ready", "not checked", "warning", "ready")
 COLUMNS = (_("procedure"), _("state"), _("last passed"), _("reason"))
 
 
@@ -76,8 +66,9 @@ class RecoveryReadinessReport:
     def check_servers(cls, servers: Sequence[HealthCheckTarget]) -> RecoveryReadinessReport:
         """Run all health checks on the servers, and return their report."""
         rac = next(filter(None, map(read_rac_status, servers)), None)
+        results = run_checks(servers)
         return cls(
-            run_checks(servers),
+            [*results, *list_links_without_server(results, {server.described.group for server in servers})],
             ", ".join(host.name for host in servers if host.runs_primary_database)
             or max(", ".join(host.active_database_nodes) for host in servers)
             or ", ".join(rac.open_instances.values() if rac else ()),
@@ -96,12 +87,16 @@ class RecoveryReadinessReport:
     @property
     def unanswered(self) -> list[Problem]:
         """The rights and answers that are missing for described parts."""
-        return [problem for problem in self.problems(ProcedureReadinessState.UNCHECKED) if problem.matches(UNANSWERED)]
+        return [problem for problem in self.problems(ProcedureReadinessState.UNCHECKED) if is_unanswered(problem)]
 
     @property
     def why_unknown(self) -> list[str]:
         """The reasons why too little was checked for the exit status 0."""
-        is_nothing_checked = set(self.state_by_procedure.values()) <= {ProcedureReadinessState.UNCHECKED}
+        is_nothing_checked = not any(
+            self._list_results(procedure.id)
+            and all(problem.matches(BEYOND_ANY_RIGHT) for problem in self._list_open_links(procedure.id))
+            for procedure in list_applicable_procedures()
+        )
         nothing = _("no procedure could be checked: complete the description, or grant the rights")
         return [*format_problem_lines(self.unanswered), *([nothing] if is_nothing_checked else [])]
 
@@ -115,27 +110,39 @@ class RecoveryReadinessReport:
     def _compute_procedure_readiness(self, procedure: str) -> ProcedureReadinessState:
         if self.problems(ProcedureReadinessState.BLOCKED, procedure):
             return ProcedureReadinessState.BLOCKED
-        checked_by_sql = {ONE_NODE: self.rac, SWITCHOVER: self.data_guard, FAILOVER: self.data_guard}.get(procedure)
-        never_ready = NEVER_READY if checked_by_sql else f"{NEVER_READY}|no-ssh"
-        if any(problem.matches(never_ready) for problem in self.problems(ProcedureReadinessState.UNCHECKED, procedure)):
+        if self._list_open_links(procedure) or not self._list_results(procedure):
             return ProcedureReadinessState.UNCHECKED
-        for check in map(CHECKS.__getitem__, REQUIRED_CHECKS):
-            if procedure in check.needed_by and not any(result.check == check.name for result in self.results):
-                return ProcedureReadinessState.UNCHECKED
         if self.problems(ProcedureReadinessState.WARNING, procedure):
             return ProcedureReadinessState.WARNING
-        passed = any(procedure in result.procedures and not result.problems for result in self.results)
-        return ProcedureReadinessState.READY if passed else ProcedureReadinessState.UNCHECKED
+        return ProcedureReadinessState.READY
+
+    def _list_results(self, procedure: str) -> list[CheckResult]:
+        return [result for result in self.results if procedure in ("", *result.procedures)]
+
+    def _list_open_links(self, procedure: str) -> list[Problem]:
+        """List why links of a procedure were not shown. A RAC and a Data Guard standby show theirs without SSH."""
+        is_shown_by_sql = {ONE_NODE: self.rac, SWITCHOVER: self.data_guard, FAILOVER: self.data_guard}.get(procedure)
+        reasons = filter(leaves_link_open, self.problems(ProcedureReadinessState.UNCHECKED, procedure))
+        return [problem for problem in reasons if not (is_shown_by_sql and problem.code is Code.NO_SSH)]
+
+    def _judge_links(self, procedure: str) -> dict[str, ProcedureReadinessState]:
+        """Return the worst state of each of a procedure's links, on any server."""
+        found = defaultdict[str, set[ProcedureReadinessState]](set)
+        for result in self._list_results(procedure):
+            problems = (
+                item for item in result.problems if item.severity is not Severity.NOT_CHECKED or leaves_link_open(item)
+            )
+            found[result.check] |= {ProcedureReadinessState.READY, *(STATES[item.severity] for item in problems)}
+        return {name: min(states, key=WORST_FIRST.index) for name, states in found.items()}
 
     def problems(self, state: ProcedureReadinessState, procedure: str = "") -> list[Problem]:
         """List the health check problems whose severity matches `state`, such as errors for BLOCKED.
 
         If `procedure` is given, list only the problems that affect that recovery procedure.
         """
-        results = (result for result in self.results if procedure in ("", *result.procedures))
-        problems = dict.fromkeys(problem for result in results for problem in result.problems)
+        problems = dict.fromkeys(problem for result in self._list_results(procedure) for problem in result.problems)
         leading = (problem for problem in problems if STATES[problem.severity] is state)
-        return sorted(leading, key=lambda problem: (not problem.matches(NEVER_READY), not problem.matches("no-ssh")))
+        return sorted(leading, key=lambda problem: (not is_unanswered(problem), not leaves_link_open(problem)))
 
     def format_report_lines(self) -> Iterator[str | Table]:
         """Yield the text lines and the table that `lab ready` prints.
@@ -171,7 +178,12 @@ class RecoveryReadinessReport:
             return {key: [problem.as_dict() for problem in self.problems(state, procedure)] for key, state in keys}
 
         by_procedure = {
-            name: {"state": state, "last_passed": self._last_passed_run_date_and_engine(name), **lists(name)}
+            name: {
+                "state": state,
+                "last_passed": self._last_passed_run_date_and_engine(name),
+                "links": self._judge_links(name),
+                **lists(name),
+            }
             for name, state in self.state_by_procedure.items()
         }
         checks = [vars(result) | {"problems": len(result.problems)} for result in self.results]

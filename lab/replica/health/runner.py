@@ -17,7 +17,7 @@ from lab.plan.procedure import Procedure
 from lab.replica.docker.backend import LabBackend
 from lab.replica.docker.status import EmergencyServerStatus, LabStatus, read_emergency_server_status
 from lab.replica.health import checks
-from lab.replica.health.check import CHECKS, STANDBY, Check, CheckFunction, HealthCheckAborted
+from lab.replica.health.check import CHECKS, PACEMAKER, RAC, STANDBY, Check, CheckFunction, HealthCheckAborted
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.health.targets import make_replica_health_check_targets
 from lab.replica.site.hospital import SiteReplica
@@ -76,7 +76,7 @@ class RunnableHealthCheck:
         procedure = next(iter(self.procedures), None)
         arguments = {"server": self.server, "replica": self.server.replica, "procedure": procedure}
         try:
-            yield from self.function(*(arguments[name] for name in _list_parameters(self.function)))
+            yield from self.function(*(arguments[name] for name in list_parameters(self.function)))
         except HealthCheckAborted as stopped:
             yield stopped.problem
         except Exception as error:
@@ -84,7 +84,8 @@ class RunnableHealthCheck:
 
 
 @cache
-def _list_parameters(function: CheckFunction) -> tuple[str, ...]:
+def list_parameters(function: CheckFunction) -> tuple[str, ...]:
+    """List a check's parameters, which say how it is called; see `Check`."""
     return tuple(inspect.signature(function).parameters)
 
 
@@ -104,9 +105,11 @@ def list_checks_for_server(server: HealthCheckTarget) -> Iterator[RunnableHealth
     plan = [item for item in list_applicable_procedures() if has_standby or not traits(item.id).needs_standby]
     performed_here = [procedure.id for procedure in plan if server.is_needed_by(procedure)]
     for function, check in CHECKS.items():
-        parameters = _list_parameters(function)
+        parameters = list_parameters(function)
         dependants = tuple(procedure for procedure in plan if procedure.id in (check.needed_by or performed_here))
         if server.described.group not in check.on or ("replica" in parameters and not server.replica):
+            continue
+        if check.cluster not in ("", PACEMAKER if server.described.has_pacemaker else RAC):
             continue
         if "procedure" in parameters:
             yield from (RunnableHealthCheck(function, server, (procedure,)) for procedure in dependants)

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import json
+import re
+import shlex
 import threading
 from collections.abc import Callable, Mapping
 from contextlib import suppress
@@ -22,6 +25,10 @@ from lab.plan.servers import select_servers
 from lab.replica.health.check import STANDBY, HealthCheckAborted, require_inventory_value
 from lab.replica.site.hospital import SiteReplica
 from lab.results.metadata import RunMetadata
+
+STATUS, OLD_STATUS = "crm_mon -1 --output-as=xml", "crm_mon -1 --as-xml"  # since Pacemaker 2.0.3, and before
+NOT_FOUND = 127  # the shell's exit status
+UNKNOWN_OPTION = re.compile(r"(?i)(unrecognized|unknown|invalid) option")
 
 
 @dataclass(eq=False, repr=False)
@@ -84,9 +91,10 @@ class HealthCheckTarget:
         # a refused attempt would raise an alarm
         if self.described.sudo and self._run_cached_command(f"sudo -n -l {line}").rc == 0:
             return self._run_cached_command(f"sudo -n {line}")
-        if self._run_cached_command(line).rc:  # the group haclient may be enough
-            raise HealthCheckAborted(Code.NO_RIGHT(f"sudo {line}"))
-        return self._run_cached_command(line)
+        result = self._run_cached_command(line)  # the group haclient may be enough
+        if result.rc and not _lacks_option(result):
+            raise HealthCheckAborted(Code.NO_RIGHT(f"sudo {format_for_sudoers(line)}"))
+        return result
 
     def _run_cached_command(self, line: str) -> CommandResult:
         return self.compute_once(line, lambda: self.host.run(line))
@@ -110,6 +118,8 @@ class HealthCheckTarget:
             result = self.run(command, *args, root=root)
         except OSError as error:
             raise HealthCheckAborted(Code.NOT_ASKED(program, error)) from None
+        if _lacks_option(result):
+            raise HealthCheckAborted(Code.PROGRAM_TOO_OLD(program))
         if result.rc and not (end_of_answer and end_of_answer in result.stdout):
             raise HealthCheckAborted(Code.NOT_ASKED(program, _first_error_line(result)))
         return str(result.stdout.strip())
@@ -121,6 +131,20 @@ class HealthCheckTarget:
             return ElementTree.fromstring(self.ask(program, command, *args, root=True, end_of_answer=end_of_answer))
         except ElementTree.ParseError:
             raise HealthCheckAborted(Code.ANSWER_NOT_UNDERSTOOD(program)) from None
+
+    def run_validator(self, command: str) -> str:
+        """Let a program test its files as root. Return its first complaint, or "". Raises HealthCheckAborted."""
+        result = self.run(command, root=True)
+        if result.rc == NOT_FOUND:
+            raise HealthCheckAborted(Code.NOT_ASKED(command, _first_error_line(result)))
+        return _first_error_line(result) if result.rc else ""
+
+    def read_json_file(self, path: str, reader: str) -> dict[str, Any]:
+        """Return the settings that the program `reader` starts with. Raises HealthCheckAborted if it would not."""
+        try:
+            return dict(json.loads(self.read_command_output("cat %s", path)))
+        except (ValueError, TypeError) as error:
+            raise HealthCheckAborted(Code.FILE_INVALID(path, reader, error)) from None
 
     def list_runbook_commands(self, procedure: Procedure) -> list[ManualCommand]:
         """List the commands that the procedure's runbook runs on this server or on any server of its group."""
@@ -176,7 +200,13 @@ class HealthCheckTarget:
         require_inventory_value(self.described.cluster_resources, "cluster_resources")
         if self.run("systemctl is-active pacemaker").rc:
             raise HealthCheckAborted(Code.CLUSTER_STOPPED())
-        return ElementTree.fromstring(self.read_command_output("crm_mon -1 --output-as=xml", root=True))
+        command = OLD_STATUS if _lacks_option(self.run(STATUS, root=True)) else STATUS
+        return self.compute_once("status", lambda: ElementTree.fromstring(self.read_command_output(command, root=True)))
+
+    @property
+    def has_both_nodes_online(self) -> bool:
+        """Whether Pacemaker has at least two nodes online."""
+        return len(self.cluster_status_xml.findall("nodes/node[@online='true']")) > 1
 
     def list_monitor_intervals(self, resource: str, node: str) -> list[int]:
         """List the intervals, in milliseconds, of the monitors that Pacemaker runs for a resource on a node."""
@@ -215,3 +245,12 @@ class HealthCheckTarget:
 
 def _first_error_line(result: CommandResult) -> str:
     return str(result.stderr).strip().partition("\n")[0] or _("status {}").format(result.rc)
+
+
+def _lacks_option(result: CommandResult) -> bool:
+    return bool(result.rc and UNKNOWN_OPTION.search(result.stderr + result.stdout))
+
+
+def format_for_sudoers(command: str) -> str:
+    """Return a shell command as sudoers needs it: without quoting, and with no character that acts as a wildcard."""
+    return re.sub(r"[][*?,:\\]", r"\\\g<0>", " ".join(shlex.split(command)))

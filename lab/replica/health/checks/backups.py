@@ -39,9 +39,10 @@ def check_free_space_for_backup(server: HealthCheckTarget) -> Problems:
     The passive node is checked too, because it makes the backup after a failover. The size of the data
     is read on the active node.
     """
+    peers = server.reachable_servers_in_same_group  # without SSH, a description would not help
     folder = posixpath.dirname(require_inventory_value(server.described.backup, "backup").files)
     data = require_inventory_value(server.described.data, "data")
-    nodes = [node for node in server.reachable_servers_in_same_group if node.run("stat %s", data).rc == 0]
+    nodes = [node for node in peers if node.run("stat %s", data).rc == 0]
     if not nodes or server.run("test -d %s", folder).rc:
         yield Code.PATH_MISSING(folder if nodes else data)
     # without the LUN, a replica's folder is on this machine's disk

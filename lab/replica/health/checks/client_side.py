@@ -22,7 +22,7 @@ DEAD_AFTER_RETRANSMISSIONS = 3
 
 @Check(APPSERVERS, name="connect_string")
 def check_connect_string_survives_failover(server: HealthCheckTarget, replica: Replica) -> Problems:
-    """Review the connect strings of the sample's programs, both in their settings file and as they are running.
+    """Check that the connect strings of the sample's programs, as saved and as running, survive a failover.
 
     RETRY_COUNT is not required, because their connection pool repeats a failed logon itself. They use no JDBC.
     """
@@ -77,7 +77,7 @@ def check_scan_listeners_and_vips_answer(server: HealthCheckTarget, replica: Rep
 
 @Check(APPSERVERS, measures=True, name="database_connections")
 def check_no_dead_database_connections(server: HealthCheckTarget, replica: Replica) -> Problems:
-    """Report TCP connections to the database on which this server keeps sending data that are not acknowledged."""
+    """Check that the database acknowledges the data that this server sends on its connections."""
     standby = replica.topology.with_second_site.group("standby")[0]
     databases = {*replica.topology.service_addresses.values(), standby.addresses[LAN]}
     for address, count in RETRANSMITTING_SOCKET.findall(server.read_command_output("ss -Htno exclude syn-sent")):

@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import re
-from contextlib import suppress
-from datetime import datetime
+from dataclasses import replace
 from xml.etree.ElementTree import Element
 
 from lab.core.problems import Code
 from lab.core.terms import translate_status_word
-from lab.replica.health.check import ARRAY, ONE_NODE, PAIR, Check, Problems, require_inventory_value
+from lab.core.text import labelled
+from lab.replica.health.check import ARRAY, ONE_NODE, PACEMAKER, PAIR, Check, Problems
 from lab.replica.health.needed import (
-    INFINITY,
-    READ_RULES,
     SERVICE_CHECK,
+    describe_resources_apart,
     is_needed,
     list_fence_devices,
     list_service_resources,
@@ -23,7 +22,6 @@ from lab.replica.health.server import HealthCheckTarget
 
 NODES = 2
 VOTES = re.compile(r"^(Nodes|Expected votes|Total votes): +(\d+)", re.MULTILINE)
-NOT_FOUND = 127  # the shell's exit status
 ACTION_SUFFIX = re.compile(r"_(migrate_)?[a-z-]+_\d+$")  # as in database_monitor_1000
 RUNNING_ROLES = ("Started", "Promoted", "Unpromoted", "Master", "Slave")
 # XPath in crm_mon's output -> the problem.
@@ -42,9 +40,9 @@ OF_A_NODE = {
 }
 
 
-@Check(PAIR, [ONE_NODE, ARRAY], name="service")
+@Check(PAIR, [ONE_NODE, ARRAY], cluster=PACEMAKER, name="service")
 def check_quorum_and_db_resources(server: HealthCheckTarget) -> Problems:
-    """Check that the cluster has quorum, and runs each resource of the database on exactly one node."""
+    """Check that the cluster has quorum, and runs the database and its resources once, on the same node."""
     if not server.cluster_status_xml.findall("summary/current_dc[@with_quorum='true']"):
         yield Code.NO_QUORUM()
     for name in server.described.cluster_resources:
@@ -55,9 +53,11 @@ def check_quorum_and_db_resources(server: HealthCheckTarget) -> Problems:
             yield Code.RESOURCE_STOPPED(name)
         elif len(resource.findall("node")) > 1:
             yield Code.RESOURCE_TWICE(name)
+    if apart := describe_resources_apart(server.cluster_status_xml, server.described.cluster_resources):
+        yield Code.RESOURCES_APART(apart)
 
 
-@Check(PAIR, [ONE_NODE], quick=True, name="nodes")
+@Check(PAIR, [ONE_NODE], quick=True, cluster=PACEMAKER, name="nodes")
 def check_both_nodes_online(server: HealthCheckTarget) -> Problems:
     """Check that both Pacemaker nodes are online and able to run the database.
 
@@ -76,9 +76,9 @@ def check_both_nodes_online(server: HealthCheckTarget) -> Problems:
             yield Code.NODE_STATE(translate_status_word(state), node.get("name"), host=node.attrib["name"])
 
 
-@Check(PAIR, [ONE_NODE], quick=True, name="resources")
+@Check(PAIR, [ONE_NODE], quick=True, cluster=PACEMAKER, name="resources")
 def check_pacemaker_resources(server: HealthCheckTarget) -> Problems:
-    """Report Pacemaker resources that are stopped, unmanaged, failed or banned from a node.
+    """Check that no needed resource is stopped, unmanaged, failed or banned from a node.
 
     Also report a cluster that has no fence device, and a VIP that has not returned to its node.
     """
@@ -101,6 +101,8 @@ def check_pacemaker_resources(server: HealthCheckTarget) -> Problems:
     for failure in cluster.iter("failure"):
         action = failure.attrib["op_key"]
         problem = Code.RESOURCE_FAILED(action, host=failure.get("node", ""))
+        if reason := failure.get("exitreason"):
+            problem = replace(problem, text=labelled(problem.text, reason))
         yield warn_unless_needed(server, ACTION_SUFFIX.sub("", action), problem)
 
 
@@ -119,7 +121,7 @@ def _find_bans(server: HealthCheckTarget) -> Problems:
             yield Code.RESOURCE_BANNED(resource, node, host=node)
 
 
-@Check(PAIR, [ONE_NODE], name="agents")
+@Check(PAIR, [ONE_NODE], cluster=PACEMAKER, name="agents")
 def check_agent_scripts_exist(server: HealthCheckTarget) -> Problems:
     """Check that all resource agent and fence agent scripts that Pacemaker uses exist on this node."""
     folders = {"ocf": "/usr/lib/ocf/resource.d", "stonith": "/usr/sbin"}
@@ -131,9 +133,9 @@ def check_agent_scripts_exist(server: HealthCheckTarget) -> Problems:
                 yield warn_unless_needed(server, resource.attrib["id"], Code.AGENT_MISSING(path))
 
 
-@Check(PAIR, [ONE_NODE], name="monitors")
+@Check(PAIR, [ONE_NODE], cluster=PACEMAKER, name="monitors")
 def check_resources_are_monitored(server: HealthCheckTarget) -> Problems:
-    """Report each resource of the service that runs without a monitor, so that its failure would go unnoticed."""
+    """Check that each resource of the service has a monitor, so that its failure would be noticed."""
     cluster = server.cluster_status_xml
     for name in (*list_service_resources(server), *([SERVICE_CHECK] if server.replica else [])):
         # An unmanaged resource has no monitor either, and is reported as unmanaged.
@@ -142,48 +144,9 @@ def check_resources_are_monitored(server: HealthCheckTarget) -> Problems:
                 yield Code.MONITOR_OFF(name)
 
 
-@Check(PAIR, [ONE_NODE], name="constraints")
-def check_no_resource_pinned_to_node(server: HealthCheckTarget) -> Problems:
-    """Check that no location constraint pins a needed resource to a node, as happens after `crm_resource --move`."""
-    cluster = server.cluster_status_xml
-    for location in server.ask_for_xml(READ_RULES).iter("rsc_location"):
-        node = _find_pinned_node(location)
-        for resource in _list_located_resources(cluster, location) if node else ():
-            if resource not in list_fence_devices(cluster) and is_needed(server, resource):
-                yield Code.RESOURCE_PINNED(resource, node, host=node)
-
-
-def _list_located_resources(cluster: Element, location: Element) -> list[str]:
-    """List the resources that a location constraint names: by id, by a pattern, or in sets."""
-    if pattern := location.get("rsc-pattern"):
-        names = (item.attrib["id"] for item in cluster.findall("resources/*"))
-        return [name for name in names if bool(re.search(pattern.removeprefix("!"), name)) != pattern.startswith("!")]
-    return [member.attrib["id"] for member in location.iter("resource_ref")] or [location.attrib["rsc"]]
-
-
-def _find_pinned_node(location: Element) -> str:
-    """Return the node to which a location constraint gives the score INFINITY, also by a rule; or else ""."""
-    if location.get("score") in INFINITY:
-        return location.get("node", "")
-    for rule in location.iterfind("rule"):
-        nodes = rule.findall("expression[@attribute='#uname'][@operation='eq']")
-        has_expired = any(map(_has_ended, rule.iterfind("date_expression[@end]")))
-        if rule.get("score") in INFINITY and len(nodes) == 1 and not has_expired:
-            return nodes[0].attrib["value"]
-    return ""
-
-
-def _has_ended(period: Element) -> bool:
-    """Tell whether a rule's `end` is past. Pacemaker keeps a move's constraint after its lifetime."""
-    with suppress(ValueError):
-        end = re.sub(r" (?=[-+Z])", "", period.attrib["end"])  # it writes a space before the time zone
-        return datetime.fromisoformat(end).timestamp() < datetime.now().timestamp()
-    return False
-
-
-@Check(PAIR, [ONE_NODE], name="quorum_device")
+@Check(PAIR, [ONE_NODE], cluster=PACEMAKER, name="quorum_device")
 def check_quorum_device_votes(server: HealthCheckTarget) -> Problems:
-    """Report a problem if Corosync expects a vote from a quorum device but does not receive that vote."""
+    """Check that Corosync receives the vote of its quorum device, if it expects one."""
     nodes_configured = len(server.cluster_status_xml.findall("nodes/node"))
     output = server.run("corosync-quorumtool -s", root=True).stdout  # its exit status differs between versions
     votes = {name: int(number) for name, number in VOTES.findall(output)}
@@ -191,34 +154,13 @@ def check_quorum_device_votes(server: HealthCheckTarget) -> Problems:
         yield Code.QUORUM_DEVICE_LOST()
 
 
-@Check(PAIR, [ONE_NODE], name="rings")
+@Check(PAIR, [ONE_NODE], cluster=PACEMAKER, name="rings")
 def check_corosync_links(server: HealthCheckTarget) -> Problems:
     """Check that every Corosync link reaches the other node."""
-    if _has_both_nodes_online(server):
+    if server.has_both_nodes_online:
         for link in server.read_command_output("corosync-cfgtool -s", root=True).split("LINK ID ")[1:]:
             if re.search("disconnected|link connected:0", link):
                 yield Code.RING_DOWN(link.split()[0])
-
-
-@Check(PAIR, [ONE_NODE], name="fencing")
-def check_fence_agent_reads_power(server: HealthCheckTarget) -> Problems:
-    """Check that this node's fence agent can read the other node's power state.
-
-    `stonith_admin --query` cannot do this: it exits with 0 even if the agent fails (Pacemaker 2.1.5).
-    """
-    if _has_both_nodes_online(server) and (
-        status := server.run(require_inventory_value(server.described.fence_test, "fence_test"), root=True).rc
-    ):
-        if status != NOT_FOUND:
-            yield Code.CANNOT_FENCE()
-        elif "fence_test" in server.described.model_fields_set:
-            yield Code.NOT_ASKED("fence_test", Code.PATH_MISSING(server.described.fence_test).text)
-        else:
-            yield Code.NOT_DESCRIBED("fence_test")
-
-
-def _has_both_nodes_online(server: HealthCheckTarget) -> bool:
-    return len(server.cluster_status_xml.findall("nodes/node[@online='true']")) >= NODES
 
 
 def _runs_on_every_online_node(cluster: Element, name: str | None) -> bool:

@@ -7,6 +7,7 @@ from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import replace
 from functools import partial
+from typing import Any
 
 import oracledb
 
@@ -26,7 +27,12 @@ from lab.replica.health.check import (
     require_inventory_value,
 )
 from lab.replica.health.checks.expiry import report_if_expired_or_expiring
-from lab.replica.health.oracle_client import connect_through_client, explain_thin_mode_limit, resolve_alias
+from lab.replica.health.oracle_client import (
+    connect_in_thread,
+    explain_thin_mode_limit,
+    resolve_alias,
+    sum_waits_for_silent_addresses,
+)
 from lab.replica.health.refusals import raise_if_password_rejected_before, record_rejected_password
 from lab.replica.health.server import HealthCheckTarget
 from lab.replica.queries import REJECTED
@@ -57,10 +63,9 @@ FindProblems = Callable[[oracledb.AsyncConnection], AsyncIterator[Problem]]
 
 @Check(PAIR, [ONE_NODE, BOTH_NODES, ARRAY, NIGHTLY], name="database")
 def check_database_is_usable(server: HealthCheckTarget) -> Problems:
-    """Log on to the database, and report problems that would stop the applications.
+    """Check that the database accepts a logon, and that no account, lock or sequence would stop the applications.
 
-    These problems are missing, locked or expiring accounts, blocking locks, long-running sessions, and
-    sequences that have reached their limit.
+    Long-running sessions and expiring passwords are warnings.
     """
     require_inventory_value(server.described.database, "database")
     if not server.described.ssh:
@@ -133,14 +138,17 @@ async def log_on_to_database(
         HealthCheckAborted: The logon or a query has failed.
     """
     account = f"{access.user}@{access.dsn}", access.password_file
-    connect = oracledb.connect_async if oracledb.is_thin_mode() else connect_through_client
     session = None
     try:
         raise_if_password_rejected_before(*account)
         password = server.described.read_password("database", access.password_file)
+        dsn = resolve_alias(access.dsn)
+        connect: Callable[..., Any] = partial(connect_in_thread, timeout_s=server.timeout_s)
+        if server.replica and oracledb.is_thin_mode():  # its one address may freeze, and a thread cannot be cancelled
+            connect = oracledb.connect_async
         async with (
-            _insistent_timeout(server.timeout_s),
-            connect(resolve_alias(access.dsn), user=access.user, password=password, mode=mode) as session,
+            _insistent_timeout(server.timeout_s + sum_waits_for_silent_addresses(dsn)),
+            connect(dsn, user=access.user, password=password, mode=mode) as session,
         ):
             yield session
     except (OSError, oracledb.Error, BadInput) as error:

@@ -22,10 +22,9 @@ def check_versions_match_inventory(server: HealthCheckTarget) -> Problems:
 
 @Check(history=True, name="as_rehearsed")
 def check_unchanged_since_rehearsal(server: HealthCheckTarget, procedure: Procedure) -> Problems:
-    """Report configuration changes since the last successful rehearsal of this recovery procedure.
+    """Check that the plan, the versions and the time-outs are as in the last rehearsal that passed.
 
-    The recovery plan and the server's software versions and time-outs are compared. A procedure
-    without a successful rehearsal is also reported.
+    A procedure without a successful rehearsal is also reported.
     """
     run = server.rehearsed.get(procedure.id)
     if run and run.plan_hash != read_emergency_plan().hash:

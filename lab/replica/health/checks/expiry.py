@@ -55,6 +55,8 @@ def check_os_account_expiry(server: HealthCheckTarget, procedure: Procedure) -> 
             yield Code.ACCOUNT_MISSING(name)
         elif entry.endswith(("/nologin", "/false")):
             yield Code.NO_SHELL(name)
+        elif server.run("getent -s files passwd %s", name).rc:  # `chage` knows only local accounts
+            yield Code.EXPIRY_NOT_READ(name)
         else:
             existing.append(name)
     for name in existing:

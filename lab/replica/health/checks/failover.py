@@ -11,40 +11,41 @@ from xml.etree.ElementTree import Element
 
 from lab.core.problems import Code
 from lab.core.text import SEMICOLON, _
-from lab.replica.health.check import ONE_NODE, PAIR, Check, HealthCheckAborted, Problems
+from lab.replica.health.check import ONE_NODE, PACEMAKER, PAIR, Check, HealthCheckAborted, Problems
 from lab.replica.health.checks.cluster import check_both_nodes_online
-from lab.replica.health.needed import READ_RULES, list_service_resources
+from lab.replica.health.needed import READ_RULES, describe_resources_apart, find_nodes_running, list_service_resources
 from lab.replica.health.server import HealthCheckTarget
 
 # docs/how-to/real-servers.md allows exactly these commands in sudoers.
 SIMULATE = "crm_simulate -L -S -s -U -c --output-as=xml --node-fail %s"  # with scores, utilization and fail counts
 SIMULATE_CRASH = "crm_simulate -L -S --output-as=xml --op-inject %s"
-LIST_FENCE_DEVICES = "stonith_admin --output-as=xml --list %s"
 READ_VOTES = "corosync-quorumtool -s"
 NOT_RUNNING = 7  # a resource agent's exit status
 NO_NODE = "node availability"  # the scheduler's reason whenever it finds no node, whatever the cause
 
 
-@Check(PAIR, [ONE_NODE], name="failover")
+@Check(PAIR, [ONE_NODE], cluster=PACEMAKER, name="failover")
 def check_scheduler_would_fail_over(server: HealthCheckTarget) -> Problems:
-    """Simulate the failure of the active node, and report the resources that would not start on the other one."""
-    active = _find_node_to_replace(server)
+    """Check that Pacemaker's scheduler would start the whole service on the other node, if the active one failed."""
+    active = find_node_to_replace(server)
     if not active:
         return
     simulation, outcome = _simulate(server, SIMULATE, active)
-    blocked = [name for name in _list_needed_resources(server) if not _find_nodes_running(outcome, name) - {active}]
+    blocked = [name for name in _list_needed_resources(server) if not find_nodes_running(outcome, name) - {active}]
     if blocked:
         reason = _explain_blocked_resources(server, simulation, blocked, active)
         yield Code.FAILOVER_BLOCKED(", ".join(blocked), active, reason)
+    elif apart := describe_resources_apart(outcome, server.described.cluster_resources):  # with a third node
+        yield Code.WOULD_RUN_APART(apart)
 
 
-@Check(PAIR, [ONE_NODE], name="failover_crash")
+@Check(PAIR, [ONE_NODE], cluster=PACEMAKER, name="failover_crash")
 def check_scheduler_would_recover_database(server: HealthCheckTarget) -> Problems:
-    """Simulate that each monitor finds the database stopped, and report it if the service would not come back.
+    """Check that Pacemaker's scheduler would bring the service back, on one node, if the database crashed.
 
     A restart on the same node is a recovery too. `check_resources_are_monitored` reports a missing monitor.
     """
-    active = _find_node_to_replace(server)
+    active = find_node_to_replace(server)
     if not active:
         return
     database = server.described.cluster_resources[0]
@@ -53,40 +54,23 @@ def check_scheduler_would_recover_database(server: HealthCheckTarget) -> Problem
         monitor = f"{database}_monitor_{interval_ms}"
         _simulation, outcome = _simulate(server, SIMULATE_CRASH, f"{monitor}@{active}={NOT_RUNNING}")
         state = f"resources//resource[@id='{database}']"
-        stopped = [name for name in _list_needed_resources(server) if not _find_nodes_running(outcome, name)]
+        stopped = [name for name in _list_needed_resources(server) if not find_nodes_running(outcome, name)]
         if outcome.findall(f"{state}[@blocked='true']"):
             yield Code.CRASH_NOT_RECOVERED(database, _("it would stay blocked; check on-fail of {}").format(monitor))
         elif stopped:
             reason = _("{} would stay stopped; check on-fail and migration-threshold").format(", ".join(stopped))
             yield Code.CRASH_NOT_RECOVERED(database, reason)
+        elif apart := describe_resources_apart(outcome, server.described.cluster_resources):
+            yield Code.WOULD_RUN_APART(apart)
         is_ignored.append(bool(outcome.findall(f"{state}[@failure_ignored='true']")))
     if is_ignored and all(is_ignored):  # one monitor that acts is enough
         yield Code.CRASH_NOT_RECOVERED(database, _("its monitors have on-fail=ignore"))
 
 
-@Check(PAIR, [ONE_NODE], name="failover_fencing")
-def check_fencer_has_device_for_active_node(server: HealthCheckTarget) -> Problems:
-    """Check that Pacemaker's fencer could use a device against the active node, or all devices of a fencing level."""
-    active = _find_node_to_replace(server)
-    if not active:
-        return
-    devices = set()
-    for peer in server.reachable_servers_in_same_group:
-        if peer.name != active:
-            devices |= _list_fence_devices(peer, active)
-    levels = [
-        set(re.split(r"[,\s]+", level.attrib["devices"]))
-        for level in server.ask_for_xml(READ_RULES).iter("fencing-level")
-        if _is_level_for_node(server.cluster_status_xml, level, active)
-    ]
-    if not devices or (levels and not any(level <= devices for level in levels)):
-        yield Code.FAILOVER_WITHOUT_FENCING(active)
-
-
-@Check(PAIR, [ONE_NODE], name="failover_quorum")
+@Check(PAIR, [ONE_NODE], cluster=PACEMAKER, name="failover_quorum")
 def check_quorum_survives_active_node(server: HealthCheckTarget) -> Problems:
     """Check that enough votes for the quorum remain without the active node's vote."""
-    active = _find_node_to_replace(server)
+    active = find_node_to_replace(server)
     if not active:
         return
     # Its exit status differs between versions.
@@ -102,7 +86,7 @@ def check_quorum_survives_active_node(server: HealthCheckTarget) -> Problems:
         yield Code.FAILOVER_WITHOUT_QUORUM(active, remaining, needed)
 
 
-def _find_node_to_replace(server: HealthCheckTarget) -> str:
+def find_node_to_replace(server: HealthCheckTarget) -> str:
     """Return the active node's name if `server` should be able to take over from it, or else an empty string.
 
     The result is also empty if the nodes' states or an unmanaged resource already rule out a safe failover.
@@ -132,30 +116,7 @@ def _simulate(server: HealthCheckTarget, command: str, event: str) -> tuple[Elem
 
 def _list_needed_resources(server: HealthCheckTarget) -> list[str]:
     """List the resources that run now and that clients need after a failover."""
-    return [name for name in list_service_resources(server) if _find_nodes_running(server.cluster_status_xml, name)]
-
-
-def _find_nodes_running(status: Element, resource: str) -> set[str]:
-    nodes = status.findall(f"resources//resource[@id='{resource}'][@role='Started']/node")
-    return {node.attrib["name"] for node in nodes}
-
-
-def _list_fence_devices(server: HealthCheckTarget, target: str) -> set[str]:
-    """Return the devices with which this node's fencer could fence `target`."""
-    devices = server.ask_for_xml(LIST_FENCE_DEVICES, target).find("*[@count]")
-    if devices is None:
-        raise HealthCheckAborted(Code.ANSWER_NOT_UNDERSTOOD("stonith_admin"))
-    return {device.text or "" for device in devices}
-
-
-def _is_level_for_node(cluster: Element, level: Element, node: str) -> bool:
-    """Tell whether a fencing level selects a node: by its name, by a pattern, or by a node attribute."""
-    if pattern := level.get("target-pattern"):
-        return bool(re.search(pattern, node))
-    if name := level.get("target-attribute"):
-        attributes = cluster.findall(f"node_attributes/node[@name='{node}']/attribute[@name='{name}']")
-        return any(attribute.get("value") == level.get("target-value") for attribute in attributes)
-    return level.get("target") == node
+    return [name for name in list_service_resources(server) if find_nodes_running(server.cluster_status_xml, name)]
 
 
 def _explain_blocked_resources(server: HealthCheckTarget, simulation: Element, blocked: list[str], active: str) -> str:

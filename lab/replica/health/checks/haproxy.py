@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import csv
+from collections import Counter
 from collections.abc import Collection
 
 from lab.core.problems import Code
@@ -23,6 +24,8 @@ STOPPED = ("DOWN", "DRAIN")  # the statuses of a program whose unit is stopped
 # Bits of `srv_admin_state` in `show servers state`; see section 9.3 of the management guide.
 DISABLED_IN_FILE = 0x04
 UNRESOLVED = 0x20
+VALIDATE = f"haproxy -c -f {HAPROXY}"  # docs/how-to/real-servers.md allows it in sudoers
+MORE_FILES = "/etc/haproxy/conf.d"  # Red Hat's unit reads this folder too
 REPLICA_SOCKET = "/run/haproxy/admin.sock"
 READ_FIXED_PORT = "sed -n 2p /opt/his/own/health"  # of a site's application; empty if the lab chooses the ports
 # Prints only names, because the file may hold passwords.
@@ -47,7 +50,7 @@ sys.exit(reason)"""
 
 @Check(APPSERVERS, name="haproxy")
 def check_haproxy_uses_every_program(server: HealthCheckTarget) -> Problems:
-    """Report each program or frontend that HAProxy would not use. A real server need not have HAProxy."""
+    """Check that HAProxy, where it runs, has a valid file, uses every program, and would notice one that fails."""
     if server.replica:
         yield from _check_replica(server, server.replica)
     elif not server.run("systemctl is-active haproxy || pgrep -x haproxy").rc:
@@ -64,6 +67,7 @@ def _check_replica(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
     spares = _find_spares(rows, states, ports) - ports.keys()
     is_stopped = application is not None and not server.in_primary_site  # a site's application needs its database
     yield from (problem for problem in _find_unused(rows, list(ports), is_stopped) if problem.subject not in spares)
+    yield from _find_unchecked(rows)
     for name, port in ports.items():
         address = rows.get(name, {}).get("addr")
         if address and not address.endswith(f":{port}"):
@@ -74,6 +78,7 @@ def _check_replica(server: HealthCheckTarget, replica: SiteReplica) -> Problems:
 
 def _check_real_server(server: HealthCheckTarget) -> Problems:
     """Compare HAProxy's answer with the servers in its configuration file."""
+    yield from _validate_files(server)
     lines = server.ask("HAProxy", "awk %s %s", NAMES_IN_FILE, HAPROXY).splitlines()
     entries = [line.split(" ", 1) for line in lines]
     sockets = [name.removeprefix("unix@") for kind, name in entries if kind == "socket"]
@@ -81,7 +86,9 @@ def _check_real_server(server: HealthCheckTarget) -> Problems:
         raise HealthCheckAborted(Code.NOT_ASKED("HAProxy", _("{} has no `stats socket`").format(HAPROXY)))
     expected = [name for kind, name in entries if kind == "server"]
     rows, states = _ask_haproxy(server, sockets)
-    spares = _find_spares(rows, states, expected)
+    yield from _find_unchecked(rows)
+    cold = [peer.described for peer in server.site if peer.described.group == "spares"]
+    spares = _find_spares(rows, states, expected, {name for spare in cold for name in (spare.name, spare.ansible_host)})
     routed = {name for kind, name in entries if kind == "routed"}
     for backend in ("", *(f"{name}/" for name in routed)):  # "" stands for all backends together
         programs = {name for name, row in rows.items() if row["type"] == SERVER and name.startswith(backend)}
@@ -92,6 +99,15 @@ def _check_real_server(server: HealthCheckTarget) -> Problems:
             yield as_warning(Code.HTTP_NOT_USED(problem.subject, _("its configuration file says so")))
         else:
             yield problem
+
+
+def _validate_files(server: HealthCheckTarget) -> Problems:
+    more = "" if server.run("test -d %s", MORE_FILES).rc else f" -f {MORE_FILES}"
+    try:
+        if server.run_validator(VALIDATE + more):
+            yield Code.HTTP_CONFIGURATION(HAPROXY)
+    except HealthCheckAborted as stopped:  # the running HAProxy can still be asked
+        yield stopped.problem
 
 
 def _ask_haproxy(server: HealthCheckTarget, sockets: list[str]) -> tuple[dict[str, Row], dict[str, Row]]:
@@ -108,10 +124,13 @@ def _ask_haproxy(server: HealthCheckTarget, sockets: list[str]) -> tuple[dict[st
     )
 
 
-def _find_spares(rows: dict[str, Row], states: dict[str, Row], named: Collection[str]) -> set[str]:
-    """Return the servers that are unused because the configuration file says so.
+def _find_spares(
+    rows: dict[str, Row], states: dict[str, Row], named: Collection[str], cold: Collection[str] = ()
+) -> set[str]:
+    """Return the servers that are unused because the configuration file says so, or that are off as planned.
 
     `named` are those with a line of their own; the others are slots of a `server-template`.
+    `cold` has the names and addresses of the cold spares.
     """
     spares = set()
     for name, state in states.items():
@@ -120,9 +139,23 @@ def _find_spares(rows: dict[str, Row], states: dict[str, Row], named: Collection
         is_disabled = not is_backend_disabled and flags & DISABLED_IN_FILE and rows[name]["status"] == "MAINT"
         is_empty_slot = flags & UNRESOLVED and name not in named
         has_no_weight = state["srv_iweight"] == state["srv_uweight"] == "0"
-        if is_backend_disabled or is_disabled or is_empty_slot or has_no_weight:
+        row = rows.get(name, {})
+        is_reserve = row.get("bck") == "1" or state["srv_name"] in cold or state.get("srv_addr") in cold
+        is_off_as_planned = is_reserve and row.get("status", "").startswith("DOWN")
+        if is_backend_disabled or is_disabled or is_empty_slot or has_no_weight or is_off_as_planned:
             spares.add(name)
     return spares
+
+
+def _find_unchecked(rows: dict[str, Row]) -> Problems:
+    """Report the programs that would keep their clients while they hang, although their backend has another."""
+    programs = [name for name, row in rows.items() if row["type"] == SERVER and row["status"].startswith(IN_USE)]
+    backends = Counter(rows[name]["# pxname"] for name in programs)
+    for name in programs:
+        row = rows[name]
+        is_unchecked = row["status"] == "no check" and not row.get("agent_status")
+        if is_unchecked and row.get("bck") != "1" and backends[row["# pxname"]] > 1:
+            yield Code.HTTP_NO_HEALTH_CHECK(name)
 
 
 def _find_unused(rows: dict[str, Row], expected: list[str], may_be_stopped: bool) -> Problems:

@@ -36,7 +36,7 @@ HASH_FAILOVER_PASSWORD = (
 
 @Check((*DATABASE_SERVERS, *APPSERVERS), [SWITCHOVER, FAILOVER], name="same_in_both_sites")
 def check_files_equal_across_sites(server: HealthCheckTarget, replica: Replica) -> Problems:
-    """Report what differs between a server of the standby's site and all servers of its kind in the primary's."""
+    """Check that a server of the standby's site has the same files as the servers of its kind in the primary's."""
     groups = APPSERVERS if server.described.group in APPSERVERS else DATABASE_SERVERS
     if server.in_primary_site:
         return

@@ -12,7 +12,7 @@ import oracledb
 from lab.core.problems import Code, Problem
 from lab.core.text import Text, _
 from lab.plan.production import DatabaseLogon, RacSettings
-from lab.replica.health.check import ONE_NODE, PAIR, Check, HealthCheckAborted, Problems
+from lab.replica.health.check import ONE_NODE, PAIR, RAC, Check, HealthCheckAborted, Problems, require_inventory_value
 from lab.replica.health.checks.database import MISSING_RIGHT, log_on_to_database
 from lab.replica.health.server import HealthCheckTarget
 
@@ -52,13 +52,10 @@ class RacStatus:
         return {name: value for name, value in vars(self).items() if name != "problems"} | {"note": NOT_TRIED}
 
 
-@Check(PAIR, [ONE_NODE], name="rac")
+@Check(PAIR, [ONE_NODE], cluster=RAC, name="rac")
 def check_rac_instances_services_and_scan(server: HealthCheckTarget) -> Problems:
     """Check that all instances of a real RAC are open, run their services, and can be reached through SCAN."""
-    if status := read_rac_status(server):
-        yield from status.problems
-    elif not server.described.cluster_resources:
-        yield Code.NOT_DESCRIBED("rac")
+    yield from require_inventory_value(read_rac_status(server), "rac").problems
 
 
 def read_rac_status(server: HealthCheckTarget) -> RacStatus | None:

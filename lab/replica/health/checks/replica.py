@@ -42,7 +42,7 @@ LOSS_REPORTED = 0.05
 
 @Check((*RUNNING, *APPLIANCES, "spares"), name="hardware")
 def check_cables_and_server_status(server: HealthCheckTarget, replica: Replica) -> Problems:
-    """Report the server's unplugged network cables, and the problems already found by the lab's status.
+    """Check that the server's cables are plugged in, and that the lab's status has found no problem.
 
     Those problems concern the server's power, the disk array, the standby or a failed test transaction.
     """
@@ -76,7 +76,7 @@ def check_database_services_run(server: HealthCheckTarget, replica: Replica) -> 
 
 @Check(DATABASE_SERVERS, measures=True, name="active_node")
 def check_storage_speed_and_vip(server: HealthCheckTarget, replica: Replica) -> Problems:
-    """Check the primary for slow storage, and each server for a conflict on an address at which it serves."""
+    """Check that the primary's storage is not slow, and that no other machine has an address of this server."""
     if server.runs_primary_database and server.run("lab-engine probe").rc == SLOW_STORAGE:
         yield Code.STORAGE_SLOW()
     addresses = [*replica.topology.service_addresses.values(), replica.topology.host(server.name).addresses[LAN]]
@@ -86,7 +86,7 @@ def check_storage_speed_and_vip(server: HealthCheckTarget, replica: Replica) -> 
 
 @Check(DATABASE_SERVERS, measures=True, name="network")
 def check_packet_loss_mtu_and_port(server: HealthCheckTarget, replica: Replica) -> Problems:
-    """Check the database node's LAN for packet loss, a wrong MTU and a blocked listener port.
+    """Check that the node's LAN has no packet loss, no wrong MTU and no blocked listener port.
 
     A ping problem is reported only if it occurs with every running application server.
     """
@@ -118,11 +118,7 @@ def _find_ping_problem(server: HealthCheckTarget, address: str) -> Problem | Non
 
 @Check((*APPSERVERS, "emergency"), name="application")
 def check_application_health(server: HealthCheckTarget, replica: Replica) -> Problems:
-    """Check the application on this server.
-
-    Report an outdated release, an invalid HAProxy configuration, a refused database logon, and
-    operations that fail repeatedly.
-    """
+    """Check that the release and HAProxy's file are current and valid, and that logons and operations work."""
     release = server.run("readlink /opt/his/lib").stdout.strip().rpartition("/")[2]
     if release != (latest := server.run("cat /opt/his/releases/.latest").stdout.strip()):
         yield Code.OLD_RELEASE(release, latest)
@@ -191,7 +187,7 @@ def _measure_test_commit_seconds(replica: Replica, appserver: str) -> float:
 
 @Check(["emergency"], measures=True, name="emergency_copy")
 def check_emergency_server_db_copy(server: HealthCheckTarget, replica: Replica) -> Problems:
-    """Report the emergency server's problems, such as a failed or outdated nightly database copy."""
+    """Check that the emergency server reports no problem, such as a failed or outdated nightly copy."""
     if not server.unreachable_reason:
         status = read_emergency_server_status(replica.topology)
         yield from status.problems if status else [Code.CHECK_FAILED("lab-emergency", Code.NOT_REACHED.message)]

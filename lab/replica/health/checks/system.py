@@ -46,7 +46,7 @@ def check_server_accepts_commands(server: HealthCheckTarget) -> Problems:
 
 @Check(name="clock")
 def check_clock_offset(server: HealthCheckTarget) -> Problems:
-    """Report a problem if the server's clock differs from this machine's clock by more than 5 seconds."""
+    """Check that the server's clock differs from this machine's by at most 5 seconds."""
     sent, reading, received = time.time(), float(server.read_command_output("date +%s.%N")), time.time()
     for direction, seconds in (("slow", sent - reading), ("fast", reading - received)):
         if seconds > MAX_CLOCK_SKEW_S:

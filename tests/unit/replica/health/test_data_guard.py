@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from contextlib import asynccontextmanager
 from datetime import datetime
 from types import SimpleNamespace
 
@@ -13,6 +12,7 @@ from lab.core.problems import Code
 from lab.plan.production import ProductionServerSettings
 from lab.replica.health.checks.data_guard import APPLY, GAPS, LAGS, PRIMARY, ROLE, data_guard, read_data_guard_status
 from lab.replica.health.server import HealthCheckTarget
+from tests.unit.replica.health.driver import make_connection
 
 NOW = datetime(2026, 3, 4, 8, 0, 1)
 
@@ -36,18 +36,17 @@ def standby(monkeypatch: pytest.MonkeyPatch, tmp_path):
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
 
     def make(answers: dict, **settings) -> HealthCheckTarget:
-        async def fetchall(query: str) -> list:
+        def fetchall(query: str) -> list:
             if isinstance(answer := (HEALTHY | answers)[query], str):
                 raise oracledb.DatabaseError(SimpleNamespace(full_code=answer))
             return answer
 
-        @asynccontextmanager
-        async def connect(dsn: str, *, mode: int, **_logon):
+        def connect(dsn: str, *, mode: int, **_logon):
             if dsn == "dr/HIS" and mode != oracledb.AUTH_MODE_SYSDGD:
                 raise oracledb.DatabaseError("ORA-01033: ORACLE initialization or shutdown in progress")
-            yield SimpleNamespace(fetchall=fetchall)
+            return make_connection(fetchall)
 
-        monkeypatch.setattr(oracledb, "connect_async", connect)
+        monkeypatch.setattr(oracledb, "connect", connect)
         logon = {"dsn": "dr/HIS", "user": "readiness", "sysdg": True} | settings
         described = ProductionServerSettings(
             name="standby-server", group="standby", ansible_host="dr", data_guard=logon, passwords={"database": "x"}

@@ -9,13 +9,11 @@ import pytest
 from testinfra.backend.base import BaseBackend
 
 from lab.core.problems import Problem, Severity
-from lab.core.settings import PROJECT
 from lab.plan.production import ProductionServerSettings
 from lab.replica.health.check import CheckFunction
-from lab.replica.health.checks import cluster, failover
+from lab.replica.health.checks import cluster, failover, fencing, placement
 from lab.replica.health.checks.haproxy import check_haproxy_uses_every_program
-from lab.replica.health.needed import READ_RULES
-from lab.replica.health.readiness import NEVER_READY
+from lab.replica.health.links import is_unanswered
 from lab.replica.health.runner import RunnableHealthCheck
 from lab.replica.health.server import HealthCheckTarget
 from tests.unit.replica.health.test_checks import CRM_MON  # the database runs on dbserver-b
@@ -23,9 +21,10 @@ from tests.unit.replica.health.test_checks import CRM_MON  # the database runs o
 Answer = str | tuple[int, str] | OSError  # the output, the exit status with the output, or the connection's error
 SCHEDULER = failover.check_scheduler_would_fail_over
 CRASH = failover.check_scheduler_would_recover_database
-FENCER = failover.check_fencer_has_device_for_active_node
+FENCER = fencing.check_fencer_has_device_for_active_node
 QUORUM = failover.check_quorum_survives_active_node
 HAPROXY = check_haproxy_uses_every_program
+BMC = "https://{}-bmc/redfish/v1/Systems/1"
 CE01 = "ce,ce01,UP,1,2,127.0.0.1:8001"
 STATISTICS = f"# pxname,svname,status,weight,type,addr\nhis,FRONTEND,OPEN,,0,\nce,ce00,UP,1,2,127.0.0.1:8000\n{CE01}"
 
@@ -48,6 +47,8 @@ HEALTHY: dict[str, Answer] = {
     "awk": "socket /run/haproxy.sock\nserver ce/ce00\nserver ce/ce01",
     "python3": STATISTICS,
     "sed": "",
+    "test": (1, ""),
+    "haproxy": "",
 }
 
 
@@ -57,21 +58,23 @@ def run(
     lab: Mock | None = None,
     in_primary_site: bool = True,
     name: str = "dbserver-a",
+    peers: tuple[ProductionServerSettings, ...] = (),
 ) -> tuple[Problem, ...]:
     """Run a check on a healthy server, on which the programs in `answers` answer differently."""
 
     def execute(line: str) -> SimpleNamespace:
         known = HEALTHY | answers
-        answer = known.get(line.split()[-1], known[line.split()[0]])  # by its last argument, or else by its program
+        words = line.removesuffix(" haproxy").split()
+        answer = known.get(words[-1], known[words[0]])  # by its last argument, or else by its program
         if isinstance(answer, OSError):
             raise answer
         status, output = (0, answer) if isinstance(answer, str) else answer
-        return SimpleNamespace(rc=status, stdout=output, stderr="")
+        return SimpleNamespace(rc=status, stdout=output, stderr=output if status else "")
 
-    description = ProductionServerSettings(name=name, group="dbservers", ansible_host="a")
+    description = ProductionServerSettings(name=name, group="dbservers", ansible_host="a", bmc=BMC.format(name))
     host = SimpleNamespace(run=execute, backend=BaseBackend)
     server = HealthCheckTarget(description, host, [], replica=lab, in_primary_site=in_primary_site)
-    server.site.append(server)
+    server.site += [server, *(HealthCheckTarget(peer, host, server.site) for peer in peers)]
     return RunnableHealthCheck(check, server, ()).run().problems
 
 
@@ -101,7 +104,7 @@ def test_what_cannot_be_asked_is_not_checked(check: CheckFunction, program: str,
     assert run(check, {}) == ()
     (problem,) = run(check, {program: answer})
     assert problem.severity is Severity.NOT_CHECKED
-    assert problem.matches(NEVER_READY)
+    assert is_unanswered(problem)
 
 
 def test_a_pair_whose_passive_node_is_not_described_is_not_checked() -> None:
@@ -196,7 +199,7 @@ def resource_set(*names: str) -> str:
 @pytest.mark.parametrize("target", ['rsc="g-db">', 'rsc-pattern="^g-">', f">{resource_set('g-db')}"])
 def test_a_pin_is_found_however_it_names_the_resource(target: str) -> None:
     rules = f'<r><rsc_location node="dbserver-b" score="INFINITY" {target}</rsc_location></r>'
-    (problem,) = run(cluster.check_no_resource_pinned_to_node, {"cibadmin": rules})
+    (problem,) = run(placement.check_no_resource_pinned_to_node, {"cibadmin": rules})
     assert problem.matches("resource-pinned:g-db")
 
 
@@ -249,7 +252,7 @@ def test_a_move_pins_a_resource_until_its_lifetime_ends(resource: str, score: st
     rules = f"""<r><rsc_location id="cli-prefer" rsc="{resource}"><rule score="{score}">
     <expression attribute="#uname" operation="eq" value="dbserver-b"/><date_expression operation="lt" end="{end}"/>
     </rule></rsc_location></r>"""
-    problems = run(cluster.check_no_resource_pinned_to_node, {"cibadmin": rules})
+    problems = run(placement.check_no_resource_pinned_to_node, {"cibadmin": rules})
     assert " ".join(problem.severity for problem in problems) == severity
 
 
@@ -287,18 +290,11 @@ def test_the_remaining_node_needs_the_quorum(quorum: int, flag: str, expected: s
     assert codes(run(QUORUM, {"corosync-quorumtool": answer})) == expected
 
 
-@pytest.mark.parametrize("page", ["docs/how-to/real-servers.md", "docs/zh/how-to/real-servers.md"])
-def test_the_documented_sudoers_allow_the_commands(page: str) -> None:
-    for command in (failover.SIMULATE, failover.LIST_FENCE_DEVICES, READ_RULES, failover.READ_VOTES):
-        assert command.replace("%s", "dbserver-b").replace("'", "") in (PROJECT / page).read_text()
-    assert failover.SIMULATE_CRASH % FAST_MONITOR in (PROJECT / page).read_text()
-
-
 @pytest.mark.parametrize(
     ("old", "new", "expected", "while_standing_by"),
     [
         ("ce01,UP", "ce01,UP 1/2", "", ""),
-        ("ce01,UP", "ce01,no check", "", ""),
+        ("ce01,UP", "ce01,no check", "http-no-health-check", "http-no-health-check"),
         ("ce01,UP", "ce01,DOWN", "http-program-down", ""),
         ("ce01,UP", "ce01,DRAIN", "http-not-used", ""),
         ("ce01,UP", "ce01,MAINT", "http-not-used", "http-not-used"),

@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 import re
 import socket
-from contextlib import asynccontextmanager
 from types import SimpleNamespace
 
 import oracledb
@@ -14,6 +13,7 @@ import pytest
 from lab.cli import main
 from lab.replica.health.checks.database import ACCOUNTS
 from lab.replica.health.checks.rac import INSTANCES, SERVICES, SESSIONS
+from tests.unit.replica.health.driver import make_connection
 
 pytestmark = pytest.mark.slow
 FIRST, SECOND = ((number, f"his{number}", f"NODE{number}", "OPEN", "ALLOWED", "ACTIVE", "NORMAL") for number in (1, 2))
@@ -41,19 +41,18 @@ def ready(monkeypatch: pytest.MonkeyPatch, tmp_path, capsys):
     def run(changes: dict, *options: str, **described) -> tuple[int, str]:
         answers = HEALTHY | changes
 
-        async def fetchall(query: str, *_binds) -> list:
+        def fetchall(query: str, *_binds) -> list:
             answer = next((rows for text, rows in answers.items() if text in query), [])
             if isinstance(answer, str):
                 raise oracledb.DatabaseError(SimpleNamespace(full_code=answer))
             return answer
 
-        @asynccontextmanager
-        async def connect(dsn: str, **_logon):
+        def connect(dsn: str, **_logon):
             if re.search(answers["refused"], dsn):
                 raise oracledb.DatabaseError("ORA-12514")
-            yield SimpleNamespace(fetchall=fetchall, version="19.3")
+            return make_connection(fetchall)
 
-        monkeypatch.setattr(oracledb, "connect_async", connect)
+        monkeypatch.setattr(oracledb, "connect", connect)
         monkeypatch.setattr(
             socket, "getaddrinfo", lambda *_: [(0, 0, 0, "", (ip, 0)) for ip in answers["addresses"] * 3]
         )

@@ -15,8 +15,9 @@ from lab.cli import main
 from lab.core.problems import Code, Problem, Severity
 from lab.core.settings import PROJECT
 from lab.plan.clause import ManualCommand
-from lab.replica.health.check import DESKTOP, ONE_NODE
-from lab.replica.health.checks import cluster
+from lab.replica.health import runner
+from lab.replica.health.check import CHECKS, DESKTOP, ONE_NODE
+from lab.replica.health.checks import fencing
 from lab.replica.health.readiness import RecoveryReadinessReport
 from lab.replica.health.runner import CheckResult
 from lab.replica.health.server import HealthCheckTarget
@@ -35,7 +36,7 @@ def write_program(path: Path, text: str) -> None:
 
 @pytest.fixture
 def ready(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]):
-    programs = {"ssh": SSH, "chage": ":"}
+    programs = {"ssh": SSH, "chage": ":", "haproxy": ":"}
     programs |= {"df": ":", "systemctl": "[ $1 != show ] || printf 'Id=a\\nActiveState=active\\n'"}
     for name, text in programs.items():
         write_program(tmp_path / name, text)
@@ -139,7 +140,8 @@ def test_the_suites_junit_file_is_red_when_the_status_is_2(ready, tmp_path: Path
     assert (result.returncode, failures) == ((0, 0) if has_ssh else (1, 1)), result.stdout
 
 
-NO_RIGHT_CAN_SUPPLY = "content-not-checked|capacity-not-read|files-not-verified|not-rehearsed|tie-not-known"
+REMARKS = "content-not-checked|capacity-not-read|files-not-verified|not-rehearsed|expiry-not-read"
+NO_RIGHT_CAN_SUPPLY = f"{REMARKS}|tie-not-known|program-too-old|fence-target-not-known|paths-not-known"
 
 
 @pytest.mark.parametrize("code", [code for code in Code if code.severity is Severity.NOT_CHECKED], ids=str)
@@ -147,14 +149,37 @@ def test_each_kind_of_not_checked_gives_2_unless_undescribed_or_beyond_the_lab(c
     problem = Problem(code, "a", code.severity, code.message)
     results = [CheckResult("logon", "b", (DESKTOP,), ()), CheckResult("database", "a", (ONE_NODE,), (problem,))]
     is_harmless = problem.matches(f"not-described|no-ssh|{NO_RIGHT_CAN_SUPPLY}")
-    assert RecoveryReadinessReport(results, "", {}).exit_status == (0 if is_harmless else 2)
+    report = RecoveryReadinessReport(results, "", {})
+    assert report.exit_status == (0 if is_harmless else 2)
+    assert report.state_by_procedure[ONE_NODE] == ("ready" if problem.matches(REMARKS) else "not checked")
+
+
+def test_an_old_pacemaker_does_not_change_the_status_of_a_pair_that_is_described_alone() -> None:
+    results = [CheckResult("failover", "a", (ONE_NODE,), (Code.PROGRAM_TOO_OLD("crm_simulate"),))]
+    answer = RecoveryReadinessReport([*results, CheckResult("nodes", "a", (ONE_NODE,), ())], "", {}).as_dict()
+    assert answer["ready"]
+    assert answer["procedures"][ONE_NODE]["links"] == {"failover": "not checked", "nodes": "ready"}
+
+
+def test_a_restore_is_not_ready_without_a_described_backup(ready, one_command) -> None:
+    answer = json.loads(ready("--json", group="dbservers", cluster_resources=[])[1])
+    assert answer["procedures"]["3.1-both-nodes"]["links"]["last_backup"] == "not checked"
+
+
+def test_an_account_from_a_directory_is_ready_without_its_expiry(ready, tmp_path: Path) -> None:
+    write_program(tmp_path / "getent", '[ "$1" != -s ] && /usr/bin/getent "$@"')
+    write_program(tmp_path / "chage", "echo chage: user does not exist in /etc/passwd >&2; exit 1")
+    status, answer, text = read_outputs(ready)
+    assert (status, answer["procedures"][EMERGENCY]["state"]) == (0, "ready"), text
+    assert "expiry-not-read" in [item["code"] for item in answer["not_checked"]]
 
 
 @pytest.mark.parametrize(("described", "is_unanswered"), [({}, False), ({"fence_test": "/no/test-fencing"}, True)])
 def test_a_described_fence_test_must_exist(ready, monkeypatch, tmp_path, described: dict, is_unanswered: bool) -> None:
     write_program(tmp_path / "id", "echo 0")
-    monkeypatch.setattr(cluster, "_has_both_nodes_online", lambda _server: True)
-    answer = json.loads(ready("--json", group="dbservers", cluster_resources=[], **described)[1])
+    write_program(tmp_path / "crm_mon", """echo '<r><nodes><node online="true"/><node online="true"/></nodes></r>'""")
+    monkeypatch.setattr(runner, "CHECKS", {check: CHECKS[check] for check in [fencing.check_fence_agent_reads_power]})
+    answer = json.loads(ready("--json", group="dbservers", **described)[1])
     assert "fence_test" in [item["subject"] for item in answer["not_checked"]]
     assert [item["subject"] for item in answer["unanswered"]] == ["fence_test"] * is_unanswered
 
