@@ -200,10 +200,10 @@ docs: $(SPHINX_READY) ## Build the documentation site in build/html; a broken li
 bench: $(DEVELOPS) ## List the benchmarks, or run one: ARGS=takeover, ARGS=mutants
 	@$(BIN)/lab bench $(or $(ARGS),--help)
 
-wheels: docs ## Write the lab's and the stand-in's wheels to dist/
-	@rm -rf dist/*.whl lab/standin/build
-	@LAB_WHEEL_HTML=build/html $(BIN)/uv build --quiet --python $(BIN)/python --no-build-isolation --all-packages --wheel --out-dir dist
-	@rm -rf lab/standin/build; ls dist/*.whl
+wheels: docs ## Write the lab's wheel to dist/
+	@rm -rf dist/*.whl
+	@LAB_WHEEL_HTML=build/html $(BIN)/uv build --quiet --python $(BIN)/python --no-build-isolation --wheel --out-dir dist
+	@ls dist/*.whl
 
 # requirements-dev.lock is the workspace's lock. The others are extracts of it, but for Locust's, which runs on its own.
 UPGRADE ?= --upgrade
@@ -226,5 +226,5 @@ generate: setup ## Renew the reference, the runbooks, the schemas and the Chines
 VERSIONED = pyproject.toml lab/standin/pyproject.toml lab/replica/site/example/.ci/lab-version docs/how-to/install.md docs/zh/how-to/install.md
 version: ## Set the version everywhere: VERSION=2.5.0
 	@[[ "$(VERSION)" =~ ^[0-9]+\.[0-9]+\.[0-9]+$$ ]] || { echo "version: VERSION needs three numbers. Run: make version VERSION=$(RELEASE)" >&2; exit 2; }
-	@sed -i -E 's/(^|^version = "|lab-standin==|failover_lab-)$(subst .,\.,$(RELEASE))\b/\1$(VERSION)/' $(VERSIONED)
+	@sed -i -E 's/(^|^version = "|failover_lab-)$(subst .,\.,$(RELEASE))\b/\1$(VERSION)/' $(VERSIONED)
 	@$(MAKE) --no-print-directory generate

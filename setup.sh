@@ -8,6 +8,7 @@ cd "$(dirname "$0")"
 version=$(<.python-version)
 
 die() { echo "setup: $1" >&2; exit 2; }
+has_apt() { command -v apt-get >/dev/null; }
 is_new_enough() { "$1" -c 'import sys; sys.exit(sys.version_info < (3, 14))' 2>/dev/null; }
 
 find_python() {
@@ -17,11 +18,13 @@ find_python() {
   for name in "${candidates[@]}"; do
     if is_new_enough "$name"; then echo "$name"; return; fi
   done
-  die "${PYTHON:+PYTHON=$PYTHON does not fit: }the lab needs Python $version. To install it, run: sudo make python"
+  local advice="run: sudo make python"
+  has_apt || advice="run \`sudo dnf install python$version\` or \`sudo make python\`. A replica also needs Docker CE"
+  die "${PYTHON:+PYTHON=$PYTHON does not fit: }the lab needs Python $version. To install it, $advice"
 }
 
 apt_install() {
-  [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || return 1
+  [ "$(id -u)" = 0 ] && has_apt || return 1
   echo "setup: installing $1 with apt"
   apt-get update -qq >/dev/null || true # may fail because of an unrelated source; the installation decides
   local output
@@ -31,7 +34,10 @@ apt_install() {
 
 make_venv() { # PYTHON
   if ! "$1" -m venv --clear "$venv" >/dev/null 2>&1; then
-    apt_install python3-venv || die "$1 cannot make virtual environments. Run this with sudo, or install python3-venv"
+    local name
+    name=$("$1" -c 'import sys; print("python%d.%d" % sys.version_info[:2])')
+    has_apt || die "$1 cannot make virtual environments. Run: sudo dnf install $name-pip"
+    apt_install "$name-venv" || die "$1 cannot make virtual environments. Run this with sudo, or install $name-venv"
     "$1" -m venv --clear "$venv" >/dev/null 2>&1 || die "$1 still cannot make virtual environments. Set PYTHON to one that can"
   fi
 }
@@ -93,4 +99,5 @@ install --no-deps --no-build-isolation -e lab/standin -e . || die "the lab itsel
 if [ "$lock" = requirements-dev.lock ] && ! command -v shellcheck >/dev/null; then
   apt_install shellcheck || true # `make lint` fails without it, and says so
 fi
+has_apt || command -v dockerd >/dev/null || echo "setup: a replica needs Docker CE, not podman. Install it with dnf"
 rm -f "$unfinished" # another `make` may have been quicker

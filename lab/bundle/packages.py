@@ -49,18 +49,17 @@ def download_wheels(folder: Path) -> None:
     run_program(*PIP, "download", *options, "-r", RESOURCES / "requirements.lock", env=make_pip_environment())
 
 
-def write_own_wheels(folder: Path, scratch: Path) -> None:
-    """Write the lab's and the stand-in's wheels. Of a checkout, only the files that Git tracks are used."""
+def write_own_wheel(folder: Path, scratch: Path) -> None:
+    """Write the lab's wheel. Of a checkout, only the files that Git tracks are used."""
     if IS_INSTALLED:
-        for name in (DISTRIBUTION, "lab-standin"):
-            repack_installed_wheel(name, folder)
+        repack_installed_wheel(DISTRIBUTION, folder)
         return
     source = scratch / "source"
     for name in run_program("git", "-c", f"safe.directory={PROJECT}", "ls-files", "-z", cwd=PROJECT).split("\0"):
         if (PROJECT / name).is_file():
             (source / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(PROJECT / name, source / name)
-    options = ["--quiet", "--all-packages", "--wheel", "--no-create-gitignore", f"--python={sys.executable}"]
+    options = ["--quiet", "--wheel", "--no-create-gitignore", f"--python={sys.executable}"]
     options += ["--no-build-isolation"] if find_spec("hatchling") else []
     environment = make_pip_environment() | {"LAB_WHEEL_HTML": str(build_documentation(source, scratch))}
     run_program(sys.executable, "-m", "uv", "build", *options, "-o", folder, cwd=source, env=environment)

@@ -89,8 +89,8 @@ def _collect_files(replica: SiteReplica, folder: Path, scratch: Path, say: Say) 
             suite: pool.submit(packages.download_debian_packages, suite, apt, folder / "debian" / suite, scratch)
             for suite in packages.DEBIAN_SUITES
         }
-        packages.write_own_wheels(folder / "wheels", scratch)
-        for wheel in (*folder.glob("wheels/failover_lab-*"), *folder.glob("wheels/lab_standin-*")):
+        packages.write_own_wheel(folder / "wheels", scratch)
+        for wheel in folder.glob("wheels/failover_lab-*"):
             scan.require_nothing_private(scan.read_wheel_files(wheel), secrets)
         versions |= _copy_container_libraries(folder / "libraries")
         versions |= {f"debian/{suite}": download.result() for suite, download in downloads.items()}

@@ -1,8 +1,9 @@
-"""The build step that adds Ansible's files and the documentation site to the wheel. Only hatchling imports it."""
+"""Hatchling's build step that adds the stand-in, Ansible's files and the documentation site to the wheel."""
 
 from __future__ import annotations
 
 import os
+import shutil
 import tempfile
 from importlib.metadata import distribution
 from pathlib import Path
@@ -13,6 +14,7 @@ from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 # PyPI offers these only inside the package `ansible`, which is fifteen times as large.
 COLLECTIONS = ("ansible/posix", "community/docker", "community/general", "community/library_inventory_filtering_v1")
 COLLECTIONS_FOLDER = "lab/_resources/collections"
+STANDIN = "lab/standin/src/standin"
 
 
 class AnsibleFilesHook(BuildHookInterface[Any]):
@@ -34,3 +36,7 @@ class AnsibleFilesHook(BuildHookInterface[Any]):
         path_file = Path(self._temporary_folder.name, "failover_lab_collections.pth")
         path_file.write_text(f"{COLLECTIONS_FOLDER}\n")
         files[str(path_file)] = path_file.name
+        # The lab imports `standin.api`. It is a copy, because hatchling takes each file only once.
+        leave_out = shutil.ignore_patterns("tests", "__pycache__")
+        copy = shutil.copytree(Path(self.root, STANDIN), path_file.with_name("standin"), ignore=leave_out)
+        files[str(copy)] = "standin"

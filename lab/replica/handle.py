@@ -17,7 +17,7 @@ from lab.core.settings import LabSettings, load_lab_settings, save_lab_settings
 from lab.core.text import Say, _
 from lab.core.topology import Topology, read_topology
 from lab.replica.docker.containers import find_container
-from lab.replica.docker.engine import connect
+from lab.replica.docker.engine import connect, connect_if_installed
 from lab.replica.docker.execution import CompletedCommand, run_in_container
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.docker.status import (
@@ -43,7 +43,7 @@ class Replica:
     @cached_property
     def client(self) -> docker.DockerClient:
         """The client for the Docker API. Raises MachineNotReady if Docker is not available."""
-        return connect()
+        return connect_if_installed()
 
     @property
     def secrets(self) -> dict[str, Any]:
@@ -51,7 +51,7 @@ class Replica:
         return read_secrets(self.settings.secrets)
 
     def connect_to_docker(self, say: Say) -> None:
-        """Connect now, so that `say` gets the progress if Docker must be installed. Raises MachineNotReady."""
+        """Connect now, and install Docker if it is missing. Only for commands that build. Raises MachineNotReady."""
         if "client" not in vars(self):
             self.client = connect(say)
 

@@ -6,7 +6,7 @@ import json
 import shutil
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
@@ -26,6 +26,7 @@ from lab.replica.docker.containers import (
     find_container,
     remove_containers,
 )
+from lab.replica.docker.engine import DockerNotInstalled
 from lab.replica.docker.facts import FIRST_BOOT, find_changes_since_build
 from lab.replica.docker.lock import lab_lock, list_other_locked_labs
 from lab.replica.docker.networks import ensure_networks, list_subnets_used_outside_lab, require_subnet_unused
@@ -146,7 +147,8 @@ def down(replica: SiteReplica, *, purge: bool = False, progress: Say = ignore_pr
 
     If `purge` is true, also delete the Docker images and the lab's state folder with its passwords.
     """
-    with lab_lock(replica.settings), convert_docker_errors():
+    removed = {"containers": 0}
+    with suppress(DockerNotInstalled), lab_lock(replica.settings), convert_docker_errors():
         progress(_("removing the servers"))
         removed = cleanup.remove_lab(replica.client, replica.settings, progress)
         _tags_file(replica).unlink(missing_ok=True)
@@ -222,6 +224,7 @@ def prepare_image_store(replica: SiteReplica, progress: Say = ignore_progress_me
 
     No image is built yet. The caller must call `build_missing_images` on the result.
     """
+    replica.connect_to_docker(progress)
     bmcs = replica.topology.with_second_site.group("bmcs")
     secrets = load_or_generate_secrets(
         replica.settings, {bmc.vars["powers"]: bmc.addresses["management"] for bmc in bmcs}

@@ -1,4 +1,4 @@
-"""The wheels, installed without extras into a new environment, work in a folder outside the checkout."""
+"""The wheel, installed without extras into a new environment, works in a folder outside the checkout."""
 
 import os
 import re
@@ -24,7 +24,7 @@ for name in COMMANDS:
 
 @pytest.fixture(scope="module")
 def environment(tmp_path_factory) -> Path:
-    """Build the wheels from a copy of the checkout that also has private files, and install them."""
+    """Build the wheel from a copy of the checkout that also has private files, and install it."""
     source, environment = tmp_path_factory.mktemp("source"), tmp_path_factory.mktemp("environment")
     for name in ("lab", "ansible", "changes", "docs", "tests"):
         shutil.copytree(PROJECT / name, source / name, ignore=shutil.ignore_patterns("__pycache__", "production"))
@@ -38,7 +38,7 @@ def environment(tmp_path_factory) -> Path:
     def uv(*arguments) -> None:
         subprocess.run([sys.executable, "-m", "uv", "-q", *arguments], cwd=source, env=variables, check=True)
 
-    uv("build", "--python", sys.executable, "--no-build-isolation", "--all-packages", "--wheel")
+    uv("build", "--python", sys.executable, "--no-build-isolation", "--wheel")
     uv("venv", "--python", sys.executable, environment)
     uv("pip", "install", "--python", environment, "-c", "requirements.lock", *source.glob("dist/*.whl"))
     shutil.move(source / "dist", environment)
@@ -66,6 +66,12 @@ def run(environment, tmp_path):
 def test_every_command_has_its_help(run) -> None:
     assert "lab evidence verify" in run("python", "-c", EVERY_HELP)
     assert re.search(r"\d+\.\d+", run("lab", "--version"))
+
+
+def test_no_index_is_asked_for_the_stand_in(run, environment) -> None:
+    assert "standin" not in run("python", "-c", "from importlib.metadata import *; print(requires('failover-lab'))")
+    program = "import standin.api as api; print(api.__file__, api.mistake('SELECT FROM'))"
+    assert re.match(rf"{environment}.* ORA-", run("python", "-c", program))
 
 
 def test_what_goes_into_images_and_sites_is_as_in_the_checkout(package) -> None:

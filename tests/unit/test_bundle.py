@@ -154,7 +154,7 @@ def test_the_installer_names_the_documentation_of_the_newest_installation(tmp_pa
 @pytest.mark.thorough
 def test_the_bundled_wheel_has_the_documentation_even_without_sphinx(tmp_path, monkeypatch):
     monkeypatch.setattr(packages, "find_spec", lambda name: name == "hatchling")
-    packages.write_own_wheels(tmp_path / "wheels", tmp_path / ".lab")  # a folder that .gitignore names
+    packages.write_own_wheel(tmp_path / "wheels", tmp_path / ".lab")  # a folder that .gitignore names
     wheel = next(tmp_path.glob("wheels/failover_lab-*"))
     html = zipfile.Path(wheel, "lab/_resources/html/")
     assert not zipfile.Path(wheel, "lab/standin/build/").exists()

@@ -24,9 +24,10 @@ from lab.replica.docker.containers import RUNNING
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.networks import list_subnets_used_outside_lab, require_subnet_unused
+from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.handle import convert_docker_errors
 from lab.replica.images.backup_trial import take_and_prove_backup
-from lab.replica.images.engines.oracle import make_image_unavailable_error, read_image_digest, why_image_unavailable
+from lab.replica.images.engines.oracle import find_or_pull_image, read_image_digest
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.host_probe import find_machine_problems
 from lab.replica.images.standby_trial import StandbySmokeTest
@@ -37,6 +38,9 @@ from lab.services.emergency.datapump import find_error_lines
 
 PARTLY_READY = 3  # exit status, after which `make rehearse-oracle` goes on
 ALERT_LOG = "logs/doctor-alert.log"
+NO_CPU_PRESSURE = _(
+    "the kernel hides CPU pressure, so an overloaded machine can fail a rehearsal: add `psi=1` to its command line"
+)
 GROUPS = ("dbservers", "emergency")  # whose servers have a database
 
 
@@ -54,7 +58,7 @@ GROUPS = ("dbservers", "emergency")  # whose servers have a database
     ),
     epilog="Example: lab doctor --engine oracle-xe",
 )
-@option("--quick", is_flag=True, help=_("Check this machine only."))
+@option("--quick", is_flag=True, help=_("Check this machine, and get the image; do not try the engine."))
 @option("--bug-report", is_flag=True, help=_("Check nothing; pack the lab's logs, without secrets or patients' data."))
 @add_common_options("new", "json")
 def command(options: Options, quick: bool, bug_report: bool) -> int:
@@ -75,6 +79,8 @@ def command(options: Options, quick: bool, bug_report: bool) -> int:
             for error in list(_find_startup_problems(replica, say)) or _find_missing_machine_features(replica, say)
         ]
         report: dict[str, Any] = {"engine": wanted.name, "problems": problems, "warnings": replica.topology.warnings}
+        if CpuWaitTimeMeter().cpu_wait_fraction is None:
+            report["warnings"] = [*report["warnings"], NO_CPU_PRESSURE]
         if wanted.references and not quick and not problems:
             _smoke_test_database_engine(replica, say, report)
     report["ready"] = not report["problems"]
@@ -199,13 +205,15 @@ def _store_engine_test_results(replica: SiteReplica, smoke_test: EngineSmokeTest
 def _find_missing_machine_features(replica: SiteReplica, say: Say) -> Iterator[LabError]:
     try:
         with convert_docker_errors():
+            if (engine := get_engine(replica.settings.engine)).references:
+                find_or_pull_image(engine, replica.client, say)
             yield from find_machine_problems(replica.client, replica.settings, say)
     except LabError as error:
         yield error
 
 
 def _find_startup_problems(replica: SiteReplica, say: Say) -> Iterator[LabError]:
-    """Yield every problem that would stop `lab up`. With an Oracle engine, ask only for the trial's memory."""
+    """Yield what would stop `lab up` before it builds. With an Oracle engine, ask only for the trial's memory."""
     wanted = get_engine(replica.settings.engine)
     try:
         client = connect(say)
@@ -231,5 +239,3 @@ def _find_startup_problems(replica: SiteReplica, say: Say) -> Iterator[LabError]
             check()
         except LabError as error:
             yield error
-    if wanted.references and (why := why_image_unavailable(wanted, client)):
-        yield make_image_unavailable_error(wanted, why)

@@ -15,6 +15,7 @@ from lab.core.terms import translate_status_word
 from lab.core.text import COMMA, _
 from lab.replica import provision
 from lab.replica.docker.cleanup import require_lab_not_owned_elsewhere
+from lab.replica.docker.engine import DockerNotInstalled
 from lab.replica.docker.lock import lab_lock
 from lab.replica.handle import convert_docker_errors
 from lab.replica.site.hospital import SiteReplica
@@ -38,7 +39,7 @@ def command(options: Options, purge: bool) -> None:
                     removed.update(provision.down(second, purge=purge))
         removed.update(provision.down(replica, purge=purge, progress=say))
     if not removed["containers"]:
-        with convert_docker_errors():
+        with suppress(DockerNotInstalled), convert_docker_errors():
             require_lab_not_owned_elsewhere(replica.client, replica.settings)
     counts = COMMA.join(f"{count} " + translate_status_word(what) for what, count in removed.items())
     options.print_json_or_text(

@@ -6,14 +6,16 @@ import contextlib
 import fcntl
 import os
 import re
+import shutil
 import signal
 import subprocess
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 import docker
 from docker.errors import DockerException
+from docker.models.containers import Container
 
 from lab.core.errors import MachineNotReady, TimedOut
 from lab.core.privileges import USE_SUDO, require_linux_with_proc, require_privileges
@@ -28,13 +30,23 @@ DEFAULT_ENDPOINT = "unix:///var/run/docker.sock"
 APPARMOR = Path("/sys/module/apparmor/parameters/enabled")
 PROC = Path("/proc")
 STOP_SECONDS = 30.0
+SAVE_SECONDS = 3600
 # By default, all containers together get the CPU share of one outside process, so busy programs would starve the
 # replica. The kernel's default weights are 1024 (cgroup v1) and 100 (v2).
 CPU_WEIGHTS = {Path("/sys/fs/cgroup/cpu/docker/cpu.shares"): 4_096, Path("/sys/fs/cgroup/docker/cpu.weight"): 400}
 USE_A_VM = _("Use Docker Engine on this Linux machine, or the virtual machine: `vagrant up`")
 
 
-def connect(say: Say = print) -> docker.DockerClient:
+class DockerNotInstalled(MachineNotReady):
+    """This machine has no Docker engine, and so no replica."""
+
+
+def connect_if_installed() -> docker.DockerClient:
+    """Connect like `connect`, for a command that builds nothing. Raises DockerNotInstalled in place of installing."""
+    return connect(may_install=False)
+
+
+def connect(say: Say = print, *, may_install: bool = True) -> docker.DockerClient:
     """Connect to this machine's Docker engine.
 
     If Docker does not respond and this process runs as root, install and start Docker first.
@@ -46,11 +58,15 @@ def connect(say: Say = print) -> docker.DockerClient:
     endpoint = f"unix://{find_local_docker_socket_path()}"
     client, reason = _connect_or_describe_error()
     if client is None:
+        if endpoint == DEFAULT_ENDPOINT and not may_install and not shutil.which("dockerd"):
+            raise DockerNotInstalled(_("Docker is not installed, so there is no replica"), todo=_("Run `lab up`"))
         if endpoint != DEFAULT_ENDPOINT or os.geteuid() != 0:
             todo = USE_SUDO if endpoint == DEFAULT_ENDPOINT else USE_A_VM
             raise MachineNotReady(_("No Docker engine answers"), where=labelled(endpoint, reason), todo=todo)
         require_privileges()
-        client = _install_and_start_docker(say)
+        if may_install:
+            _install_docker(say)
+        client = _start_docker_once(say)
     if kind := detect_unsupported_container_engine(client.info(), client.version()):
         raise MachineNotReady(_("The lab cannot run on {}").format(kind), todo=USE_A_VM)
     return client
@@ -106,6 +122,13 @@ def make_local_client(timeout_s: int) -> docker.DockerClient:
     return client
 
 
+def save_as_image(container: Container, changes: Sequence[str], tag: str = "") -> str:
+    """Save a container as an image, and return its id. Docker 29 compresses it, which takes minutes for a database."""
+    repository, _colon, version = tag.rpartition(":")
+    with contextlib.closing(make_local_client(timeout_s=SAVE_SECONDS)) as client:
+        return str(client.api.commit(str(container.id), repository or None, version or None, changes=[*changes])["Id"])
+
+
 def _connect_or_describe_error() -> tuple[docker.DockerClient | None, str]:
     try:
         client = make_local_client(timeout_s=180)
@@ -129,9 +152,12 @@ def _summarise_connect_error(error: Exception) -> str:
     return text[:120]
 
 
-def _install_and_start_docker(say: Say) -> docker.DockerClient:
+def _install_docker(say: Say) -> None:
     apparmor = APPARMOR.exists() and APPARMOR.read_text().strip() == "Y"  # then no container starts without its parser
     programs.install_missing_programs("dockerd", *programs.FOR_EVERY_REPLICA, *["apparmor_parser"] * apparmor, say=say)
+
+
+def _start_docker_once(say: Say) -> docker.DockerClient:
     with PID_FILE.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)  # another lab may be starting it
         return _connect_or_describe_error()[0] or _wait_for_docker(_start_docker(say))

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import shutil
-from collections.abc import Iterator
+import tomllib
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import docker
 
@@ -34,6 +35,7 @@ TRIAL_INSTANCES = 2  # `lab doctor` has one node, and beside it first the emerge
 INOTIFY_PER_SERVER = 5  # systemd's own and its managers', measured on a booted server
 INOTIFY_LIMIT = Path("/proc/sys/fs/inotify/max_user_instances")
 INOTIFY_WANTED = 1024  # the default, 128, is too low for two replicas
+CONTAINERD_SETTINGS = Path("/etc/containerd/config.toml")
 ARRAY_DEVICES = ("/dev/fuse", "/dev/loop-control")
 
 
@@ -49,7 +51,7 @@ class MachineResources:
     """The free resources of the machine that runs the lab.
 
     Attributes:
-        disk: The number of free bytes in Docker's data directory.
+        disk: The number of free bytes in the fuller one of Docker's folders.
         memory: The available memory in bytes.
         inotify: The number of inotify instances that root can still open, or None if unknown.
         missing_devices: The device files that the disk array needs but that are missing, such as /dev/fuse.
@@ -79,12 +81,24 @@ def install_tools_and_raise_inotify_limit(say: Say) -> None:
 
 def measure_free_resources(client: docker.DockerClient) -> MachineResources:
     """Measure this machine's free disk space and memory, and check the kernel features that the lab needs."""
-    docker_root = str(client.info().get("DockerRootDir") or "/var/lib/docker")
-    existing = docker_root if Path(docker_root).exists() else "/"
+    folders = [folder if Path(folder).exists() else "/" for folder in list_data_folders(client.info())]
+    existing = min(folders, key=lambda folder: shutil.disk_usage(folder).free)
     cgroups = Path("/sys/fs/cgroup/cgroup.controllers").exists() or Path("/sys/fs/cgroup/systemd").is_dir()
     lacking = tuple(device for device in ARRAY_DEVICES if not Path(device).exists())
     free = shutil.disk_usage(existing).free
     return MachineResources(free, existing, _available_memory(), cgroups, count_free_inotify_instances(), lacking)
+
+
+def list_data_folders(info: Mapping[str, Any]) -> list[str]:
+    """List the folders that Docker fills, from `docker info`. Since Docker 29, images lie in containerd's."""
+    folders = [str(info.get("DockerRootDir") or "/var/lib/docker")]
+    has_own_containerd = "/docker/" in (info.get("Containerd") or {}).get("Address", "")  # below Docker's folder
+    if "containerd.snapshotter" in str(info.get("DriverStatus")) and not has_own_containerd:
+        settings = {}
+        with suppress(OSError, ValueError), CONTAINERD_SETTINGS.open("rb") as file:
+            settings = tomllib.load(file)
+        folders.append(settings.get("root") or "/var/lib/containerd")
+    return folders
 
 
 def estimate_total_needs(engine: str) -> Needs:

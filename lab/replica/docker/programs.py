@@ -9,7 +9,7 @@ import subprocess
 from pathlib import Path
 
 from lab.core.errors import MachineNotReady
-from lab.core.text import Say, _
+from lab.core.text import SEMICOLON, Say, _
 
 DEBIAN_KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
 # Program or file -> its package. Where releases differ, the first package that apt knows is taken.
@@ -25,6 +25,15 @@ PACKAGES = {
     "unshare": ("util-linux",),
     DEBIAN_KEYRING: ("debian-archive-keyring",),
 }
+DNF_PACKAGES = {
+    "docker": "docker-ce-cli",
+    "dockerd": "docker-ce",
+    "git": "git",
+    "ip": "iproute",
+    "nsenter": "util-linux",
+    "ssh": "openssh-clients",
+    "unshare": "util-linux",
+}
 FOR_EVERY_REPLICA = ("docker", "ip", "nsenter")
 LOCK = Path("/run/lab-apt.lock")
 
@@ -33,12 +42,21 @@ def require_installed(*programs: str) -> None:
     """Raise MachineNotReady, naming the packages to install, if one of these programs is missing."""
     if missing := _find_missing_programs(programs):
         raise MachineNotReady(
-            _("A required program is not installed"),
-            where=", ".join(missing),
-            todo=_("On Debian or Ubuntu, run `sudo apt install {}`").format(
-                " ".join(_find_packages_for_programs(missing))
-            ),
+            _("A required program is not installed"), where=", ".join(missing), todo=_advise_installation(missing)
         )
+
+
+def _advise_installation(missing: list[str]) -> str:
+    if shutil.which("apt-get"):
+        return _("On Debian or Ubuntu, run `sudo apt install {}`").format(
+            " ".join(_find_packages_for_programs(missing))
+        )
+    if not DNF_PACKAGES.keys() >= set(missing):
+        return _("Without apt, give Docker a registry that has Debian's image, or install a bundle")
+    advice = _("Run `sudo dnf install {}`").format(" ".join(sorted({DNF_PACKAGES[name] for name in missing})))
+    if {"docker", "dockerd"}.isdisjoint(missing):
+        return advice
+    return SEMICOLON.join([advice, _("first add the repository of Docker CE, because podman does not work")])
 
 
 def install_missing_programs(*programs: str, say: Say) -> None:

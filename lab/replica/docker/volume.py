@@ -15,6 +15,7 @@ from docker.models.containers import Container
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
 from lab.core.text import _
+from lab.replica.docker.engine import save_as_image
 from lab.replica.docker.labels import IDENTITY, docker_labels_for_lab_object
 
 GOLDEN_PATH = "/golden"
@@ -127,8 +128,7 @@ def save_initial_database_as_image(
         f"mke2fs -q -F -t ext4 -b 4096 -E root_owner={OWNER} -d /to lun {size // 4096}; tar -cSf lun.tar lun; rm lun"
     )
     with run_in_temp_container(client, settings, base_image, [f"{volume}:/to:ro"], script) as helper:
-        repository, version = tag.rsplit(":", 1)
-        helper.commit(repository, version, changes=[f'LABEL {key}="{value}"' for key, value in labels.items()])
+        save_as_image(helper, [f'LABEL {key}="{value}"' for key, value in labels.items()], tag)
 
 
 @contextmanager

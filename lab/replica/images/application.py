@@ -16,7 +16,7 @@ from docker.errors import APIError, NotFound
 from lab.core.errors import BadInput
 from lab.core.settings import WORKING_FOLDER, make_state_folder, state_root_folder
 from lab.core.text import _
-from lab.replica.docker.engine import connect
+from lab.replica.docker.engine import connect_if_installed
 from lab.replica.docker.labels import EXPORTED_TO, KIND, ROOT
 from lab.replica.images.content import hash_values
 
@@ -29,7 +29,7 @@ def read_image_config(name: str) -> dict[str, Any]:
     Raises:
         BadInput: The image is missing, or is for another processor.
     """
-    with closing(connect(print)) as client:
+    with closing(connect_if_installed()) as client:
         try:
             image = client.images.get(name).attrs
         except APIError:
@@ -59,7 +59,7 @@ def ensure_image_archive(image_id: str) -> Path:
 
 def _export_image(image_id: str, target: Path) -> None:
     name = f"lab-export-{hash_values(target)}"
-    with closing(connect(print)) as client, target.open("wb") as file:
+    with closing(connect_if_installed()) as client, target.open("wb") as file:
         with suppress(NotFound):  # a killed command may have left it
             client.api.remove_container(name, v=True)
         labels = {ROOT: str(WORKING_FOLDER), KIND: "export", EXPORTED_TO: str(target)}

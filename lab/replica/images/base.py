@@ -21,6 +21,7 @@ from lab.core.shell import ShellScript
 from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.replica.docker import programs
 from lab.replica.docker.containers import find_container, remove_containers
+from lab.replica.docker.engine import save_as_image
 from lab.replica.docker.labels import shared_image_labels
 from lab.replica.images.apt import FORGET_CONFIG, SUITE, temporary_apt_config
 from lab.replica.images.content import hash_values
@@ -183,7 +184,7 @@ def _install_packages_on_image(client: docker.DockerClient, source_image: str) -
             client, source_image, script, volumes=[*apt.bind_mounts], environment=apt.environment
         ) as container,
     ):
-        return str(container.commit(changes=[*_dockerfile_labels_and_cmd(), FORGET_CONFIG]).id)
+        return save_as_image(container, [*_dockerfile_labels_and_cmd(), FORGET_CONFIG])
 
 
 def build_minimal_debian_image(

@@ -17,6 +17,7 @@ from docker.models.containers import Container
 from lab.core.settings import LabSettings
 from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.containers import ContainerSpec, create_container, find_container, remove_containers
+from lab.replica.docker.engine import save_as_image
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.labels import docker_labels_for_lab_object
 from lab.replica.images.apt import FORGET_CONFIG, AptConfig
@@ -160,9 +161,8 @@ def _start_container(client: docker.DockerClient, spec: ContainerSpec) -> Contai
 def _clean_and_save_container_as_image(container: Container, tag: str, labels: Mapping[str, str]) -> None:
     """Clear the container's caches and logs, and save it as a Docker image that starts systemd."""
     run_in_container(str(container.name), ["sh", "-ec", CLEANUP_SCRIPT], timeout=300)
-    repository, version = tag.rsplit(":", 1)
     changes = [f'LABEL {key}="{value}"' for key, value in labels.items()]
-    container.commit(repository, version, changes=[*changes, 'CMD ["/sbin/init"]', f"ENV {OFFLINE}=0", FORGET_CONFIG])
+    save_as_image(container, [*changes, 'CMD ["/sbin/init"]', f"ENV {OFFLINE}=0", FORGET_CONFIG], tag)
 
 
 def _write_image_build_inventory(

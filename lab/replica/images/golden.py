@@ -111,10 +111,10 @@ class GoldenImageBuilder:
         run_in_container(container, [*ON_A_VOLUME, "lab-engine", "start"], timeout=900)
         run_in_container(container, ["resetPassword"], timeout=60, stdin=self.secrets["oracle_password"] + "\n")
 
-    def load_schema_and_data(self, container: str) -> None:
-        """Load the hospital's schema and data into the container's database. Raises StepFailed."""
+    def load_schema_and_data(self, container: str, owner: str = "") -> None:
+        """Load the sample's schema and data into the container's database, for `owner` if given. Raises StepFailed."""
         inventory = self.settings.state / "golden-inventory.yml"
-        shared = self.topology.inventory["all"]["vars"]
+        shared = self.topology.inventory["all"]["vars"] | ({"his_schema_owner": owner} if owner else {})
         hosts = {HOST: {"ansible_host": container}}
         inventory.write_text(yaml.safe_dump({"all": {"vars": shared, "children": {GROUP: {"hosts": hosts}}}}))
         variables = pack_code_and_get_ansible_variables(list_ansible_roles_for_group(PLAYBOOK, GROUP))

@@ -37,7 +37,6 @@ TIMEOUT_S = 1800  # seconds for one command
 TIMEOUT_FACTOR = 4.0  # ratio of a time-out to the measured duration
 CLOSED = 7  # exit status of `lab-engine status`
 DUMP, PARFILE = "trial.dmp", "/run/trial.par"
-COPY = build_import_arguments(DUMP, "HIS", "TRIAL_COPY", PARFILE)
 WRITER = """WHENEVER SQLERROR EXIT FAILURE
 CREATE USER trial IDENTIFIED BY "{}";
 GRANT CREATE SESSION, CREATE TABLE, CREATE SEQUENCE, UNLIMITED TABLESPACE TO trial;
@@ -80,7 +79,7 @@ class EngineSmokeTest:
         self._run_timed_step(
             "schema",
             _("applying the hospital's schema and data"),
-            lambda: self.builder.load_schema_and_data(self.server),
+            lambda: self.builder.load_schema_and_data(self.server, self._owner),
         )
         self._run_timed_step("status", _("checking that it is open"), self._require_database_open)
         self._run_timed_step(
@@ -118,6 +117,11 @@ class EngineSmokeTest:
     @property
     def _configured_engine(self) -> Engine:
         return get_engine(self.builder.topology.settings.engine)
+
+    @property
+    def _owner(self) -> str:
+        """The account that the servers export. With a site it is the site's, and gets the sample's data here."""
+        return str(self.builder.topology.group("dbservers")[0].vars.get("dump_source_schema", "HIS"))
 
     def _run_timed_step(
         self, name: str, message: str, action: Callable[[], object], required_step: str = "create"
@@ -161,9 +165,10 @@ class EngineSmokeTest:
         self._run_on_server(
             "install", "-o", self._configured_engine.os_user, "-m", "0400", "/dev/stdin", PARFILE, stdin=password
         )
-        result = self._run_on_server("impdp", *COPY, REPLACE, allowed=COMPLETED_STATUSES)
+        copy = build_import_arguments(DUMP, self._owner, "TRIAL_COPY", PARFILE)
+        result = self._run_on_server("impdp", *copy, REPLACE, allowed=COMPLETED_STATUSES)
         self._judge_completed_job("impdp", result.stdout + result.stderr)
-        output = self._run_on_server("lab-dumpcheck", *COPY, allowed=(0, 1)).stdout
+        output = self._run_on_server("lab-dumpcheck", *copy, allowed=(0, 1)).stdout
         if failures := find_dump_import_problems(json.loads(output or "{}")):
             raise StepFailed(failures[0])
 

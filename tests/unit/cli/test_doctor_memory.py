@@ -30,7 +30,7 @@ def run_doctor(monkeypatch: pytest.MonkeyPatch, engine: str, available_gib: floa
     monkeypatch.setattr(preflight, "install_tools_and_raise_inotify_limit", Mock())
     for name in (
         "list_subnets_used_outside_lab",
-        "why_image_unavailable",
+        "find_or_pull_image",
         "find_machine_problems",
         "_smoke_test_database_engine",
     ):
@@ -56,3 +56,9 @@ def test_the_doctor_fits_a_free_runner_and_says_that_a_replica_does_not(monkeypa
 )
 def test_the_answer_follows_the_available_memory(monkeypatch, engine: str, available_gib: float, words: str) -> None:
     assert words in run_doctor(monkeypatch, engine, available_gib).stdout
+
+
+def test_the_doctor_names_the_kernels_switch_for_cpu_pressure(monkeypatch) -> None:
+    for fraction in (None, 0.0):
+        monkeypatch.setattr(doctor.CpuWaitTimeMeter, "cpu_wait_fraction", fraction)
+        assert ("psi=1" in run_doctor(monkeypatch, "standin", 16).stdout) == (fraction is None)

@@ -29,7 +29,6 @@ from lab.replica.images.engines.engine import Engine
 
 IMAGE_SOURCE = Path(__file__).resolve().parent / "oracle_image"
 PULL_SECONDS = 1800
-REGISTRY_TIMEOUT_S = 30
 
 
 def list_oracle_docker_image_names(engine: Engine) -> tuple[str, ...]:
@@ -57,7 +56,7 @@ def make_environment_script(engine: Engine, image_config: Mapping[str, Any]) -> 
 
 def build_oracle_image(engine: Engine, client: docker.DockerClient, base_image: str, say: Say) -> str:
     """Build the Oracle server image unless it is cached; return its tag. Raises MachineNotReady, StepFailed."""
-    reference = _find_or_pull_image(engine, client, say)
+    reference = find_or_pull_image(engine, client, say)
     published = client.images.get(reference)
     environment = make_environment_script(engine, published.attrs["Config"])
     content = hash_values(published.id, client.images.get(base_image).id, environment, hash_directory(IMAGE_SOURCE))
@@ -68,14 +67,14 @@ def build_oracle_image(engine: Engine, client: docker.DockerClient, base_image: 
     return tag
 
 
-def _find_or_pull_image(engine: Engine, client: docker.DockerClient, say: Say) -> str:
+def find_or_pull_image(engine: Engine, client: docker.DockerClient, say: Say) -> str:
     """Return the name of an Oracle Docker image for this engine. Download one if none is on this machine."""
     candidates = list_oracle_docker_image_names(engine)
     for reference in candidates:
         if client.images.list(name=reference):
             return reference
     if mismatch := _describe_unsupported_cpu(engine):
-        raise make_image_unavailable_error(engine, mismatch)
+        raise _make_unavailable_error(engine, mismatch)
     failures = []
     for reference in candidates:
         say(_("pulling {}").format(reference))
@@ -83,7 +82,7 @@ def _find_or_pull_image(engine: Engine, client: docker.DockerClient, say: Say) -
         if not failure:
             return reference
         failures.append(labelled(reference, failure))
-    raise make_image_unavailable_error(engine, SEMICOLON.join(failures))
+    raise _make_unavailable_error(engine, SEMICOLON.join(failures))
 
 
 def _describe_unsupported_cpu(engine: Engine) -> str:
@@ -97,7 +96,7 @@ def _describe_unsupported_cpu(engine: Engine) -> str:
     )
 
 
-def make_image_unavailable_error(engine: Engine, why: str) -> MachineNotReady:
+def _make_unavailable_error(engine: Engine, why: str) -> MachineNotReady:
     """Return an exception that says why the database's Docker image is unavailable and what to do."""
     registry = _(
         "Give Docker a registry that has {}, or `docker load` it, or name another one in LAB_ORACLE_IMAGE, or use "
@@ -121,35 +120,11 @@ def read_image_digest(engine: Engine, client: docker.DockerClient) -> str:
     return ""
 
 
-def why_image_unavailable(engine: Engine, client: docker.DockerClient) -> str:
-    """Return why the engine's Docker image is unavailable, or "" if it exists locally or in a registry.
-
-    The image is not downloaded.
-    """
-    failures = []
-    for reference in list_oracle_docker_image_names(engine):
-        if client.images.list(name=reference) or not (
-            failure := _describe_unsupported_cpu(engine) or _find_registry_lookup_error(reference)
-        ):
-            return ""
-        failures.append(labelled(reference, failure))
-    return SEMICOLON.join(failures)
-
-
-def _find_registry_lookup_error(image_name: str) -> str:
-    """Look an image up in its registry; return the error, or "" on success."""
-    return _run_docker_and_get_error(["manifest", "inspect", image_name], REGISTRY_TIMEOUT_S)
-
-
 def _pull_image_and_get_error(image_name: str) -> str:
-    """Pull an image; return the error, or "" on success."""
-    return _run_docker_and_get_error(["pull", "--quiet", image_name], PULL_SECONDS)
-
-
-def _run_docker_and_get_error(arguments: list[str], timeout_s: int) -> str:
-    command = ["docker", *arguments]
+    """Pull an image with the user's logons, and the engine's mirrors and proxy. Return the error, or "" on success."""
+    command = ["docker", "pull", "--quiet", image_name]
     try:
-        result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=timeout_s)
+        result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PULL_SECONDS)
     except (OSError, subprocess.TimeoutExpired) as error:
         return str(error)
     return (result.stderr.strip().splitlines() or [_("no output")])[-1][:200] if result.returncode else ""

@@ -80,25 +80,27 @@ def test_the_second_registry_is_asked_where_the_first_one_has_nothing(monkeypatc
     monkeypatch.setattr(
         oracle, "_pull_image_and_get_error", lambda reference: "" if reference == second else "not found"
     )
-    assert oracle._find_or_pull_image(get_engine("oracle-xe"), NoImages(), lambda _: None) == second
+    assert oracle.find_or_pull_image(get_engine("oracle-xe"), NoImages(), lambda _: None) == second
 
 
 def test_an_image_for_another_processor_is_not_pulled_and_the_one_that_fits_is_reported(monkeypatch):
     monkeypatch.setattr("lab.replica.images.engines.oracle.platform.machine", lambda: "aarch64")
     monkeypatch.setattr(oracle, "_pull_image_and_get_error", lambda reference: "")
-    assert oracle._find_or_pull_image(get_engine("oracle-free"), NoImages(), lambda _: None)
+    assert oracle.find_or_pull_image(get_engine("oracle-free"), NoImages(), lambda _: None)
     with pytest.raises(MachineNotReady, match="for x86_64, and this machine is aarch64.*--engine oracle-free"):
-        oracle._find_or_pull_image(get_engine("oracle-xe"), NoImages(), lambda _: None)
+        oracle.find_or_pull_image(get_engine("oracle-xe"), NoImages(), lambda _: None)
     monkeypatch.setenv("LAB_ORACLE_IMAGE", "registry.example/oracle:21")
     assert (
-        oracle._find_or_pull_image(get_engine("oracle-xe"), NoImages(), lambda _: None) == "registry.example/oracle:21"
+        oracle.find_or_pull_image(get_engine("oracle-xe"), NoImages(), lambda _: None) == "registry.example/oracle:21"
     )
 
 
 def test_a_custom_image_is_the_only_one_requested(monkeypatch):
     monkeypatch.setenv("LAB_ORACLE_IMAGE", "registry.example/oracle:21")
-    monkeypatch.setattr(oracle, "_find_registry_lookup_error", lambda reference: "not found")
-    assert oracle.why_image_unavailable(get_engine("oracle-xe"), NoImages()) == "registry.example/oracle:21: not found"
+    monkeypatch.setattr(oracle, "_pull_image_and_get_error", lambda reference: "not found")
+    with pytest.raises(MachineNotReady) as raised:
+        oracle.find_or_pull_image(get_engine("oracle-xe"), NoImages(), lambda _: None)
+    assert raised.value.where == "registry.example/oracle:21: not found"
 
 
 def test_a_run_on_the_stand_in_never_names_oracles_image(monkeypatch):
