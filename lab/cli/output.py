@@ -6,6 +6,8 @@ import re
 import shutil
 import sys
 import textwrap
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import rich.console
@@ -67,3 +69,13 @@ def wrap_prose(text: str) -> str:
         protected = re.sub("`[^`]*`", lambda command: command[0].replace(" ", "\N{NO-BREAK SPACE}"), line)
         lines.append(wrapper.fill(protected).replace("\N{NO-BREAK SPACE}", " "))
     return "\n".join(lines)
+
+
+@contextmanager
+def convert_os_errors_to_bad_input() -> Iterator[None]:
+    """Convert an OSError in the block to BadInput."""
+    try:
+        yield
+    except OSError as error:
+        todo = _("Check the path, its permissions and the free space")
+        raise BadInput(_("A file cannot be read or written"), where=str(error), todo=todo) from None

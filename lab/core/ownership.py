@@ -12,8 +12,9 @@ import shutil
 import stat
 import sys
 import threading
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
 from pathlib import Path
 
 from lab.core.errors import BadInput
@@ -40,18 +41,17 @@ def open_folder(folder: Path, *, create: bool = False) -> Iterator[Path]:
         yield folder
         return
     with ExitStack() as stack:
-        opened = Path("/")
-        walked = Path("/")
+        opened = walked = ""  # the root; strings, because every read of a run comes through here
         try:
             for name in folder.absolute().parts[1:]:
-                descriptor = _open_subfolder(opened / name, walked / name, create)
+                descriptor = _open_subfolder(f"{opened}/{name}", f"{walked}/{name}", create)
                 stack.callback(os.close, descriptor)
-                opened = Path(f"/proc/self/fd/{descriptor}")
-                walked /= name
-            yield opened
+                opened = f"/proc/self/fd/{descriptor}"
+                walked += f"/{name}"
+            yield Path(opened or "/")
         except OSError as error:
             if str(error.filename).startswith(f"{opened}/"):  # a message must have the path that the user knows
-                error.filename = str(walked / Path(error.filename).relative_to(opened))
+                error.filename = walked + str(error.filename).removeprefix(opened)
             raise
 
 
@@ -76,22 +76,39 @@ def without_links(file: str | Path, flags: int, mode: int = 0o666) -> int:
         if flags & os.O_CREAT:
             with suppress(FileExistsError):
                 return _create_file(folder / path.name, flags, mode)
-        if (folder / path.name).is_symlink():
-            raise _make_link_error(path)
-        descriptor = os.open(folder / path.name, flags & ~os.O_TRUNC | os.O_NOFOLLOW, mode)
-        status = os.fstat(descriptor)
-        if status.st_nlink != 1 and status.st_uid != folder.stat().st_uid:  # a hard link to another user's file
-            os.close(descriptor)
-            raise _make_link_error(path)
-        if flags & os.O_TRUNC:
-            os.ftruncate(descriptor, 0)
-        return descriptor
+        return _open_existing(folder, path, f"{folder}/{path.name}", flags, mode)
+
+
+def _open_existing(opened: Path, path: Path, entry: str, flags: int, mode: int = 0o666) -> int:
+    """Open `entry` in an opened folder, unless it is a link. `path` is its name for the user."""
+    if os.path.islink(entry):
+        raise _make_link_error(path)
+    descriptor = os.open(entry, flags & ~os.O_TRUNC | os.O_NOFOLLOW, mode)
+    status = os.fstat(descriptor)
+    if status.st_nlink != 1 and status.st_uid != opened.stat().st_uid:  # a hard link to another user's file
+        os.close(descriptor)
+        raise _make_link_error(path)
+    if flags & os.O_TRUNC:
+        os.ftruncate(descriptor, 0)
+    return descriptor
 
 
 def read_file(path: Path) -> bytes:
     """Read a file of `runs/`, or of a run or dossier elsewhere. Raises BadInput if root would follow a link."""
     with open(path, "rb", opener=without_links) as file:
         return file.read()
+
+
+def read_files(folder: Path, names: Iterable[str]) -> dict[str, bytes]:
+    """Read those of a folder's files that exist, as `read_file` does. The folder is opened only once."""
+    contents = {}
+    with suppress(FileNotFoundError, NotADirectoryError), open_folder(folder) as opened:
+        for name in names:
+            if os.path.isfile(f"{opened}/{name}"):
+                opener = partial(_open_existing, opened, folder / name) if _is_root() else None
+                with open(f"{opened}/{name}", "rb", buffering=0, opener=opener) as file:
+                    contents[name] = file.read()
+    return contents
 
 
 def replace_file(path: Path, content: bytes, mode: int = 0o666, *, hand_over: bool = False) -> None:
@@ -181,12 +198,12 @@ def _give_entry(parent: int, name: str, owner: tuple[int, int]) -> None:
             os.chown(name, *owner, dir_fd=parent, follow_symlinks=False)
 
 
-def _open_subfolder(entry: Path, full_path: Path, create: bool) -> int:
+def _open_subfolder(entry: str, full_path: str, create: bool) -> int:
     """Open a folder in an opened one, and return its descriptor."""
     is_new = create and not os.path.lexists(entry)
     if is_new:
-        entry.mkdir(exist_ok=True)
-    status = entry.lstat()
+        Path(entry).mkdir(exist_ok=True)
+    status = os.lstat(entry)
     if not stat.S_ISLNK(status.st_mode):
         descriptor = os.open(entry, os.O_DIRECTORY | os.O_NOFOLLOW)
         if is_new and not os.listdir(descriptor):
@@ -194,10 +211,10 @@ def _open_subfolder(entry: Path, full_path: Path, create: bool) -> int:
         return descriptor
     # A home or a workspace may be a link. That is safe if only root or the target's owner can have put it there.
     descriptor = os.open(entry, os.O_DIRECTORY)
-    if {status.st_uid, entry.parent.stat().st_uid} <= {0, os.fstat(descriptor).st_uid}:
+    if {status.st_uid, Path(entry).parent.stat().st_uid} <= {0, os.fstat(descriptor).st_uid}:
         return descriptor
     os.close(descriptor)
-    raise _make_link_error(full_path)
+    raise _make_link_error(Path(full_path))
 
 
 def _create_file(entry: Path, flags: int, mode: int) -> int:

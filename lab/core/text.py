@@ -23,6 +23,7 @@ PO_ENTRY = re.compile(r'\n(#,.*fuzzy.*\n(?:#.*\n)*)?(?:msgctxt "(.*)"\n)?msgid "
 
 Say = Callable[[str], None]
 """A callback that receives the progress messages of a long operation, each a `Text`."""
+SCALARS = frozenset((int, float, bool, type(None)))
 
 
 class Language(StrEnum):
@@ -45,7 +46,8 @@ class Text(str):
     def __new__(cls, en: str, zh: str) -> Text:
         """Create a text from its English and Chinese versions."""
         text = super().__new__(cls, en)
-        text.en, text.zh = local(en, Language.EN), local(zh, Language.ZH)
+        text.en = en.en if isinstance(en, Text) else en
+        text.zh = zh.zh if isinstance(zh, Text) else zh
         return text
 
     def __reduce__(self) -> tuple[type[Text], tuple[str, str]]:
@@ -143,6 +145,8 @@ def escaped(text: str) -> Text:
     """Replace the control characters in a text with visible escape sequences, so it is safe to print."""
 
     def plain(string: str) -> str:
+        if string.isprintable():
+            return string
         return "".join(char if char.isprintable() or char == "\u3000" else ascii(char)[1:-1] for char in string)
 
     return Text(*(plain(local(text, language)) for language in Language))
@@ -164,11 +168,13 @@ def restored(value: Any, chinese: Mapping[str, str]) -> Any:
 
     `chinese` maps English strings to Chinese. Each string found there becomes a bilingual `Text`.
     """
-    if isinstance(value, Mapping):
-        return {name: restored(part, chinese) for name, part in value.items()}
-    if isinstance(value, list | tuple):
-        return type(value)(restored(part, chinese) for part in value)
-    return Text(value, chinese[value]) if isinstance(value, str) and value in chinese else value
+    if isinstance(value, str):
+        return Text(value, chinese[value]) if value in chinese else value
+    if isinstance(value, (dict, Mapping)):
+        return {name: part if type(part) in SCALARS else restored(part, chinese) for name, part in value.items()}
+    if isinstance(value, (list, tuple)):
+        return type(value)([part if type(part) in SCALARS else restored(part, chinese) for part in value])
+    return value
 
 
 def _chinese(value: object) -> object:

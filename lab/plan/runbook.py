@@ -28,7 +28,6 @@ from lab.plan.letterhead import read_letterhead
 from lab.plan.limits import Limits
 from lab.plan.markdown import escape_name, escape_paragraphs, escape_sentence
 from lab.plan.oracle_notes import HEADING, NOT_RUN, read_oracle_notes
-from lab.plan.paper.runbook_pdf import markdown_to_pdf
 from lab.plan.procedure import Procedure, display_path
 from lab.plan.production import EXAMPLE, describe_replica_shape
 from lab.plan.runbook_step import RunbookStep, format_code_block
@@ -80,6 +79,8 @@ class Runbook:
 
     def render_pdf(self, measured_times: str = "") -> bytes:
         """Return the PDF for the server room. See `render_markdown`."""
+        from lab.plan.paper.runbook_pdf import markdown_to_pdf  # noqa: PLC0415 - slow to import
+
         return markdown_to_pdf(self.render_markdown(measured_times), self.language)
 
     def _render_oracle_notes(self) -> list[str]:

@@ -47,7 +47,7 @@ class Record:
         for key, definition, annotation in cls._list_fields():
             if key in values:
                 arguments[definition.name] = _read_value(annotation, other_keys.pop(key), f"{where}: {key}")
-            elif _get_default(definition) is MISSING:
+            elif definition.default is definition.default_factory is MISSING:
                 raise invalid_value_error(f"{where}: {key}")
         return cls(**arguments, other_keys=other_keys)
 
@@ -90,16 +90,17 @@ def _read_value(annotation: Any, value: Any, where: str) -> Any:
     """Check a value against a field's type, and return it with its nested records created."""
     if annotation is Any:
         return value
-    origin = get_origin(annotation)
-    parts = get_args(annotation)
+    if type(value) is annotation:  # the usual case
+        return value
+    origin, parts = _split_annotation(annotation)
     if origin is UnionType:
         return _read_union(parts, value, where)
     if origin is Mapping and isinstance(value, Mapping):
-        if parts[1] is Any:  # saves time, because a run has many thousands of table rows
+        if parts[1] is Any or (parts[1] is str and {*map(type, value.values())} <= {str}):  # saves time
             return value
         return {key: _read_value(parts[1], item, f"{where}: {key}") for key, item in value.items()}
     if origin is Sequence and isinstance(value, list | tuple):
-        return [_read_value(parts[0], item, where) for item in value]
+        return [item if type(item) is parts[0] else _read_value(parts[0], item, where) for item in value]
     if origin is tuple and isinstance(value, list | tuple) and len(value) == len(parts):
         return tuple(_read_value(part, item, where) for part, item in zip(parts, value, strict=True))
     if origin is None and issubclass(annotation, Record):
@@ -107,6 +108,11 @@ def _read_value(annotation: Any, value: Any, where: str) -> Any:
     if origin is None and _has_type(value, annotation):
         return value
     raise invalid_value_error(where)
+
+
+@cache
+def _split_annotation(annotation: Any) -> tuple[Any, tuple[Any, ...]]:
+    return get_origin(annotation), get_args(annotation)
 
 
 def _read_union(alternatives: Sequence[Any], value: Any, where: str) -> Any:

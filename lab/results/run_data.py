@@ -174,8 +174,16 @@ class RunData:
         return max(times + [sample.time for sample in self.samples[-1:]], default=0.0)
 
 
-def load_run_data(directory: Path) -> RunData:
-    """Load all recorded data of a run from its folder.
+def load_run_outline(directory: Path, run: RunMetadata) -> RunData:
+    """Load only the limits and the timeline of a run whose seal was verified. Raises RunDataIncomplete."""
+    if run.owed is None:  # the steps may stand among the limits
+        run = parse_valid_metadata(_with_steps_apart_from_limits(run.to_json()))
+    limits = limits_from_dict(run.limits or {}, str(directory / "run.json"))
+    return RunData(run, limits, timeline=_read_timeline(directory / "timeline.json", {}))
+
+
+def load_run_data(directory: Path, *, with_tables: bool = True) -> RunData:
+    """Load all recorded data of a run from its folder. `with_tables` includes the final reads and the state.
 
     Raises RunDataIncomplete if a file is damaged, or if run.json or the request log is missing. The other files
     are optional.
@@ -189,8 +197,8 @@ def load_run_data(directory: Path) -> RunData:
     # A run is valid when it is signed. So an invalid value in a signed run counts as altered, and fails the run.
     run = parse_valid_metadata(values) if "signer" in run_json else parse_metadata(values, where)
     altered = {*_find_hash_mismatches(directory, run, run_json), *list_invalid_keys(run_json)}
-    final = _read_json_file(directory / "final.json")
-    state = _read_json_file(directory / "state.json")
+    final = _read_json_file(directory / "final.json") if with_tables else None
+    state = _read_json_file(directory / "state.json") if with_tables else None
     cpu = _read_json_file(directory / "cpu.json")
     ledger = read_ledger(directory / "history.jsonl")
     return RunData(

@@ -6,7 +6,7 @@ import contextlib
 import json
 import os
 import threading
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
@@ -21,6 +21,7 @@ from lab.core.ownership import (
     open_folder,
     open_kept_folder,
     read_file,
+    read_files,
     replace_file,
     resolve_folder,
     without_links,
@@ -30,6 +31,8 @@ from lab.core.settings import runs_root_folder
 from lab.core.text import _, translations
 from lab.results.metadata import RunMetadata, parse_metadata, parse_valid_metadata
 from lab.results.run_data import NodeStateSample, hash_run_data
+from lab.results.seal.memory import IntactRuns, remember_intact_runs
+from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import RunSignatureCheckResult, sign_run_files, verify_run_signature
 from lab.results.seal.signature import fingerprint, signing_key
 from lab.results.timeline import TimelineEntry
@@ -42,6 +45,10 @@ SCHEMA_WITH_MASKS = 8
 LATEST = "latest"  # a link to the newest run; an upload or a copy may have made it a folder
 FINISHED = "finished"
 RUNNING = "running"
+KEYS_TO_CHOOSE_BY = (
+    *("procedure", "trigger", "target", "engine", "started", "state", "purpose", "exercise"),
+    *("clauses", "owed", "plan_hash", "configuration"),
+)
 REAL = "real"  # the folder in runs/ for `lab measure`, where nothing looks for a rehearsal
 
 
@@ -231,8 +238,44 @@ def stored_measurements(procedure: str | None = None) -> list[StoredRun]:
 
 def list_runs_in_folder(root: Path, procedure: str = "*") -> list[StoredRun]:
     """Return the runs stored below `root`, oldest first."""
-    runs = [run for path in root.glob(f"{procedure}/*") if (run := read_stored_run(path))]
-    return sorted(runs, key=lambda run: (run.run.started, run.path.name))
+    return sorted(read_stored_runs(root.glob(f"{procedure}/*")), key=start_order)
+
+
+def read_stored_runs(paths: Iterable[Path]) -> Iterator[StoredRun]:
+    """Yield the runs in these folders, with their seals verified. `paths` may depend on what was yielded so far."""
+    with remember_intact_runs() as intact:
+        for path in paths:
+            if run := read_stored_run(path, intact):
+                yield run
+
+
+def list_unverified_runs(root: Path, procedure: str = "*") -> list[StoredRun]:
+    """Return the runs below `root` without verdicts, oldest first. Use them only to choose which runs to read."""
+    return sorted(filter(None, map(read_unverified_run, root.glob(f"{procedure}/*"))), key=start_order)
+
+
+def read_unverified_run(path: Path) -> StoredRun | None:
+    """Read KEYS_TO_CHOOSE_BY of run.json, which anyone may have edited. Return None for `latest`, or without a run."""
+    if path.name == LATEST or path.is_symlink():
+        return None
+    try:
+        values = parse_json_object(read_file(path / "run.json"))
+    except BadInput:  # a link, which `read_stored_run` names
+        values = {}
+    except OSError:
+        return None
+    chosen = {key: values[key] for key in KEYS_TO_CHOOSE_BY if key in values}
+    return StoredRun(path, parse_valid_metadata(chosen) if values else describe_unreadable_run(path), None)
+
+
+def describe_unreadable_run(path: Path) -> RunMetadata:
+    """Return what the folder's name says about a run."""
+    return RunMetadata(procedure=path.parent.name, trigger=path.name)
+
+
+def start_order(run: StoredRun) -> tuple[str, str]:
+    """Return the key that sorts runs oldest first."""
+    return run.run.started, run.path.name
 
 
 def find_run(name: str | None) -> Path:
@@ -295,25 +338,28 @@ def write_atomically(path: Path, text: str, mode: int = 0o666) -> None:
     replace_file(path, text.encode(), mode)  # Windows must not change the line ends of what is signed
 
 
-def read_stored_run(path: Path) -> StoredRun | None:
+def read_stored_run(path: Path, intact: IntactRuns | None = None) -> StoredRun | None:
     """Read the run in this folder and verify its seal. Return None for `latest` or a folder without a run."""
     if path.is_symlink() or path.name == LATEST:
         return None
-    if path.is_dir() and not os.access(path, os.X_OK):  # root has not finished this run
+    if not os.access(path, os.X_OK) and path.is_dir():  # root has not finished this run
         return StoredRun(path, RunMetadata(procedure=path.parent.name), None)
     if not (path / "run.json").is_file():
         return None
-    sealed = verify_run_signature(path, quick=True)
+    files = {}
+    with contextlib.suppress(BadInput):  # a link, which counts as a change of the run
+        files = read_files(path, ("run.json", "verdict.json"))
+    sealed = (intact or IntactRuns()).verify(path)
     try:
-        values = dict(json.loads(read_file(path / "run.json").decode()))
-        verdict = read_verdict_ignoring_signature(path)
+        values = dict(json.loads(files["run.json"].decode()))
+        verdict = verdict_from_dict(json.loads(files["verdict.json"].decode())) if "verdict.json" in files else None
         if sealed.changes:  # anything may stand there, and the lists must still be able to name the run
             run = parse_valid_metadata(values)
             run = replace(run, git=None, wanted=())
         else:
             run = parse_metadata(values)
         return StoredRun(path, run, verdict and sealed.downgrade_if_untrusted(verdict), sealed)
-    except ValueError, TypeError, RunDataIncomplete, BadInput:
+    except ValueError, TypeError, KeyError, AttributeError, RunDataIncomplete, BadInput:
         return StoredRun(path, RunMetadata(procedure=path.parent.name), None, sealed)
 
 

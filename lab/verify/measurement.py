@@ -23,8 +23,8 @@ from lab.results.checkers.checker import CHANGE, CheckerCategory, get_run_purpos
 from lab.results.checkers.judge import CHECKERS
 from lab.results.checkers.locked_out import without_lock_waits
 from lab.results.checkers.overload import OVERLOAD, cpu_pressure_between, explain_miss
+from lab.results.checkers.phases import EVENT_NAMES, seconds_from_fault_to_each_event
 from lab.results.history import ClientRequestState
-from lab.results.report.phases import EVENT_NAMES, seconds_from_fault_to_each_event
 from lab.results.run_data import RunData, load_run_data
 from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Miss, Outcome, Verdict

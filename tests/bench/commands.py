@@ -15,7 +15,7 @@ import click
 from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
-from lab.core.settings import selected_site_folder
+from lab.core.settings import selected_site_folder, state_root_folder
 from lab.core.text import Say
 from lab.plan.catalogue import read_emergency_plan
 from lab.replica import provision
@@ -30,6 +30,7 @@ from tests.bench import alarms as alarms_bench
 from tests.bench import emergency as emergency_bench
 from tests.bench import incidents as incidents_bench
 from tests.bench import nightly as nightly_bench
+from tests.bench import speed
 from tests.bench import takeover as takeover_bench
 from tests.bench.figures import store
 from tests.bench.pools import measurement as pools_bench
@@ -87,6 +88,26 @@ def rehearsals(record: bool) -> int:
     if record:
         replace_section("rehearsals", table)
     return 0
+
+
+@command.command("commands", epilog="Example: lab bench commands --against ../older-checkout --only report")
+@click.option("--against", type=click.Path(exists=True, path_type=Path), help="Pair with this checkout and its .venv.")
+@click.option("--only", default="", help="Time only the commands whose name contains this text.")
+@click.option("--seed", default=1, show_default=True, help="Chooses the runs' dates and flaws, and the tables' shapes.")
+@RECORD_OPTION
+def time_commands(against: Path | None, only: str, seed: int, record: bool) -> int:
+    """Time each command on a usual input, and on one ten times as large.
+
+    The stored runs are copies of the newest passed ones, so rehearse first. The replica's commands are timed if it
+    is up. The exit status is 1 if a time or the memory grows more than twelvefold, or if the paired answers differ.
+    """
+    with progress() as say, tempfile.TemporaryDirectory(dir=state_root_folder(), prefix="bench-") as folder:
+        rows = list(speed.time_commands(Path(folder), seed, only, against, say))
+    table = speed.format_table(rows)
+    click.echo(table)
+    if record:
+        record_markdown(table, "standin")
+    return int(any(row.flaws for row in rows))
 
 
 @command.command(epilog="Example: lab bench takeover --trigger freeze --runs 5")

@@ -20,7 +20,7 @@ from lab.results.store import write_atomically
 PAGE = PROJECT / "docs/measurements.md"
 PAGE_WIDTH = 160
 END_MARKER = "\n<!-- end -->"
-UNRECORDED_OPTIONS = ("--record", "--json", "--lab", "--subnet", "--inventory", "--lang")
+UNRECORDED_OPTIONS = ("--record", "--json", "--lab", "--subnet", "--inventory", "--lang", "--against")
 RECORD_OPTION = click.option("--record", is_flag=True, help="Replace this benchmark's section of docs/measurements.md.")
 
 

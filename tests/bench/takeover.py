@@ -22,7 +22,7 @@ from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults import registry
 from lab.replica.site.hospital import SiteReplica
-from lab.results.report.phases import seconds_from_fault_to_each_event
+from lab.results.checkers.phases import seconds_from_fault_to_each_event
 from lab.results.run_data import load_run_data
 from tests.bench.figures import two_digits
 

@@ -101,7 +101,8 @@ def codes(inventory: Path) -> set[str]:
 def test_the_documented_rights_are_enough(inventory: Path) -> None:
     """The replica's application servers cannot run sudo, so there the rights are named: see `password-file-stale`."""
     missing_rights = {"sudo chage -l readiness", "sudo chage -l root", "sudo sha256sum /etc/his/password"}
-    absent = {"not-described", "not-rehearsed", "capacity-not-read"}  # a replica has no ASM and no recovery area
+    # A replica has no ASM, no recovery area and no Fibre Channel.
+    absent = {"not-described", "not-rehearsed", "capacity-not-read", "paths-not-known"}
     assert {"sudo sha256sum /etc/his/password"} <= codes(inventory) <= absent | missing_rights
 
 

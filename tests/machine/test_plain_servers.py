@@ -105,6 +105,7 @@ def test_all_is_ready_and_asking_changes_nothing(hospital: Hospital) -> None:
     content = "the content of {}; only an import shows that its rows are there: /backup/{}"
     assert unchecked == [
         "not described: database",
+        "the paths to the disk array: no multipath disk on Fibre Channel was found",
         "the usage of tablespaces, the recovery area, ASM disk groups, the process limit: "
         "there was no logon to the database",
         "no rehearsal to compare with",

@@ -27,7 +27,8 @@ MISREGISTER = """sed -i "s/$2-vip/$1-vip/" /etc/scan-listener.json; kill $(cat /
 AIM_AT_SURVIVOR = f"""for name in ip systems_uri password_script; do
   crm_resource -r fence-$1 -p $name -v "$(crm_resource -r fence-$2 -g $name)"
 done; {SETTLE}"""
-ONE_FABRIC = r"""sed -i -E '/"[0-9.]+\.4\.[0-9]+"/d' /etc/array/host.json"""
+ONE_FABRIC = r"""other=$(grep -oE '"([0-9]+\.){3}' /etc/array/host.json | sed -n 2p)
+sed -i "/$other/d" /etc/array/host.json"""
 PREFER = """cibadmin --create -o constraints -X "<rsc_location id='mine' rsc='g-db' node='$1' score='900'/>" """
 
 

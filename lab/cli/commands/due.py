@@ -9,8 +9,8 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.cli.commands.check import TRUST
-from lab.cli.commands.evidence import convert_os_errors_to_bad_input
 from lab.cli.options import Options, add_common_options
+from lab.cli.output import convert_os_errors_to_bad_input
 from lab.core.errors import BadInput
 from lab.core.text import COLON, _
 from lab.plan.catalogue import read_emergency_plan

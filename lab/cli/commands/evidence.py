@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator
-from contextlib import contextmanager
 from datetime import datetime
 from pathlib import Path
 
@@ -13,6 +12,7 @@ import click
 from lab.cli.bilingual import echo, option
 from lab.cli.commands.check import TRUST
 from lab.cli.options import Options, add_common_options
+from lab.cli.output import convert_os_errors_to_bad_input
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import WORKING_FOLDER, override_settings, selected_site_folder
@@ -162,16 +162,6 @@ def create_letterhead_and_details(folder: Path | None) -> int:
         for path, new in writer.create_default_details_and_letterhead(folder or site_forms_folder()).items():
             echo((_("written: ") if new else _("kept as it is: ")) + str(path))
     return 0
-
-
-@contextmanager
-def convert_os_errors_to_bad_input() -> Iterator[None]:
-    """Convert an OSError in the block to BadInput."""
-    try:
-        yield
-    except OSError as error:
-        todo = _("Check the path, its permissions and the free space")
-        raise BadInput(_("A file cannot be read or written"), where=str(error), todo=todo) from None
 
 
 def site_forms_folder() -> Path:

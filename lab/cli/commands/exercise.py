@@ -12,8 +12,9 @@ import click
 
 from lab.cli.bilingual import echo, option, use_language_from_arguments
 from lab.cli.commands.drill.display import format_table
-from lab.cli.commands.evidence import convert_os_errors_to_bad_input, site_forms_folder
+from lab.cli.commands.evidence import site_forms_folder
 from lab.cli.options import Options, add_common_options
+from lab.cli.output import convert_os_errors_to_bad_input
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.installation import require_papers_extra

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from dataclasses import asdict, replace
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -21,14 +22,21 @@ from lab.plan.production import EXAMPLE, default_production_inventory, list_note
 from lab.plan.runbook import Runbook
 from lab.plan.runbook_words import TARGET_NOTES
 from lab.plan.words import format_clause_details, format_procedure_details, format_procedure_list
-from lab.rehearsal.suites.coverage import coverage_claimed_by_tests, coverage_proved_by_runs, format_coverage_lines
-from lab.rehearsal.suites.session import collect_rehearsals
+from lab.rehearsal.suites.coverage import (
+    coverage_claimed_by_tests,
+    coverage_proved_by_runs,
+    format_coverage_lines,
+    read_runs_until_all_is_proved,
+)
 from lab.replica.faults.catalogue import chinese_fault_titles_by_name
 from lab.replica.health.check import ONE_NODE
 from lab.replica.site.loader import read_site
 from lab.results.report.measurements import format_measured_times
 from lab.results.store import stored_runs
 from lab.training.drills.state import DrillState
+
+if TYPE_CHECKING:
+    from lab.rehearsal.suites.marks import Rehearsal
 
 
 @click.group(
@@ -66,7 +74,7 @@ def show_clause_or_procedure(options: Options, name: str) -> None:
     catalogue = read_emergency_plan()
     if name in catalogue.procedures:
         procedure = catalogue.procedures[name]
-        cases = [case for case in collect_rehearsals() if case.procedure == name]
+        cases = [case for case in _collect_rehearsals() if case.procedure == name]
         answer: dict[str, Any] = procedure.as_dict()
         answer["rehearsals"] = [{"trigger": case.trigger, "target": case.target, "test": case.test} for case in cases]
         lines = format_procedure_details(catalogue, procedure, [case.label for case in cases], options.language)
@@ -87,9 +95,9 @@ def print_clause_test_coverage(options: Options, runs: bool) -> None:
     """Print which clauses the rehearsals cover."""
     catalogue = read_emergency_plan()
     clauses = (
-        coverage_proved_by_runs(catalogue, stored_runs())
+        coverage_proved_by_runs(catalogue, stored_runs() if options.json else read_runs_until_all_is_proved(catalogue))
         if runs
-        else coverage_claimed_by_tests(catalogue, collect_rehearsals())
+        else coverage_claimed_by_tests(catalogue, _collect_rehearsals())
     )
     if options.json:
         plan = [item for item in clauses if not item.clause.struck]
@@ -160,3 +168,9 @@ def print_or_write_runbook(
 
 def _print_json(value: Any) -> None:
     echo(json.dumps(value, ensure_ascii=False, indent=1))
+
+
+def _collect_rehearsals() -> Sequence[Rehearsal]:
+    from lab.rehearsal.suites.session import collect_rehearsals  # slow to import
+
+    return collect_rehearsals()

@@ -6,8 +6,8 @@ import click
 
 from lab.cli.bilingual import echo, option
 from lab.cli.commands.check import TRUST
-from lab.cli.commands.evidence import convert_os_errors_to_bad_input
 from lab.cli.options import Options, add_common_options
+from lab.cli.output import convert_os_errors_to_bad_input
 from lab.core.text import _, escaped
 from lab.training.dossier.due import ValidRunCriteria
 from lab.training.dossier.retention import delete_run, list_expired_runs

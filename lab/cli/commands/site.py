@@ -29,7 +29,7 @@ from lab.replica.site.dump import is_data_pump_file_name
 from lab.replica.site.export_reader import PASSED_OVER, PRIVATE_VALUES, find_owner_in_code, format_notes
 from lab.replica.site.job_script import warn_of_outdated_job_script
 from lab.replica.site.left_out import format_warnings
-from lab.replica.site.loader import check_site
+from lab.replica.site.loader import check_site, reuse_site
 from lab.replica.site.scaffold import (
     QUESTIONS,
     create_site_folder_for_application,
@@ -135,6 +135,7 @@ def validate_site_folder(folder: Path | None) -> int:
             _print_unused_files(site, [*errors])  # such a file may be the cause, as sqlnet.ora for an unknown alias
         echo(NEWLINE.join(errors))
         return 2
+    click.get_current_context().with_resource(reuse_site(site))
     for note in note_files_in_gbk(place) if site.character_set == "ZHS16GBK" else ():
         echo(note)
     site.validate_playbooks()

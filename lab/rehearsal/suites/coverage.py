@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from pathlib import Path
 
 from lab.core.plugins import DEFAULT_SITE
-from lab.core.settings import selected_site_folder
+from lab.core.settings import runs_root_folder, selected_site_folder
 from lab.core.text import Language, _, local
 from lab.plan.catalogue import NO_STANDBY, EmergencyPlan
 from lab.plan.clause import Clause, ClauseKind
@@ -16,8 +18,8 @@ from lab.rehearsal.run.scenario import Scenario
 from lab.replica.site.loader import read_site
 from lab.replica.site.site import Site
 from lab.results.checkers.judge import CHECKERS
-from lab.results.run_data import RunData, load_run_data
-from lab.results.store import FINISHED, StoredRun
+from lab.results.run_data import RunData, load_run_outline
+from lab.results.store import FINISHED, StoredRun, list_unverified_runs, read_stored_runs
 from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
 
@@ -80,39 +82,65 @@ def coverage_proved_by_runs(plan: EmergencyPlan, runs: Iterable[StoredRun]) -> l
 
     A run counts if it finished, used the current plan version, and passed all checkers of the clause.
     """
-    proofs: dict[str, list[tuple[str, tuple[str, ...]]]] = {}
+    prover = ClauseProver(plan)
+    proofs = defaultdict[str, list[str]](list)
     for run in runs:
-        for clause, checkers in find_proved_clauses(plan, run):
-            proofs.setdefault(clause, []).append((f"{run.path.parent.name}/{run.path.name}", checkers))
+        for clause, _checkers in prover.find_proved_clauses(run):
+            proofs[clause].append(f"{run.path.parent.name}/{run.path.name}")
     return [
-        PlanClauseCoverage(
-            clause,
-            tuple(name for name, _ in proofs.get(clause.id, [])),
-            tuple(sorted({checker for _, names in proofs.get(clause.id, []) for checker in names})),
-        )
-        for clause in plan.clauses.values()
+        PlanClauseCoverage(clause, tuple(proofs[name]), tuple(sorted({*prover.checkers[name]})) if proofs[name] else ())
+        for name, clause in plan.clauses.items()
     ]
 
 
-def find_proved_clauses(
-    plan: EmergencyPlan, run: StoredRun, run_data: RunData | None = None
-) -> Iterable[tuple[str, tuple[str, ...]]]:
-    """Yield the id and the checkers of each clause that a run proves. Pass `run_data` if it is already loaded."""
-    verdict = run.verdict
-    if run.finished_or_unfinished != FINISHED or verdict is None or run.run.plan_hash != plan.hash:
-        return
-    if not run.run.clauses or verdict.finding_of_checker("assertions") or verdict.finding_of_checker("seal"):
-        return
-    run_data = run_data or load_run_data(run.path)
-    performed = [mark.clause for mark in run_data.timeline_entries(Kind.STEP) if mark.detail.status == "ok"]
-    performed += [clause_id for clause_id in run.run.clauses if plan.clause(clause_id).kind is not ClauseKind.STEP]
-    site = read_site(selected_site_folder())
-    unproved = find_unproved_clauses(plan, site, run_data)
-    for clause in (clause for clause in performed if clause not in unproved):
-        checkers = _list_clause_checkers(plan, clause, site)
-        findings = [verdict.finding_of_checker(name) for name in checkers]
-        if checkers and all(finding and finding.verdict is Outcome.PASS for finding in findings):
-            yield clause, checkers
+def read_runs_until_all_is_proved(plan: EmergencyPlan) -> Iterator[StoredRun]:
+    """Yield the stored runs that claim a clause which no newer run proves. Older ones would add only their names."""
+    prover = ClauseProver(plan)
+    unproved = {name for name, checkers in prover.checkers.items() if checkers}
+    candidates = (run for run in reversed(list_unverified_runs(runs_root_folder())) if run.run.plan_hash == plan.hash)
+    for run in read_stored_runs(run.path for run in candidates if unproved & list_claimed_clauses(run)):
+        unproved -= dict(prover.find_proved_clauses(run)).keys()
+        yield run
+
+
+def list_claimed_clauses(run: StoredRun) -> set[str]:
+    """Return the ids of the clauses that a run was to test."""
+    owed = run.run.required_steps
+    return {*run.run.clauses, *owed.procedure, *owed.inside}
+
+
+@dataclass
+class ClauseProver:
+    """The judge of what stored runs prove of a plan, for the selected site."""
+
+    plan: EmergencyPlan
+
+    @cached_property
+    def _site(self) -> Site:
+        return read_site(selected_site_folder())
+
+    @cached_property
+    def checkers(self) -> dict[str, tuple[str, ...]]:
+        """The checkers that must pass for each clause. A clause without any cannot be proved."""
+        return {clause: _list_clause_checkers(self.plan, clause, self._site) for clause in self.plan.clauses}
+
+    def find_proved_clauses(
+        self, run: StoredRun, run_data: RunData | None = None
+    ) -> Iterator[tuple[str, tuple[str, ...]]]:
+        """Yield the id and the checkers of each clause that a run proves. Pass `run_data` if it is already loaded."""
+        plan, verdict = self.plan, run.verdict
+        if run.finished_or_unfinished != FINISHED or verdict is None or run.run.plan_hash != plan.hash:
+            return
+        if not run.run.clauses or verdict.finding_of_checker("assertions") or verdict.finding_of_checker("seal"):
+            return
+        run_data = run_data or load_run_outline(run.path, run.run)
+        performed = [mark.clause for mark in run_data.timeline_entries(Kind.STEP) if mark.detail.status == "ok"]
+        performed += [clause_id for clause_id in run.run.clauses if plan.clause(clause_id).kind is not ClauseKind.STEP]
+        unproved = find_unproved_clauses(plan, self._site, run_data)
+        passed = {finding.checker for finding in verdict.findings if finding.verdict is Outcome.PASS}
+        for clause in performed:
+            if clause not in unproved and (checkers := self.checkers.get(clause)) and passed.issuperset(checkers):
+                yield clause, checkers
 
 
 def format_coverage_lines(coverage: Sequence[PlanClauseCoverage], language: Language) -> list[str]:

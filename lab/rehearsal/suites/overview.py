@@ -11,17 +11,16 @@ from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from lab.core.errors import BadInput, LabError
-from lab.core.ownership import read_file
 from lab.core.settings import runs_root_folder
 from lab.core.text import _, labelled
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, describe_engine_limitations
-from lab.rehearsal.suites.coverage import find_proved_clauses
+from lab.rehearsal.suites.coverage import ClauseProver
 from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
 from lab.results.database_clients import describe_database_clients
 from lab.results.departures import PlanComparison, compare_run_with_plan, merge_findings
 from lab.results.details import FaultDetail
-from lab.results.metadata import RunMetadata, parse_valid_metadata
+from lab.results.metadata import RunMetadata
 from lab.results.report.page import make_jinja_environment, translate_report
 from lab.results.report.span import ChartTimeAxis
 from lab.results.report.table import (
@@ -40,9 +39,16 @@ from lab.results.report.trend import (
     name_of_rehearsal,
 )
 from lab.results.run_data import load_run_data
-from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import SEAL_DISCLAIMER
-from lab.results.store import FINISHED, LATEST, StoredRun, read_stored_run, write_suite_file
+from lab.results.store import (
+    FINISHED,
+    StoredRun,
+    describe_unreadable_run,
+    list_unverified_runs,
+    read_stored_run,
+    start_order,
+    write_suite_file,
+)
 from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Outcome, worst_outcome
 
@@ -177,7 +183,7 @@ def write_newest_overview() -> Overview:
 
     A rehearsal of the last suite that has no run is shown as not rehearsed. Raises BadInput if no run is stored.
     """
-    newest = sorted((runs[-1] for runs in _group_stored_runs().values()), key=_start_order)
+    newest = sorted((runs[-1] for runs in _group_stored_runs().values()), key=start_order)
     if not newest:
         raise BadInput(_("No stored run"), where=str(runs_root_folder()), todo=_("Rehearse first"))
     rehearsals: list[RehearsalRun] = [(name_of_rehearsal(run), run.path) for run in newest]
@@ -195,26 +201,11 @@ def _translate_linked_report(row: OverviewRow) -> None:
 
 def _group_stored_runs() -> RunsByRehearsal:
     """Group the stored runs by rehearsal. Only run.json is read, because verifying every seal would be slow."""
-    runs, groups = [], defaultdict[tuple[str, ...], list[StoredRun]](list)
-    for file in runs_root_folder().glob("*/[!.]*/run.json"):
-        with suppress(OSError):
-            if not file.parent.is_symlink() and file.parent.name != LATEST:
-                values = {}
-                with suppress(BadInput):  # a link, which the run's row will name
-                    values = parse_json_object(read_file(file))
-                metadata = parse_valid_metadata(values) if values else _describe_unreadable_run(file.parent)
-                runs.append(StoredRun(file.parent, metadata, None))
-    for run in sorted(runs, key=_start_order):
-        groups[key_for_grouping_runs(run)].append(run)
+    groups = defaultdict[tuple[str, ...], list[StoredRun]](list)
+    for run in list_unverified_runs(runs_root_folder()):
+        if not run.path.name.startswith("."):  # a copy that is still being made
+            groups[key_for_grouping_runs(run)].append(run)
     return groups
-
-
-def _start_order(run: StoredRun) -> tuple[str, str]:
-    return run.run.started, run.path.name
-
-
-def _describe_unreadable_run(path: Path) -> RunMetadata:
-    return RunMetadata(procedure=path.parent.name, trigger=path.name)
 
 
 def _read_and_verify_run(path: Path) -> StoredRun:
@@ -222,7 +213,7 @@ def _read_and_verify_run(path: Path) -> StoredRun:
     with suppress(*DAMAGED_RUN_ERRORS):
         if run := read_stored_run(path):
             return run
-    return StoredRun(path, _describe_unreadable_run(path), None)
+    return StoredRun(path, describe_unreadable_run(path), None)
 
 
 def _build_row(name: str, path: Path) -> OverviewRow:
@@ -254,7 +245,7 @@ def _build_row_with_charts(name: str, path: Path | None, plan: EmergencyPlan, st
         run_data = load_run_data(row.run.path)
         row.faults, row.duration_s = run_data.timeline_entries(Kind.FAULT, Kind.LOSS, Kind.CHANGE), run_data.end
         row.plan_comparison = compare_run_with_plan(run_data, row.run.verdict)
-        row.proved_clauses = list(dict(find_proved_clauses(plan, row.run, run_data)))
+        row.proved_clauses = list(dict(ClauseProver(plan).find_proved_clauses(row.run, run_data)))
         row.groups = compute_availability(run_data) if row.figures.get("outage_s") is not None else ()
     return row
 
@@ -263,7 +254,7 @@ def _read_comparable_earlier_runs(current: StoredRun, stored: RunsByRehearsal) -
     comparable = [
         run
         for run in stored.get(key_for_grouping_runs(current), ())
-        if _start_order(run) < _start_order(current)
+        if start_order(run) < start_order(current)
         and _get_trend_conditions(run.run) == _get_trend_conditions(current.run)
     ]
     return [_read_and_verify_run(run.path) for run in comparable[1 - TREND_RUNS :]]

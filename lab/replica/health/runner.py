@@ -125,6 +125,7 @@ def run_checks(
     def run_on(server: HealthCheckTarget) -> list[CheckResult]:
         return [case.run() for case in list_checks_for_server(server) if check_filter(CHECKS[case.function])]
 
+    read_emergency_plan()  # or else each thread would read its files
     with ExitStack() as shells, ThreadPoolExecutor(parallel) as pool:
         for server in servers:
             if isinstance(server.host.backend, LabBackend):

@@ -10,6 +10,7 @@ from typing import Any
 from testinfra.host import Host
 
 from lab.core.errors import BadInput
+from lab.core.settings import runs_root_folder
 from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.plan import commands
@@ -28,7 +29,7 @@ from lab.replica.health.ssh import connect_over_ssh
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.hospital import SiteReplica
 from lab.results.metadata import RunMetadata
-from lab.results.store import stored_runs
+from lab.results.store import list_unverified_runs, read_stored_runs
 from lab.results.verdict import Outcome
 from lab.services.standby.state import DR
 
@@ -42,8 +43,12 @@ FENCE_TEST = ShellScript(__file__, "fence_test.sh")
 
 def find_last_passed_rehearsals() -> Runs:
     """Return the `run.json` data of each recovery procedure's last successful rehearsal, by procedure id."""
-    passed = (stored.run for stored in stored_runs() if stored.verdict and stored.verdict.verdict is Outcome.PASS)
-    return {run.procedure: run for run in passed}
+    passed: dict[str, RunMetadata] = {}
+    newest_first = reversed(list_unverified_runs(runs_root_folder()))
+    for stored in read_stored_runs(run.path for run in newest_first if run.run.procedure not in passed):
+        if stored.verdict and stored.verdict.verdict is Outcome.PASS:
+            passed[stored.run.procedure] = stored.run
+    return passed
 
 
 @contextmanager

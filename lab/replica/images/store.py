@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import copy
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext
 from dataclasses import dataclass, replace
@@ -27,6 +28,7 @@ from lab.replica.images.payload import hash_code_installed_by_ansible_role, pack
 BAKE, SITE = ANSIBLE / "bake.yml", ANSIBLE / "site.yml"
 # The shared parent images: one with a database engine, one without.
 DATABASE, PLAIN = "database", "plain"
+OWN_SQL = "emergency_server_own"  # a site's operations and merge.sql, which no other server's image holds
 KIND_TITLES = {DATABASE: _("with a database"), PLAIN: _("without a database")}
 
 
@@ -181,19 +183,19 @@ class ImageStore:
 
         The hosts of a group share one tag if they set the inventory variable `lab_one_image`.
         """
-        source, config_hash = (
-            self._image_id(parent_image),
-            hash_values(self.topology.with_second_site.inventory["all"], self.secrets),
-        )
+        inventory = copy.deepcopy(self.topology.with_second_site.inventory["all"])
+        emergency = inventory["children"]["emergency"]
+        for variables in (emergency.get("vars", {}), *emergency["hosts"].values()):
+            variables.pop(OWN_SQL, None)
+        source, config_hash = self._image_id(parent_image), hash_values(inventory, self.secrets)
         roles = {
             group: hash_ansible_roles_and_playbook(list_ansible_roles_for_group(SITE, group), SITE)
             for group in {host.groups[0] for host in hosts}
         }
         lab = self.settings.name
         names = {host.name: host.groups[0] if host.vars.get("lab_one_image") else host.name for host in hosts}
-        return {
-            h.name: f"lab-{lab}-{names[h.name]}:{hash_values(source, config_hash, roles[h.groups[0]])}" for h in hosts
-        }
+        contents = {h.name: hash_values(source, config_hash, roles[h.groups[0]], h.vars.get(OWN_SQL)) for h in hosts}
+        return {name: f"lab-{lab}-{names[name]}:{content}" for name, content in contents.items()}
 
     def _image_id(self, tag: str) -> str:
         return self.client.images.get(tag).id or ""

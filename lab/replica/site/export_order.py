@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import re
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import chain
@@ -30,10 +31,10 @@ def sort_schema_files(folder: Path, paths: Iterable[Path]) -> list[Path]:
         for phase, pattern in enumerate(FLYWAY_PHASES):
             if re.fullmatch(pattern, path.stem):
                 return [(0, ["V"]), (phase, _read_version(path) or [path.stem.replace("_", " ")])]
-        *folders, name = path.relative_to(folder).parts
+        *folders, name = path.parts[len(folder.parts) :]
         return [*((_rank_folder(part), _split_numbers(part)) for part in folders), (0, _split_numbers(name))]
 
-    return sorted(sorted(paths), key=key)
+    return sorted(paths, key=lambda path: (key(path), path.parts))
 
 
 def _rank_folder(name: str) -> int:
@@ -92,7 +93,11 @@ def order_statements(
         folder: The site's `schema/`. If any script calls another, one in a subfolder runs only when it is called.
         scripts: The statements of each script, in order. No other file is read, whatever path follows an `@`.
     """
-    calls = {item: find_script(item, scripts) for item in chain(*scripts.values()) if item.is_call}
+    by_name = defaultdict[str, list[Path]](list)
+    for path in scripts:
+        by_name[path.name.lower()].append(path)
+    names = {item: read_called_name(item).name for item in chain(*scripts.values()) if item.is_call}
+    calls = {item: find_script(item, by_name[name]) for item, name in names.items()}
     problems, reached = list[tuple[Path, str]](), set[Path]()
 
     def read(path: Path) -> Sequence[ExportedStatement]:
@@ -102,7 +107,7 @@ def order_statements(
     called_scripts = set(calls.values())
     first_scripts = []
     for path in scripts:
-        subfolders = path.relative_to(folder).parts[:-1]
+        subfolders = path.parts[len(folder.parts) : -1]
         needs_call = bool(subfolders) if calls else any(map(NOT_TO_INSTALL.fullmatch, subfolders))
         if path not in called_scripts and not needs_call:
             first_scripts.append(path)
@@ -167,5 +172,6 @@ def find_script(call: ExportedStatement, scripts: Iterable[Path]) -> Path | None
         for path in scripts
         if path.name.lower() == wanted[0]
     }
-    best = [path for path, score in scores.items() if score == max(scores.values())]
+    highest = max(scores.values(), default=0)
+    best = [path for path, score in scores.items() if score == highest]
     return best[0] if len(best) == 1 else None

@@ -243,7 +243,7 @@ def is_script(path: Path) -> bool:
     return bool(HEAD.match(read_first_statement(path)))
 
 
-@lru_cache(maxsize=10_000)  # a command reads its site several times
+@lru_cache(maxsize=100_000)  # a command reads its site several times
 def _read_statements(path: Path, text: str) -> list[ExportedStatement]:
     statements = []
     for line, part in split_changesets(text):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
@@ -121,8 +121,9 @@ def list_left_out(statements: Sequence[ExportedStatement], errors: Mapping[Expor
         items[statement] = _make_item(statement, error=errors[statement], exists=statement.subject in created)
     candidates = [statement for statement in remaining if statement.verb == "CREATE" or statement in errors]
     causes = list({item.title: item for item in items.values() if item.kind in RELATION_KINDS | CODE_KINDS}.values())
+    candidates_by_name = _index_by_name(candidates if causes else ())
     for cause in causes:  # the list grows
-        for statement in candidates:
+        for statement in candidates_by_name[cause.name]:
             if statement.verb == "CREATE" and statement.subject == (cause.kind, cause.name):
                 continue
             if statement.subject == ("TABLE", cause.name) and cause.kind == "TABLE":
@@ -135,6 +136,16 @@ def list_left_out(statements: Sequence[ExportedStatement], errors: Mapping[Expor
     if items:
         _add_affected_tables(items, statements)
     return _count_repetitions(sorted(items.values(), key=lambda item: bool(item.needs)))
+
+
+def _index_by_name(statements: Iterable[ExportedStatement]) -> dict[str, list[ExportedStatement]]:
+    """List the statements, in their order, under each object that they define or use."""
+    index = defaultdict(list)
+    for statement in statements:
+        references = find_references(statement.sql)
+        for name in {statement.subject[1], *references.relations, *references.programs}:
+            index[name].append(statement)
+    return index
 
 
 def _count_repetitions(items: Iterable[LeftOut]) -> list[LeftOut]:

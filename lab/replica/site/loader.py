@@ -52,6 +52,7 @@ NOT_INPUT = re.compile(
     r"\..*|.*\.(md|rst|pdf|docx)|(README|LICENSE)(\.txt)?|__pycache__|desktop\.ini|Thumbs\.db", re.IGNORECASE
 )
 OTHER_LOAD_SCRIPTS = (".http", ".jmx", ".saz", ".side", ".scala", ".js")
+_reused_sites: dict[Path, Site] = {}
 
 
 def read_site(folder: Path | str | None) -> Site:
@@ -62,11 +63,23 @@ def read_site(folder: Path | str | None) -> Site:
     """
     if not folder:
         return load_plugin(SitePlugin).site
+    if site := _reused_sites.get(Path(folder).resolve()):
+        return site
     loader = _SiteLoader(Path(folder).resolve())
     site = loader.load_site()
     if loader.problems:
         raise BadInput(loader.problems[0], where=str(folder), todo=_("`lab site check` names everything that is wrong"))
     return site
+
+
+@contextmanager
+def reuse_site(site: Site) -> Iterator[None]:
+    """Let `read_site` return a valid site that was just read, in place of reading its files again."""
+    _reused_sites[site.folder] = site
+    try:
+        yield
+    finally:
+        del _reused_sites[site.folder]
 
 
 def load_saved_lab_settings(lab: str | None = None) -> LabSettings:
@@ -254,17 +267,18 @@ class _SiteLoader:
 
     def _list_schema_files(self) -> Iterator[Path]:
         """Yield the scripts and Data Pump files. Record a problem for anything else but documents and exports' logs."""
+        depth = len(self.folder.parts)
         paths = [
             path
             for path in self.folder.glob("schema/**/*")
-            if not any(map(NOT_INPUT.fullmatch, path.relative_to(self.folder).parts))
+            if not any(map(NOT_INPUT.fullmatch, path.parts[depth:]))
             and path.suffix.lower() != ".log"
             and (path.is_symlink() or not path.is_dir())
         ]
         if not paths and not self._creates_schema:
             self._list_required_files("schema", [".sql", DUMP, ".enc"], _("the scripts that create your tables"))
         for path in sort_schema_files(self.folder / "schema", set(paths) - list_skipped_migrations(paths)):
-            with self._record_errors_for_file(str(path.relative_to(self.folder))):
+            with self._record_errors_for_file("/".join(path.parts[depth:])):
                 is_dump = is_data_pump_file_name(path) and path.parent == self.folder / "schema"
                 if not path.is_file() or not (is_dump or is_script(path)):
                     todo = _("Put only .sql and Data Pump files directly into schema/")
@@ -279,7 +293,7 @@ class _SiteLoader:
         """Read the scripts' statements in order, as statements of the account `owner`."""
         scripts = dict[Path, list[ExportedStatement]]()
         for path in (path for path in paths if not is_data_pump_file_name(path)):
-            with self._record_errors_for_file(str(path.relative_to(self.folder))):
+            with self._record_errors_for_file("/".join(path.parts[len(self.folder.parts) :])):
                 scripts[path] = read_export(path, character_set)
         statements, problems = order_statements(self.folder / "schema", scripts)
         self.problems += problems

@@ -27,6 +27,7 @@ from lab.results.checkers.headline import combine_headlines
 from lab.results.checkers.locked_out import find_locked_out
 from lab.results.checkers.measurement import judge_measurement
 from lab.results.checkers.overload import explain_by_overload, median_slowness
+from lab.results.checkers.phases import MILESTONES, list_first_recovery
 from lab.results.checkers.plugin import CheckersPlugin, collect_checkers
 from lab.results.checkers.plurals import with_singulars
 from lab.results.checkers.unchecked import could_not_check, settle_unchecked
@@ -74,6 +75,8 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
     findings = tuple(_with_failed_queries(run_checker(name, CHECKERS[name], run_data), run) for name in names)
     findings = tuple(settle_unchecked(finding, run.accept_unchecked) for finding in findings)
     figures = _collect_verdict_metrics(run_data, findings)
+    with suppress(Exception):  # they only explain, and must not cost the run its verdict
+        figures[MILESTONES] = list_first_recovery(run_data)
     if has_no_fault := _has_stopped_before_fault(run_data):
         logger.debug("the run ended before its fault, so only findings that may explain that count: %s", run.problem)
         findings = tuple(finding for finding in findings if _may_explain_early_stop(finding, run_data))

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import islice
 from pathlib import Path
 from typing import Any
 
@@ -20,17 +22,18 @@ from lab.results.checkers.availability import ClientGroupAvailability, compute_a
 from lab.results.checkers.checker import DRILL, get_run_purpose, has_second_site
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category
 from lab.results.checkers.outage import SECONDS_TEXT
+from lab.results.checkers.phases import RecoveryMilestone, list_recovery_milestones
 from lab.results.database_clients import describe_database_clients
 from lab.results.departures import FINDINGS_NOTE, compare_run_with_plan, summarise_comparisons
 from lab.results.measurement import PAUSE, TITLE, describe_scope, is_measurement
 from lab.results.report.chart import Chart, build_chart
 from lab.results.report.losses import build_lost_operation_rows
-from lab.results.report.phases import RecoveryMilestone, list_recovery_milestones
 from lab.results.report.real_system import build_measurement_charts
 from lab.results.report.span import ChartTimeAxis
 from lab.results.report.steps import build_runbook_step_report_rows
 from lab.results.report.table import footnotes_for_simulated_times
 from lab.results.report.trend import (
+    MAX_RUNS,
     TrendChart,
     build_outage_trend_chart,
     build_trend_points_for_newest_runs,
@@ -38,7 +41,13 @@ from lab.results.report.trend import (
     key_for_grouping_runs,
 )
 from lab.results.run_data import RunData, load_run_data
-from lab.results.store import list_runs_in_folder, read_verdict_checking_signature, write_atomically
+from lab.results.store import (
+    read_stored_runs,
+    read_unverified_run,
+    read_verdict_checking_signature,
+    start_order,
+    write_atomically,
+)
 from lab.results.summary import HEADINGS, describe_rate, list_group_outages, summarise_run
 from lab.results.timeline import Kind
 from lab.results.verdict import Outcome, Verdict
@@ -97,14 +106,14 @@ class OutageTrendAcrossRuns:
 
 def _build_run_trend(directory: Path) -> OutageTrendAcrossRuns:
     """Build a sentence and a chart that compare a run's outage time with earlier runs of its rehearsal."""
-    runs = list_runs_in_folder(directory.parent.parent, directory.parent.name)
-    current = next((run for run in runs if run.path == directory), None)
+    current = read_unverified_run(directory)
     if current is None:
         return OutageTrendAcrossRuns()
-    comparable = [
-        run for run in runs[: runs.index(current) + 1] if key_for_grouping_runs(run) == key_for_grouping_runs(current)
-    ]
-    points = build_trend_points_for_newest_runs(comparable)
+    # A folder is named after its start, so only the newest ones need to be opened.
+    earlier = sorted((name for name in os.listdir(directory.parent) if name <= directory.name), reverse=True)
+    runs = filter(None, (read_unverified_run(directory.parent / name) for name in earlier))
+    comparable = (run.path for run in runs if key_for_grouping_runs(run) == key_for_grouping_runs(current))
+    points = build_trend_points_for_newest_runs(sorted(read_stored_runs(islice(comparable, MAX_RUNS)), key=start_order))
     return OutageTrendAcrossRuns(compare_outage_with_previous_run(points), build_outage_trend_chart(points))
 
 

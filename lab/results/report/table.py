@@ -11,6 +11,8 @@ from rich import box
 from rich.cells import cell_len, set_cell_size
 from rich.columns import Columns
 from rich.console import Console
+from rich.segment import Segment, Segments
+from rich.style import Style
 from rich.table import Table
 from rich.text import Text as Styled
 
@@ -125,20 +127,26 @@ def format_verdict_as_table_row(verdict: Verdict) -> tuple[str, ...]:
 
 def print_table(console: Console, names: Sequence[str], rows: Iterable[Sequence[str]]) -> None:
     """Print a table. If the console would cut its cells, print each row as `name: value` pairs instead."""
-    texts = [[Styled(_localise_and_escape(cell), STYLES.get(cell, "")) for cell in row] for row in rows]
-    table = Table(box=box.SIMPLE_HEAD, pad_edge=False)
+    texts = [[(_localise_and_escape(cell), STYLES.get(cell, "")) for cell in row] for row in rows]
+    heading = Table(box=box.SIMPLE_HEAD, pad_edge=False)
     for number, name in enumerate(names):
-        words = map(cell_len, local(name).split() if name not in COLUMNS else [local(name)])
-        width = max([*words, *(row[number].cell_len for row in texts)])
-        table.add_column(local(name), justify="right" if name in NUMERIC_COLUMNS else "left", width=width)
-    if sum((column.width or 0) + 3 for column in table.columns) - 1 <= console.width:
+        words = local(name).split() if name not in COLUMNS else [local(name)]
+        width = max(map(cell_len, [*words, *(row[number][0] for row in texts)]))
+        heading.add_column(local(name), justify="right" if name in NUMERIC_COLUMNS else "left", width=width)
+    if sum((column.width or 0) + 3 for column in heading.columns) - 1 > console.width:
         for row in texts:
-            table.add_row(*row)
-        console.print(table)
+            pairs = (Styled.assemble(local(name + COLON), cell) for name, cell in zip(names, row, strict=True))
+            console.print(Columns(pairs, padding=(0, 2)), "")
         return
-    for row in texts:
-        pairs = (Styled.assemble(local(name + COLON), cell) for name, cell in zip(names, row, strict=True))
-        console.print(Columns(pairs, padding=(0, 2)), "")
+    *top, bottom = console.render_lines(heading, pad=False, new_lines=True)
+    body = []
+    for row in texts:  # rich would take a millisecond for each
+        for number, (column, (text, style)) in enumerate(zip(heading.columns, row, strict=True)):
+            gap = " " * ((column.width or 0) - cell_len(text))
+            cell = gap + text if column.justify == "right" else text + gap
+            body += [Segment("   " if number else " "), Segment(cell, Style.parse(style) if style else None)]
+        body.append(Segment(" \n"))
+    console.print(Segments([*chain.from_iterable(top), *body, *bottom]), crop=False)
 
 
 @dataclass(frozen=True)
@@ -243,8 +251,8 @@ def print_trends(trends: Mapping[RehearsalKey, Sequence[RunResultForTrend]], con
 
 
 def _print_notes(console: Console, name: str, notes: Iterable[str]) -> None:
-    for text in notes:
-        console.print(Styled(_localise_and_escape(f"{name}: {local(text)}")), soft_wrap=True)
+    if lines := [Segment(_localise_and_escape(f"{name}: {local(text)}") + "\n") for text in notes]:
+        console.print(Segments(lines), crop=False)
 
 
 def _print_footnotes(console: Console, metrics: Iterable[Mapping[str, Any]]) -> None:

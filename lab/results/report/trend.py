@@ -11,9 +11,9 @@ from typing import Any
 
 from lab.core.errors import BadInput, RunDataIncomplete
 from lab.core.text import _
+from lab.results.checkers.phases import MILESTONES, list_first_recovery
 from lab.results.measurement import is_measurement
 from lab.results.metadata import GitState
-from lab.results.report.phases import list_recovery_milestones
 from lab.results.run_data import load_run_data
 from lab.results.store import StoredRun
 
@@ -160,15 +160,15 @@ def _build_trend_point(run: StoredRun, with_milestones: bool) -> RunResultForTre
         **figures,
         simulated=bool(verdict and verdict.figures.get("simulated")),
         path=run.path,
-        moments=_read_milestone_times(run.path) if with_milestones and not is_measurement(run.run) else {},
+        moments=_read_milestone_times(run) if with_milestones and not is_measurement(run.run) else {},
     )
 
 
-def _read_milestone_times(path: Path) -> dict[str, float]:
-    with suppress(RunDataIncomplete, BadInput):
-        return {
-            phase.name: round(phase.since, 2)
-            for phase in list_recovery_milestones(load_run_data(path))
-            if phase.fault == 1
-        }
+def _read_milestone_times(run: StoredRun) -> dict[str, float]:
+    """Return the verdict's milestones. For a verdict that has none, find them in the ledger, which is much slower."""
+    milestones = run.verdict.figures.get(MILESTONES) if run.verdict else None
+    with suppress(RunDataIncomplete, BadInput, TypeError, ValueError):
+        return dict(
+            list_first_recovery(load_run_data(run.path, with_tables=False)) if milestones is None else milestones
+        )
     return {}

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.core.ownership import read_file
+from lab.core.ownership import read_file, read_files
 from lab.core.text import SEMICOLON, Text, _, escaped
 from lab.results.history import CHAIN, find_hash_chain_break
 from lab.results.seal.outline import describe_changes_since_signing, parse_json_object, summarise_run_files
@@ -225,7 +225,7 @@ def _find_signer_and_drill_file_problems(
 
 
 def _read_files_covered_by_signature(path: Path) -> dict[str, bytes]:
-    return {name: read_file(path / name) for name in SEALED_FILES if (path / name).is_file()}
+    return read_files(path, SEALED_FILES)
 
 
 def _hash_files(files: Mapping[str, bytes]) -> dict[str, str]:

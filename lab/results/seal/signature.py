@@ -8,6 +8,7 @@ import os
 import tempfile
 import textwrap
 from contextlib import suppress
+from functools import cache
 from pathlib import Path
 
 from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
@@ -50,8 +51,15 @@ def signing_key() -> Key:
 def local_signing_key_fingerprint() -> str:
     """Return the fingerprint of this machine's key without creating one; empty if there is no usable key."""
     with suppress(BadInput, OSError):
-        return fingerprint(signing_key().public_key()) if signing_key_path().exists() else ""
+        path = signing_key_path()
+        status = path.stat()
+        return _read_fingerprint(path, status.st_ino, status.st_ctime_ns)
     return ""
+
+
+@cache
+def _read_fingerprint(*_file_state: object) -> str:
+    return fingerprint(signing_key().public_key())
 
 
 def fingerprint(key: Ed25519PublicKey) -> str:
@@ -69,12 +77,12 @@ def write_file_and_signature(path: Path, content: bytes, key: Key) -> None:
     replace_file(path, content)
 
 
-def verified_signer_fingerprint(path: Path) -> str:
-    """Return the fingerprint of the key that signed a file; empty if NAME.sig is missing or invalid."""
+def verified_signer_fingerprint(path: Path, content: bytes | None = None) -> str:
+    """Return the fingerprint of the key that signed a file, or its `content`; empty without a valid NAME.sig."""
     with suppress(OSError, ValueError, InvalidSignature):
         blob = base64.b64decode(b"".join(read_file(Path(f"{path}.sig")).splitlines()[1:-1]))
         key = Ed25519PublicKey.from_public_bytes(blob[PUBLIC_KEY])
-        key.verify(blob[SIGNATURE], _build_message_to_sign(read_file(path)))
+        key.verify(blob[SIGNATURE], _build_message_to_sign(read_file(path) if content is None else content))
         return fingerprint(key) if blob == _encode_ssh_signature(blob[PUBLIC_KEY], blob[SIGNATURE]) else ""
     return ""
 

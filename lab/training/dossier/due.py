@@ -16,13 +16,14 @@ from lab.core.text import local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import Clause
 from lab.plan.limits import limits_from_dict
-from lab.rehearsal.suites.coverage import coverage_proved_by_runs
+from lab.rehearsal.suites.coverage import ClauseProver, list_claimed_clauses
 from lab.replica.configuration import hash_configuration_parts
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.loader import read_site
+from lab.replica.site.site import Site
 from lab.results.records import require
 from lab.results.report.trend import key_for_grouping_runs
-from lab.results.store import FINISHED, StoredRun, stored_runs
+from lab.results.store import FINISHED, StoredRun, list_unverified_runs, read_stored_runs, stored_runs
 from lab.results.verdict import Outcome
 from lab.training.dossier.selection import list_runs_usable_as_evidence, start_time
 from lab.training.dossier.words import LINES, format_clause_id, format_message
@@ -67,13 +68,19 @@ class ValidRunCriteria:
         """
         clauses = {clause.id: clause for clause in read_emergency_plan().clauses.values() if not clause.struck}
         decided, stale = dict[str, ClauseRehearsalStatus](), dict[str, ClauseRehearsalStatus]()
-        for run in reversed(list_runs_usable_as_evidence()):
-            if run.finished_or_unfinished == FINISHED and (
-                claimed := _clause_ids_run_should_test(run) & clauses.keys() - decided.keys()
-            ):
+        prover = ClauseProver(read_emergency_plan())
+
+        def list_open_clauses(run: StoredRun) -> set[str]:
+            claimed = list_claimed_clauses(run) & clauses.keys() - decided.keys()
+            return claimed - stale.keys() if claimed and self._reason_run_is_outdated(run) else claimed
+
+        newest_first = reversed(list_runs_usable_as_evidence(list_unverified_runs))
+        for run in read_stored_runs(run.path for run in newest_first if list_open_clauses(run)):
+            if run.finished_or_unfinished == FINISHED:
+                claimed = list_open_clauses(run)
                 why, name = self._reason_run_is_not_valid_evidence(run), _name_run(run)
                 until = None if why else start_time(run).date() + timedelta(self.days)
-                for clause_id in claimed if why else claimed & clause_ids_passed_in_run(run):
+                for clause_id in claimed if why else claimed & dict(prover.find_proved_clauses(run)).keys():
                     (decided if why in ("", "fail") else stale).setdefault(
                         clause_id, ClauseRehearsalStatus(clauses[clause_id], why, name, until)
                     )
@@ -97,13 +104,26 @@ class ValidRunCriteria:
     def _current_configuration_hashes(self) -> dict[str, str]:
         return hash_configuration_parts(self.settings)
 
-    def _reason_run_is_not_valid_evidence(self, run: StoredRun) -> str:
+    @cached_property
+    def _site(self) -> Site:
+        return read_site(self.settings.site)
+
+    @cached_property
+    def _plan_hash(self) -> str:
+        return read_emergency_plan().hash
+
+    def _reason_run_is_outdated(self, run: StoredRun) -> str:
         if not -1 <= (self.now.date() - start_time(run).date()).days <= self.days:
             return "old"
-        if run.run.plan_hash != read_emergency_plan().hash:
+        if run.run.plan_hash != self._plan_hash:
             return "plan"
         if run.run.configuration is not None and run.run.configuration != self._current_configuration_hashes:
             return "configuration" if run.run.engine == self.settings.engine else "engine"
+        return ""
+
+    def _reason_run_is_not_valid_evidence(self, run: StoredRun) -> str:
+        if outdated := self._reason_run_is_outdated(run):
+            return outdated
         if not (seal := run.seal).is_trusted():
             return "changed" if seal.changes else "key" if seal.signer else "unsealed"
         if run.verdict and run.verdict.verdict is not Outcome.PASS:
@@ -115,11 +135,9 @@ class ValidRunCriteria:
 
         The allowed limits depend on the emergency plan, the hospital's settings and the database engine.
         """
-        plan = (
-            read_site(self.settings.site)
-            .limits_with_site_overrides(limits_from_dict(run.run.plan_limits or {}), run.run.procedure, run.run.clauses)
-            .for_timing(run.run.timing_profile)
-        )
+        plan = self._site.limits_with_site_overrides(
+            limits_from_dict(run.run.plan_limits or {}), run.run.procedure, run.run.clauses
+        ).for_timing(run.run.timing_profile)
         engine = get_engine(self.settings.engine).capabilities
         traits = read_emergency_plan().traits(run.run.procedure)
         allowed = plan.with_engine_allowance(engine, traits, run.run.restart_allowance_s)
@@ -128,11 +146,7 @@ class ValidRunCriteria:
 
 def clause_ids_passed_in_run(run: StoredRun) -> set[str]:
     """Return the ids of the emergency plan's clauses that the run tested successfully."""
-    return {
-        coverage.clause.id
-        for coverage in coverage_proved_by_runs(read_emergency_plan(), [run])
-        if coverage.is_rehearsed_and_checked
-    }
+    return set(dict(ClauseProver(read_emergency_plan()).find_proved_clauses(run)))
 
 
 def group_by_procedure(statuses: Sequence[ClauseRehearsalStatus]) -> dict[str, list[ClauseRehearsalStatus]]:
@@ -208,8 +222,3 @@ def build_due_date_calendar(statuses: Sequence[ClauseRehearsalStatus], lab_name:
 
 def _name_run(run: StoredRun) -> str:
     return f"{run.path.parent.name}/{run.path.name}"
-
-
-def _clause_ids_run_should_test(run: StoredRun) -> set[str]:
-    owed = run.run.required_steps
-    return {*run.run.clauses, *owed.procedure, *owed.inside}

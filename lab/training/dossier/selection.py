@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta, timezone
+from pathlib import Path
 
 from lab.core.errors import BadInput
 from lab.core.ownership import read_file
@@ -41,15 +42,15 @@ def server_time_zone(run: StoredRun) -> timezone:
     return timezone(timedelta(seconds=parse_json_object(read_file(state)).get("zone", 0) if state.exists() else 0))
 
 
-def list_runs_usable_as_evidence() -> list[StoredRun]:
+def list_runs_usable_as_evidence(list_runs: Callable[[Path], list[StoredRun]] = list_runs_in_folder) -> list[StoredRun]:
     """Return the stored runs that may be used as audit evidence, oldest first.
 
     These are rehearsals, and drills and exercises with real participants. Runs of `lab verify` and soak
     tests are excluded.
     """
-    drills = [run for run in list_runs_in_folder(runs_root_folder() / "drills") if _has_human_participants(run)]
+    drills = [run for run in list_runs(runs_root_folder() / "drills") if _has_human_participants(run)]
     return sorted(
-        (run for run in [*list_runs_in_folder(runs_root_folder()), *drills] if run.run.purpose not in (CHANGE, SOAK)),
+        (run for run in [*list_runs(runs_root_folder()), *drills] if run.run.purpose not in (CHANGE, SOAK)),
         key=start_time,
     )
 

@@ -5,15 +5,17 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-from lab.rehearsal.runner import RunResult
 from lab.results.checkers.overload import OVERLOAD
 from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome, Verdict
 from lab.training.drills.drill import Drill
 from lab.training.drills.state import DrillTimelineEvent
 from lab.training.drills.stops import Stop, StopCause
+
+if TYPE_CHECKING:
+    from lab.rehearsal.runner import RunResult  # slow to import
 
 FULL_SCORE, HALF_SCORE, PASS_SCORE = 100, 50, 60
 # Points for each: hint; step skipped or out of order; needless visit; the drill's own fault healed by the instructor.

@@ -16,7 +16,7 @@ import pytest
 from lab.core.errors import TimedOut
 from lab.core.settings import make_settings
 from lab.rehearsal.run.scenario import Scenario
-from lab.results.report.phases import EVENT_NAMES
+from lab.results.checkers.phases import EVENT_NAMES
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.decision import GO, NO_GO
 from lab.verify.measurement import FailureKind, Measurement

@@ -43,6 +43,8 @@ class TokenCursor:
 
     def at_word(self, *words: str) -> bool:
         """Whether the next tokens are exactly these words."""
+        if words and self.at < len(self.tokens) and self.tokens[self.at].value != words[0]:  # the usual answer
+            return False
         for ahead, word in enumerate(words):
             token = self.peek(ahead)
             if token.kind is not TokenKind.WORD or token.value != word:
@@ -61,7 +63,11 @@ class TokenCursor:
 
     def one_of(self, phrases: Iterable[str]) -> str:
         """Step over the first of these phrases that is next, and say which; "" when none is."""
-        return next((phrase for phrase in phrases if self.accept(*phrase.split())), "")
+        word = self.peek(0).value
+        for phrase in phrases:
+            if phrase.startswith(word) and self.accept(*phrase.split()):
+                return phrase
+        return ""
 
     def all_of(self, phrases: Iterable[str]) -> tuple[str, ...]:
         """The same for each that follows."""

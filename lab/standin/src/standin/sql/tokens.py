@@ -6,6 +6,7 @@ import re
 from collections.abc import Callable
 from dataclasses import dataclass
 from enum import Enum
+from functools import lru_cache
 
 from standin.interface import OraError
 from standin.sql.refusal import refuse
@@ -23,7 +24,7 @@ class TokenKind(Enum):
     END = "end"
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True, unsafe_hash=True)  # never changed; a frozen one takes three times as long to make
 class Token:
     """One token. start, end: character positions in the statement."""
 
@@ -80,20 +81,27 @@ _VALUES: dict[str, tuple[TokenKind, Callable[[str], str]]] = {
 
 def tokenize(sql: str) -> list[Token]:
     """All tokens and one END. Raises OraError 1756, 1740, 1742 for an open string, quoted name or comment."""
+    return list(_tokenize(sql))
+
+
+@lru_cache(maxsize=1)  # a statement's kind is found first, and then it is read
+def _tokenize(sql: str) -> list[Token]:
     tokens: list[Token] = []
     for match in _PATTERN.finditer(sql):
         group = match.lastgroup or "op"
         if group == "skip":
             continue
         kind, make = _VALUES[group]
-        value = make(match.group())
-        if kind is TokenKind.OP and (value in ("'", '"') or sql.startswith("/*", match.start())):
-            raise _unterminated(value, match.start())
-        if kind is TokenKind.WORD and value in ("Q", "NQ") and sql.startswith("'", match.end()):
-            raise _unterminated("'", match.start())
-        if kind in (TokenKind.WORD, TokenKind.QUOTED) and len(value) > _SURELY_SHORT:
-            _check_length(value, match.start())
-        tokens.append(Token(kind, value, match.start(), match.end()))
+        value = make(match[0])
+        start, end = match.span()
+        if group == "op":
+            if value in ("'", '"') or (value == "/" and sql.startswith("*", end)):
+                raise _unterminated(value, start)
+        elif group == "word" and value in ("Q", "NQ") and sql.startswith("'", end):
+            raise _unterminated("'", start)
+        elif len(value) > _SURELY_SHORT and group in ("word", "quoted"):
+            _check_length(value, start)
+        tokens.append(Token(kind, value, start, end))
     tokens.append(Token(TokenKind.END, "", len(sql), len(sql)))
     return tokens
 

@@ -20,12 +20,13 @@ _PHRASES = [
     *([word, "_"] for word in _WITH_A_VALUE.split()),
     *([word, "#"] for word in _WITH_OR_WITHOUT.split()),
 ]
+_BY_FIRST_WORD = {word: [phrase for phrase in _PHRASES if phrase[0] == word] for word, *_rest in _PHRASES}
 
 
 def skip_physical(cursor: TokenCursor) -> bool:
     """Step over all that are next; whether there was one."""
     begin = cursor.at
-    while any(_skip(cursor, phrase) for phrase in _PHRASES):
+    while any(_skip(cursor, phrase) for phrase in _BY_FIRST_WORD.get(cursor.peek(0).value, ())):
         pass
     return cursor.at > begin
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from math import inf
+from typing import Any
 
 from lab.core.terms import translate_status_word
 from lab.core.text import Text, _
@@ -25,6 +26,7 @@ EVENT_NAMES = {
     "takeover": _("the database moved"),
 }
 
+MILESTONES = "milestones"  # the verdict's figure with `list_first_recovery`
 FIRST_COMMIT = _("first commit through an application server")
 
 
@@ -74,6 +76,11 @@ def list_recovery_milestones(run_data: RunData) -> list[RecoveryMilestone]:
             milestones.append(RecoveryMilestone(number, name, time - window.start, time - previous))
             previous = time
     return milestones
+
+
+def list_first_recovery(run_data: RunData) -> list[list[Any]]:
+    """List the name of each recovery event after the first fault, with the seconds since that fault."""
+    return [[phase.name, round(phase.since, 2)] for phase in list_recovery_milestones(run_data) if phase.fault == 1]
 
 
 def _list_returns_to_work(group: ClientGroupAvailability, outage: TimeInterval) -> list[tuple[float, Text]]:
