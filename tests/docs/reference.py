@@ -137,7 +137,7 @@ def describe_checkers() -> Blocks:
 def describe_links() -> Blocks:
     """List the health checks by the procedures that need them."""
     by_procedures: dict[tuple[str, ...], list[tuple[str, ...]]] = {}
-    for function, check in sorted(CHECKS.items(), key=lambda item: (len(item[1].needed_by), item[1].cluster)):
+    for function, check in sorted(CHECKS.items(), key=lambda item: (len(item[1].needed_by), tuple(item[1].needed_by))):
         only = ", ".join(filter(None, (check.cluster, "replica" * ("replica" in list_parameters(function)))))
         servers = "all" if set(RUNNING) <= set(check.on) else ", ".join(check.on)
         claim = (inspect.getdoc(function) or "").partition("\n")[0].removeprefix("Check that ")

@@ -33,7 +33,7 @@ from tests.unit.services.bmc.conftest import PASSWORD, basic
 PACKAGES = "systemd-sysv,dbus,procps,sudo,openssl,openssh-server,corosync,pacemaker,pacemaker-cli-utils"
 NAMES = ("ora1", "ora2", "other")
 SUDOERS = "\n".join(
-    re.findall(r"^readiness ALL.*", (PROJECT / "docs/how-to/real-servers.md").read_text(), re.MULTILINE)
+    re.findall(r"^readiness ALL(?:.*\\\n)*.*", (PROJECT / "docs/how-to/real-servers.md").read_text(), re.MULTILINE)
 )
 OWN_SUDOERS = SUDOERS.replace("dbserver-a", NAMES[0]).replace("dbserver-b", NAMES[1]).replace("database_", "hisdb_")
 CERTIFY = (

@@ -92,7 +92,7 @@ rm lab.pyz
 """
 STORED_RUN = "lab rehearse 3.1-one-node --trigger kill-database\n"
 BENCHMARKS = {
-    "stored runs": STORED_RUN + "lab bench rehearsals\nlab bench mutants",
+    "stored runs": STORED_RUN + "lab bench rehearsals\nlab bench mutants\nlab bench commands --only due",
     "takeover": "lab bench takeover --trigger freeze --runs 1",
     "emergency": "lab bench emergency --runs 1",
     "pools": "lab bench pools --only crash",

@@ -10,9 +10,8 @@ STICKINESS = "resource-stickiness"
 NAMES = ("ip", "ipaddr", "ipport", "systems_uri", "plug", "port", "pcmk_host_map", "nic", STICKINESS)
 DEFAULTS = ""  # the owner of what `rsc_defaults` sets
 # docs/how-to/real-servers.md allows exactly this command in sudoers. Each setting follows its owner in the answer.
-READ_PARAMETERS = "cibadmin --query --no-children --xpath '//group|//primitive|//rsc_defaults|//nvpair[{}]'".format(
-    "or".join(f'@name="{name}"' for name in NAMES)
-)
+NAMED = 'contains("{}",@name)'.format("/".join(NAMES))
+READ_PARAMETERS = f"cibadmin --query --no-children --xpath '//group|//primitive|//rsc_defaults|//nvpair[{NAMED}]'"
 
 
 def read_parameters(server: HealthCheckTarget) -> dict[str, dict[str, str]]:
@@ -22,6 +21,6 @@ def read_parameters(server: HealthCheckTarget) -> dict[str, dict[str, str]]:
     for element in server.ask_for_xml(READ_PARAMETERS).iter():
         if element.tag != "nvpair":
             owned = parameters[DEFAULTS if element.tag == "rsc_defaults" else element.get("id", element.tag)]
-        else:
+        elif element.get("name") in NAMES:
             owned[element.attrib["name"]] = element.get("value", "")
     return parameters

@@ -112,7 +112,8 @@ def _build_run_trend(directory: Path) -> OutageTrendAcrossRuns:
     # A folder is named after its start, so only the newest ones need to be opened.
     earlier = sorted((name for name in os.listdir(directory.parent) if name <= directory.name), reverse=True)
     runs = filter(None, (read_unverified_run(directory.parent / name) for name in earlier))
-    comparable = (run.path for run in runs if key_for_grouping_runs(run) == key_for_grouping_runs(current))
+    alike = (run for run in runs if key_for_grouping_runs(run) == key_for_grouping_runs(current))
+    comparable = (run.path for run in alike if start_order(run) <= start_order(current))
     points = build_trend_points_for_newest_runs(sorted(read_stored_runs(islice(comparable, MAX_RUNS)), key=start_order))
     return OutageTrendAcrossRuns(compare_outage_with_previous_run(points), build_outage_trend_chart(points))
 

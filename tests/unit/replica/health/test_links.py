@@ -51,7 +51,7 @@ def test_the_documented_sudoers_allow_the_commands(page: str) -> None:
     commands = [failover.SIMULATE % "dbserver-b", failover.SIMULATE_CRASH % FAST_MONITOR, failover.READ_VOTES]
     commands += [fencing.LIST_FENCE_DEVICES % "dbserver-b", READ_RULES, READ_PARAMETERS, OLD_STATUS]
     commands += [corosync_file.VALIDATE, corosync_file.READ_RUNNING, haproxy.VALIDATE]
-    text = (PROJECT / page).read_text()
+    text = (PROJECT / page).read_text().replace("\\\n  ", "")
     assert [command for command in map(format_for_sudoers, commands) if command not in text] == []
 
 

@@ -61,7 +61,7 @@ def broken(monkeypatch: pytest.MonkeyPatch) -> EngineSmokeTest:
     """Provide a trial on a server where every command fails."""
     failed = CompletedCommand(1, "", "LRM-00108: first\nchatter\nUDE-00010: second\nbye")
     monkeypatch.setattr("lab.replica.images.trial.run_in_container", lambda *_, **__: failed)
-    return EngineSmokeTest(Mock(topology=Mock(settings=Mock(engine="oracle-xe"))), "server")
+    return EngineSmokeTest(Mock(topology=MagicMock(settings=Mock(engine="oracle-xe"))), "server")
 
 
 def test_all_problems_are_collected_with_the_engines_own_lines(broken: EngineSmokeTest) -> None:
