@@ -1,6 +1,6 @@
 """The rule that decides one step of `lab verify`: thresholds, one repetition and one control.
 
-docs/how-to/verify.md states it for users. Argo Rollouts decides in the same way.
+docs/reference/decision.md states it for users. Argo Rollouts decides in the same way.
 """
 
 from __future__ import annotations

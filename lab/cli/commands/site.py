@@ -233,5 +233,5 @@ def _print_what_is_not_used(site: Site) -> bool:
 def _print_unused_files(site: Site, problems: Sequence[str] = ()) -> bool:
     """Print the files that the lab does not read. Return whether there is one. Raises BadInput."""
     for name in (unused := list_unused_files(site, problems)):
-        echo(_("warning: {}: the lab does not read this. See docs/how-to/site.md for the names").format(escaped(name)))
+        echo(_("warning: {}: the lab does not read this. See docs/reference/site-folder.md").format(escaped(name)))
     return bool(unused)

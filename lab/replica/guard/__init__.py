@@ -7,4 +7,4 @@
 import re
 
 MISSING_ROLE = re.compile(r"the role '.*' was not found", re.IGNORECASE)  # in Ansible's error
-REFUSAL_SUFFIX = "the lab never changes a real server. See docs/how-to/real-servers.md"  # the end of every refusal
+REFUSAL_SUFFIX = "the lab never changes a real server. See docs/reference/guard.md"  # the end of every refusal

@@ -87,7 +87,7 @@ def test_the_next_release_of_the_sites_application_is_a_change_of_its_servers(tm
 
 @pytest.mark.style
 def test_every_key_is_documented() -> None:
-    guide = (Path(__file__).parents[3] / "docs/how-to/verify.md").read_text()
+    guide = (Path(__file__).parents[3] / "docs/reference/change.md").read_text()
     assert not [key for key in ChangeFile.model_fields if f"`{key}`" not in guide]
 
 
