@@ -48,8 +48,8 @@ privileges: ## Check that this user may run a replica
 	@! python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || \
 		$(if $(findstring zh,$(ARGS)),LAB_LANG=zh) python3 -B -m lab.core.privileges
 
-NEXT_en = Open the report in a browser. To run the default suite, in 20 to 40 minutes:
-NEXT_zh = 请用浏览器打开报告。运行标准演练（20 到 40 分钟）：
+NEXT_en = Open the report in a browser. To run the default suite:
+NEXT_zh = 请用浏览器打开报告。运行标准演练：
 start: privileges $(READY) ## Begin here: set everything up, and rehearse one failover
 	@$(BIN)/lab rehearse 3.1-one-node --trigger freeze --target active --switch-off $(ARGS)
 	@echo '$(if $(findstring zh,$(ARGS) $(or $(LAB_LANG),$(LC_ALL),$(LANG))),$(NEXT_zh),$(NEXT_en))'

@@ -1,4 +1,4 @@
-"""What the ledger of `lab measure` shows: outages, lost rows, and clients. docs/how-to/measure.md has the rules.
+"""What the ledger of `lab measure` shows: outages, lost rows, and clients. docs/reference/measure.md has the rules.
 
 An attempt is one record, written at its end. `server` is the target, such as `#1`; `operation` is the kind of client;
 `key` is the row's number; `request` has the time `sent`; `response` names the database, at a session's first answer.

@@ -19,6 +19,7 @@ from tests.docs.reference import GENERATED, renew_page
 
 DOCS = PROJECT / "docs"
 TRANSLATED = ["tutorial.md", "findings.md", *sorted(f"how-to/{page.name}" for page in DOCS.glob("how-to/*.md"))]
+TRANSLATED += sorted(f"reference/{page.name}" for page in DOCS.glob("zh/reference/*.md"))
 CODE_BLOCK = re.compile(r"(?ms)^ *```.*?^ *```")
 COMMAND = re.compile(
     r"(?m)^ *(?:\$ )?((?:sudo|lab|make|cd|cp|git|docker|vagrant|python3|pytest|pip|ansible[\w-]*) (?!\S+: ).*)"

@@ -140,7 +140,8 @@ def import_dump(
         todo = _("See whether ${} is right").format(PASSWORD) if dump.name.lower().endswith(ENCRYPTED) else ""
         if parfile and not capabilities.encrypts_dumps:
             todo = _(
-                "This engine lacks Data Pump's encryption: export without it, and use openssl (docs/reference/site-folder.md)"
+                "This engine lacks Data Pump's encryption: export without it, and use openssl "
+                "(docs/reference/site-folder.md)"
             )
         raise StepFailed(
             _("{} cannot be imported").format(dump.name), where=find_error_cause(output) or _("no reason"), todo=todo

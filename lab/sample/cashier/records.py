@@ -1,4 +1,4 @@
-"""The records of a collected file (docs/reference/contracts.md): any other shape is refused, even if signed."""
+"""The records of a collected file (docs/reference/formats.md): any other shape is refused, even if signed."""
 
 from __future__ import annotations
 

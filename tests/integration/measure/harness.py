@@ -25,14 +25,14 @@ from lab.core.settings import PROJECT
 from lab.core.wait import deliberate_sleep, wait_until
 
 NOBODY, PASSWORD, TIMEOUT_S = 65534, "Probe_2026x", 2
-GUIDE = PROJECT / "docs/how-to/measure.md"
+PAGES = (PROJECT / "docs/how-to/measure.md", PROJECT / "docs/reference/measure.md")
 LOG_STATEMENTS = "ALTER ROLE probe SET log_statement = 'all'"  # for the stand-in's PostgreSQL, before any logon
 TABLE = ("--table", "lab_probe")
 
 
 def read_guides_sql(block: int) -> list[str]:
     """Return the statements that the DBA runs (block 0), or those that the command sends (block 1)."""
-    text = re.findall(r"(?s)```sql\n(.*?)```", GUIDE.read_text())[block]
+    text = re.findall(r"(?s)```sql\n(.*?)```", "".join(page.read_text() for page in PAGES))[block]
     return re.findall(r"(?m)^(\w.*);$", text.replace("your password", PASSWORD))
 
 

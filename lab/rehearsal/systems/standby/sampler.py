@@ -73,7 +73,7 @@ class SiteSampler:
             self._stop.set()
 
     def stop_and_list_samples(self) -> Rows:
-        """Stop sampling, and return the samples for final.json. docs/reference/contracts.md describes them."""
+        """Stop sampling, and return the samples for final.json. docs/reference/formats.md describes them."""
         self._stop.set()
         return {name: list(samples) for name, samples in self._samples.items()}
 

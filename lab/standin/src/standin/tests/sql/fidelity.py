@@ -20,29 +20,12 @@ from standin.tests.paths import DOCS
 from standin.tests.sql.test_refused_code import BLOCKS, DEFINITIONS
 from standin.tests.sql.test_translation import REFUSED
 from standin.tests.wire.plsql.test_cases import CASES
-from standin.tests.wire.test_sql_rows import ROWS as FAMILIES
-from standin.tests.wire.test_sql_table import ROWS as TABLE
 
 DOCUMENT = DOCS / "fidelity.md"
-ROWS = [*TABLE, *FAMILIES]
 
 
 def _code(text: str) -> str:
     return f"`{' '.join(text.split())}`".replace("|", "\\|")
-
-
-def _works() -> str:
-    rows = [f"| {_code(sql)} | {_result(expected)} |" for sql, _, expected in ROWS if not isinstance(expected, str)]
-    return "\n".join(["| statement | result |", "|---|---|", *rows])
-
-
-def _result(expected: object) -> str:
-    return "rows" if expected is None else "no row" if expected == [] else "the rows Oracle gives"
-
-
-def _errors() -> str:
-    rows = [f"| {_code(sql)} | {_code(str(expected))} |" for sql, _, expected in ROWS if isinstance(expected, str)]
-    return "\n".join(["| statement | error |", "|---|---|", *rows])
 
 
 def _refused() -> str:
@@ -64,7 +47,7 @@ def _functions() -> str:
     return "\n".join(lines)
 
 
-SECTIONS = {"works": _works, "errors": _errors, "refused": _refused, "plsql": _plsql, "functions": _functions}
+SECTIONS = {"refused": _refused, "plsql": _plsql, "functions": _functions}
 
 
 def updated(text: str) -> str:
