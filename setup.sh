@@ -90,9 +90,6 @@ install_uv
 advice="See pip's message above"
 [ -e "$venv/bin/python$version" ] || advice="Some have wheels only for Python $version. To install it, run: sudo make python"
 install --require-hashes -r "$lock" || die "the locked packages could not be installed. $advice"
-# The distribution's earlier name, which owns the same command.
-"$venv/bin/uv" pip uninstall -q --python "$venv/bin/python" lab
-rm -rf lab.egg-info
 install --no-deps --no-build-isolation -e lab/standin -e . || die "the lab itself could not be installed. See pip's message above"
 # Without a Chinese font the lab still works, and warns when it writes a PDF.
 "$venv/bin/python" -m lab.core.fonts 2>/dev/null || apt_install fonts-wqy-microhei || true

@@ -64,10 +64,8 @@ GROUPS = {
     },
 }
 LISTED = [name for group in GROUPS.values() for name in group]
-# Earlier spellings of `report --check`, `faults inject`, `faults heal` and `plan paper`, which scripts may still use.
-HIDDEN = ("check", "inject", "heal", "paper")
-ON_WINDOWS = ("measure", "report", "check")
-COMMANDS = {name: f"lab.cli.commands.{name}" for name in (*LISTED, *HIDDEN)}
+ON_WINDOWS = ("measure", "report")
+COMMANDS = {name: f"lab.cli.commands.{name}" for name in LISTED}
 if not IS_INSTALLED:
     COMMANDS["bench"] = "tests.bench.commands"  # for developers (`make bench`), and so in no group
 HELP = _(

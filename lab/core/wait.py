@@ -6,32 +6,17 @@ import asyncio
 import logging
 import time
 from collections.abc import Awaitable, Callable
-from functools import wraps
-from typing import ParamSpec, TypeVar
+from typing import TypeVar
 
 from lab.core.errors import ServiceFailedPermanently, StepFailed, TimedOut
 from lab.core.interruption import sleep_unless_cancelled
 from lab.core.text import SEMICOLON, _, labelled
 
 logger = logging.getLogger(__name__)
-P = ParamSpec("P")
 T = TypeVar("T")
 Context = Callable[[], str]
 
 
-def _accept_deadline(wait: Callable[P, T]) -> Callable[P, T]:
-    """Keep the sites' calls working that were written when `timeout_s` was called `deadline`."""
-
-    @wraps(wait)
-    def call(*args: P.args, **kwargs: P.kwargs) -> T:
-        if "deadline" in kwargs and "timeout_s" not in kwargs:
-            kwargs["timeout_s"] = kwargs.pop("deadline")
-        return wait(*args, **kwargs)
-
-    return call
-
-
-@_accept_deadline
 def wait_until(
     probe: Callable[[], T], timeout_s: float, what: str, *, interval: float = 0.1, context: Context | None = None
 ) -> T:
@@ -39,7 +24,7 @@ def wait_until(
 
     Args:
         probe: The condition. An exception counts as false, except ServiceFailedPermanently, which ends the wait.
-        timeout_s: The time-out. Its earlier name, `deadline`, still works as a keyword.
+        timeout_s: The time-out.
         what: Description of the condition, for the error message.
         context: Called once on a timeout; its text is added to the message.
 

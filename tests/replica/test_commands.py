@@ -27,7 +27,6 @@ lab plan list
 lab plan show 3.1-one-A
 lab plan runbook 3.1-one-node
 lab plan paper pharmacy --hours 1 --out packs
-lab paper pharmacy --hours 1 --out packs-2
 lab site new clinic --yes
 lab site check clinic
 lab evidence init forms
@@ -37,7 +36,6 @@ lab doctor
 lab up
 lab rehearse 3.1.2-appservers --trigger disk-full
 lab report
-lab check
 lab plan coverage
 lab due # 1
 lab prune --keep-days 30
@@ -48,9 +46,9 @@ lab ready --replica # 1
 FAULTS = """
 lab faults list
 lab faults inject programs-stopped appserver-1
-lab inject cut-lan appserver-2
+lab faults inject cut-lan appserver-2
 lab status # 1
-lab heal cut-lan appserver-2
+lab faults heal cut-lan appserver-2
 lab faults heal --all
 lab stop
 lab stop

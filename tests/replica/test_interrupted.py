@@ -159,7 +159,7 @@ def test_kill_9_in_the_middle_is_healed_by_the_next_command(lab: SiteReplica, st
     process.kill()
     process.wait()
     wait_until(all_gone, 30, "every process of the rehearsal to be gone")
-    healed = subprocess.run(command(lab, "heal", "--all"), capture_output=True, text=True, cwd=PROJECT)
+    healed = subprocess.run(command(lab, "faults", "heal", "--all"), capture_output=True, text=True, cwd=PROJECT)
     assert healed.returncode == 0, healed
     assert f"healed {fault} on {host}" in healed.stdout, healed
     assert registry.describe_detected_faults(lab) == []

@@ -1,4 +1,4 @@
-"""`lab report --check`."""
+"""`lab report --check`, and the option `--trust`."""
 
 from __future__ import annotations
 
@@ -20,13 +20,6 @@ from lab.results.seal.runs import SEAL_DISCLAIMER, verify_run_signature
 from lab.results.store import StoredRun, find_run, read_verdict_ignoring_signature, replace_verdict
 from lab.results.verdict import EXIT_STATUS, Outcome, Verdict, worst_outcome
 from lab.results.verdict_change import find_verdict_change, make_unjudged_verdict
-
-HELP = _(
-    "Check a stored run's seal and judge it again, without a replica.\n\n"
-    "RUN is a folder, PROCEDURE/TIME, or a procedure, which means its newest run. Default: the newest run of all. The "
-    "new verdict is stored only if the run has none. Exit status: 0 passed, 1 failed or was changed, 2 could not be "
-    "judged, is judged differently today, or has no trusted seal."
-)
 
 
 def _set_trusted_keys(context: click.Context, parameter: click.Parameter, keys: tuple[str, ...]) -> None:
@@ -50,10 +43,7 @@ TRUST = option(
 )
 
 
-@click.command(help=HELP, epilog="Example: lab report --check 3.1-one-node/20261123T041500Z")
-@click.argument("run", required=False)
-@option("--json", "as_json", is_flag=True, help=_("Print the answer as JSON."))
-def command(run: str | None, as_json: bool) -> int:
+def check_run(run: str | None, as_json: bool) -> int:
     """Check the seal (digital signature) of a stored run, and compute the run's verdict again."""
     path = find_run(run)
     seal = verify_run_signature(path)

@@ -71,7 +71,7 @@ def command(
         raise BadInput(_("More than one run"), where=" ".join(runs), todo=_("Name one, or add --merge"))
     run = next(iter(runs), None)
     if checking:
-        return int(click.get_current_context().invoke(check.command, run=run, as_json=as_json))
+        return check.check_run(run, as_json)
     if listing or trend:
         stored = [*stored_runs(run), *stored_measurements(run)]
         (_print_run_list if listing else _print_outage_trends)(stored, as_json)

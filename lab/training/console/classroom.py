@@ -174,7 +174,7 @@ class TraineeLabController:
         if action.action in ("strike", "heal", "heal_added") and not self.view.drill_state.is_process_active():
             command = {"strike": ["inject"], "heal": ["heal"], "heal_added": ["heal", "--all"]}[action.action]
             return self._start_lab_command(
-                command, [] if "--all" in command else [action.fault, action.target], language
+                ["faults", *command], [] if "--all" in command else [action.fault, action.target], language
             )
         return self._perform_action_on_running_drill(action)
 

@@ -24,7 +24,6 @@ from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data
 
 PERFORMER = "lab/verify/against/performer.py"  # each checkout's own
-OLD_PERFORMER = "lab/verify/performer.py"  # until 2.4.0
 REMOVAL_TIMEOUT_S = 300  # s for the replica's removal
 
 
@@ -42,18 +41,15 @@ class ComparedGitCheckout:
     runs: Path
     site: str = ""  # the folder of this version of the site
     is_told_timing: bool = False  # if not, its own files choose the timing profile
-    can_serve_without_fault: bool = False  # older commits cannot
-    can_limit_load: bool = False  # older commits always have the full load
     load_share: float = 1.0
     _process: subprocess.Popen[str] = field(init=False)
 
     def __post_init__(self) -> None:
         sources = f"{self.folder}:{self.folder}/lab/standin/src"
         places = {"PYTHONPATH": sources, "LAB_STATE": str(state_root_folder()), "LAB_RUNS": str(self.runs)}
-        performer = PERFORMER if (self.folder / PERFORMER).exists() else OLD_PERFORMER
         with open(self.log, "w", opener=without_links) as log:
             self._process = subprocess.Popen(
-                [sys.executable, "-P", performer],
+                [sys.executable, "-P", PERFORMER],
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=log,
@@ -74,9 +70,7 @@ class ComparedGitCheckout:
             "settings": asdict(settings) if self.site else None,
         }
         try:
-            reply = self._ask({"name": settings.name, **options})
-            self.can_serve_without_fault = "without_fault" in reply
-            self.can_limit_load = "load_share" in reply
+            self._ask({"name": settings.name, **options})
             yield
         except KeyboardInterrupt:
             with suppress(ProcessLookupError):
@@ -91,7 +85,7 @@ class ComparedGitCheckout:
         Raise StepFailed if the checkout's subprocess reports an error or exits.
         """
         request = {"procedure": rehearsal.procedure, "trigger": rehearsal.trigger, "target": rehearsal.target}
-        request["active_node"] = active_node  # older commits ignore it
+        request["active_node"] = active_node
         return self._run_and_evaluate(
             {**request, "timing": rehearsal.timing} if self.is_told_timing else request, rehearsal
         )
@@ -121,11 +115,9 @@ class ComparedGitCheckout:
         for line in self._process.stdout:
             answer: dict[str, Any] = json.loads(line)
             if "say" in answer:
-                self.say(Text(answer["say"], answer.get("zh", answer["say"])))
-            elif "cue" in answer:  # older commits wait here for a second replica
-                self._send({})
+                self.say(Text(answer["say"], answer["zh"]))
             elif "error" in answer:
-                raise StepFailed(COLON.join((self.name, Text(answer["error"], answer.get("zh", answer["error"])))))
+                raise StepFailed(COLON.join((self.name, Text(answer["error"], answer["zh"]))))
             else:
                 return answer
         last = (read_file(self.log).decode(errors="replace").strip().splitlines() or [""])[-1]

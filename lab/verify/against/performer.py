@@ -1,7 +1,7 @@
 """The worker process that `checkouts.py` starts in each of the two commits.
 
 It reads a JSON line for each rehearsal, and answers with JSON lines: `say`, `ready`, `run` (a stored run's
-folder) or `error`. Older commits use the same protocol, so these keys must not change.
+folder) or `error`. Every commit since 2.5.0 uses this protocol.
 """
 
 from __future__ import annotations
@@ -56,8 +56,7 @@ def _read_request(replica: SiteReplica, request: dict[str, Any]) -> tuple[Scenar
     rehearsal = rehearsal.without_optional_runbook()
     if request.get("timing"):
         rehearsal = replace(rehearsal, timing=TimingProfile(request["timing"]))
-    if "seed" in request:
-        rehearsal = reduce_load(rehearsal, request["seed"])
+    rehearsal = reduce_load(rehearsal, request["seed"])
     return rehearsal, rehearsal.call_test_function
 
 
@@ -77,13 +76,13 @@ def main() -> None:
     try:
         provision.up(replica, send_progress, new_data=True)
         raise_cpu_priority(replica)
-        send_to_parent_process(ready=True, without_fault=True, load_share=True)
+        send_to_parent_process(ready=True)
         with closing(Session(reuse_clients=True)) as session:
             for line in sys.stdin:
                 request = json.loads(line)
                 move_database(replica, request.get("active_node", ""), session, send_progress)
                 scenario, body = _read_request(replica, request)
-                scenario = replace(scenario, load_share=request.get("load_share", 1.0))
+                scenario = replace(scenario, load_share=request["load_share"])
                 run = rehearse(Hospital(replica), scenario, body, send_progress, session)
                 send_to_parent_process(run=str(run.path))
     finally:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
+import tomllib
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from functools import partial
 from pathlib import Path
 
-from lab.core.errors import StepFailed
+from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings, state_root_folder
 from lab.core.text import Say, _
 from lab.rehearsal.run.scenario import choose_load_share
@@ -16,7 +17,7 @@ from lab.replica.docker.lock import lab_lock
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.verify.against.checkouts import ComparedGitCheckout
-from lab.verify.against.git import temporary_checkout
+from lab.verify.against.git import resolve_commit, run_git, temporary_checkout
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.foreign_keys import query_foreign_keys
@@ -35,6 +36,7 @@ from lab.verify.steps.series import measure_steps
 from lab.verify.steps.trial import Step, Trial, describe_error
 
 SQL_ERROR = re.compile(rf"{ORACLE_ERROR.pattern}|PLS-\d{{5}}")
+OLDEST_RELEASE = (2, 5, 0)
 COMPARING = _("comparing the two versions")
 
 
@@ -45,6 +47,7 @@ def compare_with_commit(
 
     Each version builds a replica and runs the rehearsals with its own code. Raise LabError on failure.
     """
+    _require_supported_commit(commit)
     title = _("this checkout instead of {}").format(commit)
     report = ChangeVerificationReport(PlannedProductionChange(title), settings, rehearsal_plan)
     with (
@@ -53,6 +56,17 @@ def compare_with_commit(
     ):
         Trial(report, say, keep_replicas).run([Step(COMPARING, partial(_compare_versions, old_code, settings))])
     return report
+
+
+def _require_supported_commit(commit: str) -> None:
+    """Raise BadInput for a commit whose code this checkout cannot drive."""
+    version = "0"
+    revision = resolve_commit(PROJECT, commit)
+    with suppress(BadInput, LookupError):
+        version = tomllib.loads(run_git(PROJECT, "show", f"{revision}:./pyproject.toml"))["project"]["version"]
+    if tuple(map(int, re.findall(r"\d+", version))) < OLDEST_RELEASE:
+        what = _("{} is older than release {}").format(commit, ".".join(map(str, OLDEST_RELEASE)))
+        raise BadInput(what, todo=_("Compare with that release or a later commit"))
 
 
 def compare_site_versions(
@@ -102,18 +116,13 @@ def _compare_versions(old_code: Path, old_settings: LabSettings, trial: Trial) -
                     raise
                 yield judge_error(describe_error(error))  # the operations need what did not load
                 return
-            if not version.can_limit_load:  # the old version comes first, and all series need one rate
-                load_share = 1.0
             version.load_share = load_share
             if settings.site:
                 replica = SiteReplica(settings)
                 schemas[series] = read_loaded_schema(replica.database, query_foreign_keys(replica))
             if settings.site and is_new:
                 yield from _compare_schemas(report, schemas["before"], schemas["after"])
-            steps = report.runs.measured_steps
-            if not version.can_serve_without_fault:
-                steps.remove(report.runs.latency)
-            yield from measure_steps(report, version, series, steps, say)
+            yield from measure_steps(report, version, series, report.runs.measured_steps, say)
 
 
 def _compare_schemas(report: ChangeVerificationReport, old: LoadedSchema, new: LoadedSchema) -> Iterator[Finding]:

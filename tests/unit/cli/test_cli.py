@@ -64,8 +64,10 @@ def test_a_command_suggested_in_an_error_names_the_same_lab(
 
 
 def test_a_command_suggested_in_output_names_the_same_lab(capsys: pytest.CaptureFixture[str]) -> None:
-    line = "`lab heal freeze dbserver-a` ends it; `lab plan list` names them; see `lab plan runbook 3.1-one-node`"
-    for name, expected in (("training", "`lab heal freeze dbserver-a --lab training` ends it"), (None, line)):
+    line = (
+        "`lab faults heal freeze dbserver-a` ends it; `lab plan list` names them; see `lab plan runbook 3.1-one-node`"
+    )
+    for name, expected in (("training", "`lab faults heal freeze dbserver-a --lab training` ends it"), (None, line)):
         Options(name).print_json_or_text({}, line)
         output = capsys.readouterr().out
         assert expected in output

@@ -50,7 +50,6 @@ def test_the_coroutine_form_waits_and_fails_alike() -> None:
         asyncio.run(wait_until_async(never, 0.01, "a miracle", interval=0.001))
 
 
-@pytest.mark.parametrize("keyword", ["timeout_s", "deadline"])
-def test_the_time_out_has_its_new_and_its_old_keyword(keyword: str) -> None:
+def test_the_time_out_is_a_keyword() -> None:
     with pytest.raises(TimedOut, match="Waited 0 s for it"):
-        wait_until(lambda: False, what="it", **{keyword: 0})
+        wait_until(lambda: False, what="it", timeout_s=0)

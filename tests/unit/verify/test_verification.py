@@ -14,6 +14,7 @@ import pytest
 from lab.cli import main
 from lab.cli.output import repeat_first_line_if_scrolled_away
 from lab.cli.progress import progress
+from lab.core.errors import BadInput
 from lab.core.settings import make_settings
 from lab.core.wait import wait_until
 from lab.plan.limits import FailoverExpectation
@@ -21,6 +22,7 @@ from lab.replica.site.loader import read_site
 from lab.results.store import stored_runs
 from lab.verify import replica as replicas
 from lab.verify.against import versions
+from lab.verify.against.git import run_git
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
 from lab.verify.comparison import Series
@@ -237,12 +239,20 @@ import json, os, sys
 name = json.loads(input())["name"]
 def note(event): print(event, name, file=open(os.environ["EVENTS"], "a"), flush=True)
 note("up")
-print('{"cue": true}', flush=True)
-input()
 print('{"ready": true}', flush=True)
 sys.stdin.read()
 note("down")
 """
+
+
+@pytest.mark.parametrize("project", ["", '[project]\nversion = "2.4.0"'])
+def test_a_commit_before_release_2_5_is_refused_by_name(tmp_path: Path, monkeypatch, project: str) -> None:
+    (tmp_path / "pyproject.toml").write_text(project)
+    for words in ("init", "add .", "-c user.name=a -c user.email=a@example.org commit -m old", "tag first"):
+        run_git(tmp_path, *words.split())
+    monkeypatch.setattr(versions, "PROJECT", tmp_path)
+    with pytest.raises(BadInput, match=r"first is older than release 2\.5\.0"):
+        versions.compare_with_commit("first", RehearsalPlan([POWER]), make_settings("v"), print)
 
 
 def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -251,7 +261,7 @@ def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: py
     monkeypatch.setattr("lab.verify.against.checkouts.PERFORMER", str(worker))
     runs = parse("5 | 8 8 | | 5")
     monkeypatch.setattr(versions, "prepare_machine", print)
-    monkeypatch.setattr(steps, "measure", lambda run: next(runs))
+    monkeypatch.setattr(steps, "measure", lambda run: SERVED if run.args[2] is report.runs.latency else next(runs))
     settings, plan = make_settings("v"), RehearsalPlan([POWER])
     report = ChangeVerificationReport(PlannedProductionChange(), settings, plan, tmp_path)
     versions.compare_site_versions(report, settings, print)

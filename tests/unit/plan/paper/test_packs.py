@@ -113,7 +113,7 @@ def test_impossible_packs_are_refused(hours: int, first: int) -> None:
 
 
 def test_the_command_writes_files_or_refuses(tmp_path: Path) -> None:
-    done = CliRunner().invoke(cli, ["paper", "nurse", "pharmacy", "--hours", "1", "--out", str(tmp_path)])
+    done = CliRunner().invoke(cli, ["plan", "paper", "nurse", "pharmacy", "--hours", "1", "--out", str(tmp_path)])
     assert done.exit_code == 0
     assert sorted(path.name for path in tmp_path.iterdir()) == ["nurse.pdf", "pharmacy.pdf"]
-    assert isinstance(CliRunner().invoke(cli, ["paper", "barber", "--out", str(tmp_path)]).exception, BadInput)
+    assert isinstance(CliRunner().invoke(cli, ["plan", "paper", "barber", "--out", str(tmp_path)]).exception, BadInput)

@@ -59,12 +59,12 @@ def test_two_runs_in_one_second_have_two_folders(stored: store.RunFolderWriter) 
 
 def test_check_judges_again_and_says_so_with_its_exit_status(stored: store.RunFolderWriter) -> None:
     stored.save_verdict_and_sign(compute_run_verdict(sound_run()))
-    assert main(["check", str(stored.path)]) == 0
+    assert main(["report", "--check", str(stored.path)]) == 0
     stored.write_final_rows({**(sound_run().final or {}), "registrations": ()})
-    assert main(["check", str(stored.path)]) == 1
+    assert main(["report", "--check", str(stored.path)]) == 1
     unfinished = write(sound_run())
     (unfinished.path / "final.json").unlink()
-    assert main(["check", str(unfinished.path)]) == 2
+    assert main(["report", "--check", str(unfinished.path)]) == 2
 
 
 def test_report_builds_the_page_again(stored: store.RunFolderWriter) -> None:
@@ -76,7 +76,7 @@ def test_report_builds_the_page_again(stored: store.RunFolderWriter) -> None:
 def test_an_unknown_run_gives_a_one_line_error(
     stored: store.RunFolderWriter, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    assert main(["check", "nowhere"]) == 2
+    assert main(["report", "--check", "nowhere"]) == 2
     assert capsys.readouterr().err.startswith("lab: No stored run 'nowhere'")
 
 

@@ -50,11 +50,11 @@ def test_a_forgery_is_reported(reason: str) -> None:
 
 def test_check_keeps_the_seal_and_fails_a_changed_run(capsys: pytest.CaptureFixture[str]) -> None:
     run = finished(STORY)
-    assert main(["check"]) == 0
+    assert main(["report", "--check"]) == 0
     assert local_signing_key_fingerprint() in capsys.readouterr().out
     assert verify_run_signature(run).is_trusted()
     squeezed(run)
-    assert main(["check"]) == 1
+    assert main(["report", "--check"]) == 1
     assert "time stamps were changed" in capsys.readouterr().out
 
 
@@ -78,7 +78,7 @@ def test_a_run_ends_unsealed_where_the_key_is_unusable(capsys: pytest.CaptureFix
     finished(STORY)
     assert "signing key" in store.stored_runs()[0].run.unsealed
     assert signing_key_path().read_text() == "damaged"
-    assert main(["check"]) == 2
+    assert main(["report", "--check"]) == 2
     assert "NOT SEALED" in capsys.readouterr().out
 
 

@@ -210,5 +210,5 @@ def test_only_a_fault_that_was_there_is_called_healed(
     assert main(["faults", "heal", fault, host]) == 0
     expected = f"healed {fault} on {host}" if healed else f"nothing to heal: {host} does not have {fault}"
     assert capsys.readouterr().out.strip() == expected
-    main(["heal", fault, host, "--json"])
+    main(["faults", "heal", fault, host, "--json"])
     assert bool(json.loads(capsys.readouterr().out)["healed"]) == healed

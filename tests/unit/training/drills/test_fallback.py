@@ -134,6 +134,6 @@ def test_a_department_needs_enough_unused_forms(tmp_path: Path, hours: int, firs
     day: Any = SimpleNamespace(centre=SimpleNamespace(directory=tmp_path), paper=SimpleNamespace(first=USED + 1))
     place = PaperFormsDrillTask(day)
     assert len(told(place.find_unmet_requirements())) == len(FORMS), "no pack at all"
-    words_ = ["paper", "--hours", str(hours), "--first", str(first), "--out", str(place.folder)]
+    words_ = ["plan", "paper", "--hours", str(hours), "--first", str(first), "--out", str(place.folder)]
     assert CliRunner().invoke(cli, words_).exit_code == 0
     assert {missing["name"] for missing in place.find_unmet_requirements()["missing"]} == lacking
