@@ -46,11 +46,8 @@ FILES = Input("tables, a file each", 800, "LAB_SITE", speed_inputs.write_file_pe
 SCRIPT = Input("tables, 5 % left out", 800, "LAB_SITE", speed_inputs.write_one_script)
 SALES = Input("sales", 50, "BENCH_SALES", lambda path, count, _chance: path.write_text(str(count)))
 REPLICA_COMMANDS = ("lab status", "lab ready --replica", "lab faults --present")
-UNPAIRED = (
-    *REPLICA_COMMANDS,
-    "cashier import",
-    "lab plan coverage --runs --json",
-)  # the last is as its text, but longer
+# These need this checkout's replica or tests, or read the same runs as a paired command.
+UNPAIRED = (*REPLICA_COMMANDS, "cashier import", "lab plan coverage --runs --json", "lab prune --keep-days 3000")
 CASES: Sequence[tuple[str, Input | None]] = (
     ("lab plan coverage --runs", RUNS),
     ("lab plan coverage --runs --json", RUNS),
@@ -130,7 +127,9 @@ def time_commands(folder: Path, seed: int, only: str, against: Path | None, say:
             costs.append(_call(command, PROJECT, variables))
         is_paired = against and command not in UNPAIRED
         other = _call(command, against.resolve(), variables) if is_paired else None
-        yield Row(command, given, costs[0], costs[-1], first, other)
+        row = Row(command, given, costs[0], costs[-1], first, other)
+        say(format_table([row]).splitlines()[-1])
+        yield row
 
 
 def format_table(rows: Sequence[Row]) -> str:
@@ -194,6 +193,7 @@ def _read_console_page(process: subprocess.Popen[str], page: str) -> str:
     try:
         address = next(filter(None, (re.search(r"(http\S+)/\?(token=\S+)", line) for line in process.stdout)))
         with httpx.Client(transport=httpx.HTTPTransport(retries=8), follow_redirects=True, timeout=300) as browser:
-            return str(browser.get(f"{address[1]}{page}?{address[2]}").raise_for_status().status_code)
+            browser.get(f"{address[1]}/?{address[2]}", follow_redirects=False)  # it sets the cookie
+            return str(browser.get(address[1] + page).raise_for_status().status_code)
     finally:
         process.kill()

@@ -26,7 +26,7 @@ from lab.plan.clause import Language
 from lab.replica.faults.catalogue import fault_title
 from lab.results.report.page import render_stored_report
 from lab.results.report.trend import build_outage_trend_chart, compare_outage_with_previous_run, trends_by_rehearsal
-from lab.results.store import stored_runs
+from lab.results.store import StoredRun, stored_runs
 from lab.training.console.classroom import InstructorAction, TraineeLabCollection
 from lab.training.console.view import CachedLabStatusView
 from lab.training.console.words import WORDS
@@ -203,12 +203,12 @@ def _render_page(request: Request, template: str, status: int = 200, **values: A
 @routes.get("/trends", dependencies=[Depends(_authenticate_and_get_role)])
 def get_outage_trends_page(request: Request) -> Response:
     """Serve the page of recent rehearsals and outage trends."""
-    runs = [run for run in stored_runs() if run.verdict][: -MAX_RECENT_RUNS - 1 : -1]
+    runs = [run for run in stored_runs() if run.verdict]
     return _render_page(
         request,
         "trends.html.j2",
-        rehearsals=_build_trend_charts(_choose_language(request)),
-        runs=runs,
+        rehearsals=_build_trend_charts(runs, _choose_language(request)),
+        runs=runs[: -MAX_RECENT_RUNS - 1 : -1],
         name=_format_chart_title,
     )
 
@@ -217,7 +217,7 @@ def _format_chart_title(procedure: str, trigger: str, target: str, engine: str) 
     return _("{}: {}, {} ({})").format(read_emergency_plan().title(procedure), fault_title(trigger), target, engine)
 
 
-def _build_trend_charts(language: Language) -> list[dict[str, Any]]:
+def _build_trend_charts(runs: list[StoredRun], language: Language) -> list[dict[str, Any]]:
     return [
         {
             "name": _format_chart_title(procedure, trigger, target, engine),
@@ -225,9 +225,7 @@ def _build_trend_charts(language: Language) -> list[dict[str, Any]]:
             "report": f"{procedure}/{points[-1].path.name}",
             "picture": drawn,
         }
-        for (procedure, trigger, target, engine), points in trends_by_rehearsal(
-            stored_runs(), with_milestones=False
-        ).items()
+        for (procedure, trigger, target, engine), points in trends_by_rehearsal(runs, with_milestones=False).items()
         if (drawn := build_outage_trend_chart(points))
     ]
 
