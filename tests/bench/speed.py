@@ -7,9 +7,10 @@ import os
 import random
 import re
 import shutil
+import signal
 import socket
 import subprocess
-import time
+import sys
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -28,6 +29,14 @@ from tests.bench import speed_inputs
 
 LARGER = 10
 MAX_GROWTH = 12
+# A child's peak memory begins at its parent's, so the parent must be small.
+MEASURE = """import os, sys, time
+begin = time.monotonic()
+quiet = [(os.POSIX_SPAWN_OPEN, 2, os.devnull, os.O_WRONLY, 0)]
+child = os.posix_spawn(sys.argv[1], sys.argv[1:], os.environ, file_actions=quiet)
+print(child, file=sys.stderr, flush=True)
+_pid, status, usage = os.wait4(child, 0)
+print([time.monotonic() - begin, usage.ru_utime + usage.ru_stime, usage.ru_maxrss, status], file=sys.stderr)"""
 IMPORT_BENCH = "tests/integration/sample/cashier/bench_import.py"
 
 
@@ -111,13 +120,15 @@ class Row:
 def time_commands(folder: Path, seed: int, only: str, against: Path | None, say: Say) -> Iterator[Row]:
     """Yield a row for each command. A time is that of the second call; the other checkout gets the largest input."""
     is_up = _is_replica_up()
+    for checkout in filter(None, (PROJECT, against)):  # as after a user's first command
+        subprocess.run([checkout / ".venv/bin/python", "-m", "compileall", "-q", checkout / "lab"], check=True)
     for command, given in CASES:
         if only not in command or (command in REPLICA_COMMANDS and not is_up):
             continue
         say(command)
         variables = {"LAB_SITE": "", "LAB_SIGNING_KEY": str(signing_key_path())} if signing_key_path().exists() else {}
         state = state_root_folder() if command in REPLICA_COMMANDS else folder / "state"
-        variables |= {"LAB_STATE": str(state), "LAB_LANG": "en"}
+        variables |= {"LAB_STATE": str(state), "LAB_LANG": "en", "PYTHONDONTWRITEBYTECODE": ""}
         costs = []
         for factor in (1, LARGER) if given else (1,):
             if given:
@@ -177,18 +188,18 @@ def _call(command: str, checkout: Path, variables: dict[str, str]) -> Cost:
         with socket.create_server(("127.0.0.1", 0)) as free:
             words += ["--port", str(free.getsockname()[1])]
     words[0] = str(checkout / ".venv/bin" / words[0])
-    options = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.DEVNULL, "text": True}
-    begin = time.monotonic()
-    with subprocess.Popen(words, cwd=checkout, env=os.environ | variables, **options) as process:
-        output = _read_console_page(process, command.split()[-1]) if "serve" in words else process.stdout.read()
-        _pid, status, usage = os.wait4(process.pid, 0)
-    seconds, cpu_s = time.monotonic() - begin, usage.ru_utime + usage.ru_stime
+    options = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
+    measured = [sys.executable, "-IS", "-c", MEASURE, *words]
+    with subprocess.Popen(measured, cwd=checkout, env=os.environ | variables, **options) as process:
+        child = int(process.stderr.readline())
+        output = _read_console_page(process, child, command.split()[-1]) if "serve" in words else process.stdout.read()
+        seconds, cpu_s, memory_kb, status = json.loads(process.stderr.read())
     if command == "cashier import":
         seconds, cpu_s = json.loads(re.search(r"^\[.*\]$", output, re.MULTILINE)[0])
-    return Cost(seconds, cpu_s, usage.ru_maxrss / 1024, (status, output.replace(str(checkout), "")))
+    return Cost(seconds, cpu_s, memory_kb / 1024, (status, output.replace(str(checkout), "").replace(str(PROJECT), "")))
 
 
-def _read_console_page(process: subprocess.Popen[str], page: str) -> str:
+def _read_console_page(process: subprocess.Popen[str], console_pid: int, page: str) -> str:
     """Wait for the console's address, request a page, and end the console. Return the page's status."""
     try:
         address = next(filter(None, (re.search(r"(http\S+)/\?(token=\S+)", line) for line in process.stdout)))
@@ -196,4 +207,4 @@ def _read_console_page(process: subprocess.Popen[str], page: str) -> str:
             browser.get(f"{address[1]}/?{address[2]}", follow_redirects=False)  # it sets the cookie
             return str(browser.get(address[1] + page).raise_for_status().status_code)
     finally:
-        process.kill()
+        os.kill(console_pid, signal.SIGKILL)
