@@ -157,6 +157,8 @@ def main(argv: list[str] | None = None) -> int | Any:
             return 2
         finally:
             _flush_or_discard_stdout_stderr()
+            if argv is None:
+                gc.freeze()  # or else the exit would search all objects for garbage, which takes 0.2 s
 
 
 def _flush_or_discard_stdout_stderr() -> None:

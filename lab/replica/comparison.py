@@ -17,7 +17,8 @@ import oracledb
 
 from lab.replica.large_tables import read_group_sums
 from lab.replica.queries import fetch_dictionary_rows
-from lab.replica.snapshot import TABLES, Values, list_table_columns, read_rows
+from lab.replica.snapshot import TABLES, list_table_columns, read_rows
+from lab.replica.table_snapshot import Values
 from lab.services.emergency.row_hash import read_columns
 
 Row = Mapping[str, Any]

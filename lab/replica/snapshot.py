@@ -4,45 +4,17 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter
-from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
-from datetime import datetime
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 import oracledb
 
 from lab.replica.queries import fetch_dictionary_rows
+from lab.replica.table_snapshot import Snapshot, TableSnapshot, Values
 
-Values = tuple[Any, ...]
 TABLES = "SELECT table_name FROM user_tables WHERE temporary = 'N'"
 KINDS = ("NUMBER", "CHAR", "NCHAR", "VARCHAR", "NVARCHAR", "DATE", "TIMESTAMP", "RAW")
 SIMPLE = {f"DB_TYPE_{kind}" for kind in KINDS}  # values of all other types are kept as digests
-
-
-@dataclass(frozen=True)
-class TableSnapshot:
-    """The contents of one database table at one moment.
-
-    Attributes:
-        scales: The number of decimal places of each column, by lower-case column name.
-        rows: Each distinct row, and how many times it occurs in the table.
-    """
-
-    scales: dict[str, int]
-    rows: Counter[Values]
-
-    def to_json_rows(self, rows: Iterable[Values], column_names: Iterable[str] | None = None) -> list[dict[str, Any]]:
-        """Convert row tuples to dictionaries (column name to value) that can be written as JSON.
-
-        Decimals and timestamps become strings. If `column_names` is given, only those columns are included.
-        """
-        wanted = set(column_names or self.scales)
-        columns = [(place, name, scale) for place, (name, scale) in enumerate(self.scales.items()) if name in wanted]
-        return [{name: _to_json_value(row[place], scale) for place, name, scale in columns} for row in rows]
-
-
-Snapshot = dict[str, TableSnapshot]
-NO_TABLE = TableSnapshot({}, Counter())
 
 
 def read_snapshot(connection: oracledb.Connection) -> Snapshot:
@@ -111,13 +83,3 @@ def _read_table_snapshot(cursor: oracledb.Cursor, name: str) -> TableSnapshot:
     columns = list_table_columns(cursor, name)
     scales = {column.name.lower(): max(column.scale or 0, 0) for column in columns}
     return TableSnapshot(scales, Counter(read_rows(cursor, name, columns)))
-
-
-def _to_json_value(value: Any, scale: int) -> Any:
-    if value is None or isinstance(value, str):
-        return value
-    if isinstance(value, datetime):
-        return value.isoformat(" ", "microseconds")
-    if isinstance(value, bytes):
-        return value.hex()
-    return f"{value:.{scale}f}" if scale else int(value) if value == int(value) else str(value)

@@ -17,7 +17,8 @@ from lab.replica.handle import Replica
 from lab.replica.site.left_out import SchemaLoad
 from lab.replica.site.references import find_references
 from lab.replica.site.site import Site
-from lab.replica.snapshot import Snapshot, read_snapshot
+from lab.replica.snapshot import read_snapshot
+from lab.replica.table_snapshot import Snapshot
 from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome, post_and_classify
 from lab.results.run_state import TableRows
 from lab.sample.his.audit import Row, diff_snapshots_with_related_rows, rows_for_final_state_file

@@ -21,7 +21,7 @@ from lab.replica.docker.dictionary import read_data_dictionary
 from lab.replica.docker.facts import list_replica_components, read_settings_of_all_components
 from lab.replica.site.application import mark_new_tables_harmless
 from lab.replica.site.hospital import SiteReplica
-from lab.replica.snapshot import Snapshot
+from lab.replica.table_snapshot import Snapshot
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.control import mark_noise_harmless
 from lab.results.history import LOCUST, ClientRequestState, filter_write_request_records, read_ledger

@@ -20,7 +20,7 @@ from lab.replica.site.diagnosis import explain_timeout_with_connect_string
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.left_out import list_titles
 from lab.replica.site.site import DATABASE
-from lab.replica.snapshot import Snapshot
+from lab.replica.table_snapshot import Snapshot
 from lab.replica.workload.config import RedirectClientsMessage, ResumeClientsMessage, WorkloadConfig
 from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger

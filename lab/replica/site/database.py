@@ -49,7 +49,8 @@ from lab.replica.site.schema_load import (
 )
 from lab.replica.site.sequence_room import find_short_sequences, read_room
 from lab.replica.site.site import DATABASE, Site
-from lab.replica.snapshot import TABLES, Snapshot
+from lab.replica.snapshot import TABLES
+from lab.replica.table_snapshot import Snapshot
 from lab.replica.workload.locust_users import LocustConfig
 from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome
 from lab.results.history import LOCUST, ClientRequestState

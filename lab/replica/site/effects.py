@@ -17,7 +17,8 @@ from lab.replica.site.operation import DML, KEY, LEDGER, QUERY, ClientOperation
 from lab.replica.site.reach import read_programs
 from lab.replica.site.references import SchemaReferences, find_references
 from lab.replica.site.site import Site
-from lab.replica.snapshot import TABLES, Snapshot, TableSnapshot
+from lab.replica.snapshot import TABLES
+from lab.replica.table_snapshot import Snapshot, TableSnapshot
 from lab.services.emergency.row_hash import read_columns
 
 PROGRESS = "(effects)"  # an entry of a snapshot that is not a table

@@ -23,7 +23,7 @@ from lab.replica.site.loader import read_site
 from lab.replica.site.locustfile import build_locust_config
 from lab.replica.site.logon import build_logon_config
 from lab.replica.site.site import Site
-from lab.replica.snapshot import Snapshot
+from lab.replica.table_snapshot import Snapshot
 from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome
 from lab.results.run_state import TableCounts, TableRows
 

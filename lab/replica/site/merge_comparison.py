@@ -18,7 +18,7 @@ from lab.replica.comparison import GROUPED, SUMMED, Contents, CopyComparison, Ke
 from lab.replica.site.merge_rules import MergeRules
 from lab.replica.site.operation import KEY, LEDGER
 from lab.replica.site.row_origins import NewRow, choose_links, find_stored_keys, follow_link, list_new_rows
-from lab.replica.snapshot import Values
+from lab.replica.table_snapshot import Values
 
 MIN_REPEATS = 8  # operations with the values of an earlier one, to show that these values decide a column
 MAX_ROW_RATES = 50_000  # combinations of rows per operation that are tried

@@ -16,7 +16,8 @@ from lab.replica.queries import fetch_dictionary_rows
 from lab.replica.site.export_reader import ExportedStatement, find_owner_in_code
 from lab.replica.site.operation import DML, LEDGER, ClientOperation
 from lab.replica.site.references import has_dynamic_sql
-from lab.replica.snapshot import TABLES, Snapshot, TableSnapshot
+from lab.replica.snapshot import TABLES
+from lab.replica.table_snapshot import Snapshot, TableSnapshot
 from lab.results.run_state import TableCounts
 from lab.services.dbclient.script import remove_comments_and_strings
 from lab.services.emergency.row_hash import read_columns

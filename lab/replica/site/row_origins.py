@@ -11,7 +11,7 @@ from itertools import permutations, product
 from typing import NamedTuple
 
 from lab.replica.comparison import KeyedRows, Row
-from lab.replica.snapshot import Values
+from lab.replica.table_snapshot import Values
 
 
 class Link(NamedTuple):

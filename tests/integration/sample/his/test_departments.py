@@ -16,7 +16,8 @@ import pytest
 
 from lab.plan.areas import HospitalArea
 from lab.plan.limits import Limits
-from lab.replica.snapshot import Snapshot, read_snapshot
+from lab.replica.snapshot import read_snapshot
+from lab.replica.table_snapshot import Snapshot
 from lab.replica.workload.client_pool import ClientPool, PatientVisitStep, Visit
 from lab.replica.workload.config import RateAndTimeouts
 from lab.results.history import ClientRequestState, LedgerRecord
