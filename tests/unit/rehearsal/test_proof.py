@@ -50,7 +50,7 @@ def claiming(*clauses: str, fault: str = "power-loss", on: str = "dbserver-a", *
 )
 def test_a_passed_run_proves_its_clauses_only_as_the_plan_means_them(change, proves, tmp_path, monkeypatch) -> None:
     run_data = claiming(HARDWARE, AUTOMATIC, **change)
-    monkeypatch.setattr(coverage, "load_run_data", lambda _: run_data)
+    monkeypatch.setattr(coverage, "load_run_outline", lambda *_: run_data)
     stored = StoredRun(tmp_path, run_data.run, compute_run_verdict(run_data))
     proved = {
         item.clause.id for item in coverage.coverage_proved_by_runs(PLAN, [stored]) if item.is_rehearsed_and_checked
