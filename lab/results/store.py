@@ -47,7 +47,7 @@ FINISHED = "finished"
 RUNNING = "running"
 KEYS_TO_CHOOSE_BY = (
     *("procedure", "trigger", "target", "engine", "started", "state", "purpose", "exercise"),
-    *("clauses", "owed", "plan_hash", "configuration"),
+    *("clauses", "owed", "plan_hash", "configuration", "hospital", "machine"),
 )
 REAL = "real"  # the folder in runs/ for `lab measure`, where nothing looks for a rehearsal
 
