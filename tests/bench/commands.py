@@ -101,8 +101,11 @@ def time_commands(against: Path | None, only: str, seed: int, record: bool) -> i
     The stored runs are copies of the newest passed ones, so rehearse first. The replica's commands are timed if it
     is up. The exit status is 1 if a time or the memory grows more than twelvefold, or if the paired answers differ.
     """
+    state_root_folder().mkdir(mode=0o700, parents=True, exist_ok=True)
     with progress() as say, tempfile.TemporaryDirectory(dir=state_root_folder(), prefix="bench-") as folder:
         rows = list(speed.time_commands(Path(folder), seed, only, against, say))
+    if not rows:
+        raise BadInput(f"No command was timed for --only {only!r}", todo="Give part of a name, such as: --only report")
     table = speed.format_table(rows)
     click.echo(table)
     if record:

@@ -143,3 +143,11 @@ def test_size_figures_are_medians_and_paired_ratios() -> None:
 def test_opening_budget_needs_rto_copy_age_and_a_pass(openings: Openings, good: bool) -> None:
     assert openings.within_budget is good
     assert opening_lines(openings)[0].endswith("within" if good else "over")
+
+
+def test_a_selection_that_times_no_command_is_refused(tmp_path, monkeypatch):
+    monkeypatch.setenv("LAB_STATE", str(tmp_path / "not-made-yet"))
+    monkeypatch.setattr(bench.speed, "time_commands", lambda *_: iter(()))
+    result = CliRunner().invoke(bench.command, ["commands", "--only", "nothing"])
+    assert isinstance(result.exception, bench.BadInput)
+    assert "'nothing'" in str(result.exception)
