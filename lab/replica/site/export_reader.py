@@ -69,7 +69,7 @@ NEVER_RUN = {
         rf"(CREATE|ALTER|DROP)\s+((SHARED|PUBLIC)\s+)*DATABASE\s+LINK\b\s*{NAME}", FLAGS
     ),
     _("Oracle's own index of a LOB, or an object in the recycle bin"): re.compile(
-        rf'(\w+\s+){{2,5}}({NAME}\.)?"(SYS_IL\w+\$\$|BIN\$[^"]+==\$\d+)"', FLAGS
+        rf'(\w++\s++){{2,5}}({NAME}\.)?"(SYS_IL\w+\$\$|BIN\$[^"]+==\$\d+)"', FLAGS
     ),
     _("Data Pump's own settings, quotas and statistics"): re.compile(
         r"ALTER\s+SESSION\s+SET\s+EVENTS|(BEGIN|DECLARE)\b(?=.*?"
@@ -149,14 +149,18 @@ class ExportedStatement:
         account = f"{self.owner}." if self.is_foreign else ""
         if constraint := self._match_named_constraint():
             return "CONSTRAINT", account + normalize_name(constraint["name"])
-        if head := HEAD.match(self.sql):
+        if head := self.head:
             return " ".join((head["kind"] or "TABLE").upper().split()), account + normalize_name(head["name"])
         comment = COLUMN_COMMENT.match(self.sql)
         return ("TABLE", normalize_name(comment[1])) if comment else ("", "")
 
+    @cached_property
+    def head(self) -> re.Match[str] | None:
+        """The start of the statement, up to the object that it creates or changes."""
+        return HEAD.match(self.sql)
+
     def _match_named_constraint(self) -> re.Match[str] | None:
-        head = HEAD.match(self.sql)
-        return NAMED_CONSTRAINT.match(self.sql, head.end()) if head else None
+        return NAMED_CONSTRAINT.match(self.sql, self.head.end()) if self.head else None
 
     @property
     def kind(self) -> str:
@@ -204,10 +208,10 @@ class ExportedStatement:
     @property
     def owner(self) -> str:
         """The account in whose schema the statement works, or "" if it names none."""
-        head = HEAD.match(self.sql) or CURRENT_SCHEMA.match(self.code)
+        head = self.head or CURRENT_SCHEMA.match(self.code)
         return normalize_name(head["owner"]) if head and head["owner"] else ""
 
-    @property
+    @cached_property
     def reason_not_to_run(self) -> str:
         """Why the statement is never sent to the database, or "" if it is sent."""
         if self.must_run:
@@ -288,7 +292,8 @@ def _describe_ambiguity(sql: str, tail: re.Match[str]) -> str:
 
 def _adapt_statement(sql: str) -> list[str]:
     """Return statements with the same meaning, which every engine can run."""
-    if table := ROW_MOVEMENT.match(sql):  # the stand-in reads this clause only in ALTER TABLE; DISABLE is the default
+    # The stand-in reads this clause only in ALTER TABLE. DISABLE is the default.
+    if sql[-8:].upper() == "MOVEMENT" and (table := ROW_MOVEMENT.match(sql)):
         return [table[1], f"ALTER TABLE {table[2]} ENABLE ROW MOVEMENT"] if table[3] else [table[1]]
     if re.match(r"CREATE\s+SEQUENCE\b", sql, FLAGS) and (head := HEAD.match(sql)):
         return [head[0] + DEFAULT_OF_SEQUENCE.sub("", sql[head.end() :])]
@@ -306,7 +311,7 @@ def remap_owner(
 
     Where an alias or a package has the account's name, only the objects of `statements` and `schema` count.
     """
-    objects = {normalize_name(head["name"]) for item in (*statements, *schema) if (head := HEAD.match(item.sql))}
+    objects = {normalize_name(head["name"]) for item in (*statements, *schema) if (head := item.head)}
 
     @cache
     def is_ambiguous(sql: str) -> bool:
@@ -336,7 +341,7 @@ def find_owner_in_code(
     objects = objects or {statement.subject[1] for statement in statements}
     names = {}
     for statement in statements:
-        head = HEAD.match(statement.sql)
+        head = statement.head
         is_code = STORED_CODE.match(statement.sql) or statement.kind.endswith("VIEW")
         if not head or not is_code or statement.is_foreign:
             continue

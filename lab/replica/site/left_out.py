@@ -114,6 +114,8 @@ def list_rejected(errors: Mapping[ExportedStatement, str]) -> list[LeftOut]:
 
 def list_left_out(statements: Sequence[ExportedStatement], errors: Mapping[ExportedStatement, str]) -> list[LeftOut]:
     """List what is missing because some of the statements failed with `errors`, and all that depends on it."""
+    if not errors:
+        return []
     remaining = _without_replaced_definitions(statements, errors)
     created = {statement.subject for statement in remaining if statement.verb == "CREATE" and statement not in errors}
     items: dict[ExportedStatement, LeftOut] = {}

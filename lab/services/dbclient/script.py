@@ -27,8 +27,9 @@ SLASH = re.compile(r"^[ \t]*/[ \t\r]*$", re.MULTILINE)
 COMMENT_OR_STRING = (
     r"(?is:(?P<comment>--[^\n]*|/\*.*?\*/)|\bn?q'(?:\[.*?]|\{.*?}|\(.*?\)|<.*?>|(?P<quote>\S).*?(?P=quote))'|'[^']*')"
 )
-REMARK = re.compile(rf'{COMMENT_OR_STRING}|(?P<name>"[^"]*")')
-TOKEN = re.compile(rf'{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;|{SLASH.pattern})', re.MULTILINE)
+TOKEN_START = r"""(?=[-/'";nNqQ]|^)"""  # spares a search from trying each alternative at each character
+REMARK = re.compile(rf'{TOKEN_START}(?:{COMMENT_OR_STRING}|(?P<name>"[^"]*"))')
+TOKEN = re.compile(rf'{TOKEN_START}(?:{COMMENT_OR_STRING}|"[^"]*"|(?P<end>;|{SLASH.pattern}))', re.MULTILINE)
 
 
 def normalize_name(name: str) -> str:

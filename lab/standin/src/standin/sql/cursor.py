@@ -52,7 +52,8 @@ class TokenCursor:
         return True
 
     def at_any(self, words: frozenset[str] | set[str]) -> bool:
-        return self.token.kind is TokenKind.WORD and self.token.value in words
+        token = self.tokens[self.at]
+        return token.value in words and token.kind is TokenKind.WORD
 
     def accept(self, *words: str) -> bool:
         """Step over these words if they are next."""
@@ -78,7 +79,8 @@ class TokenCursor:
             raise self.error(905, f"missing {' '.join(words)} keyword")
 
     def at_op(self, op: str) -> bool:
-        return self.token.kind is TokenKind.OP and self.token.value == op
+        token = self.tokens[self.at]
+        return token.value == op and token.kind is TokenKind.OP
 
     def accept_op(self, op: str) -> bool:
         if self.at_op(op):

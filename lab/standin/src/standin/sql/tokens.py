@@ -36,7 +36,9 @@ class Token:
 
 _PATTERN = re.compile(
     r"""
-    (?P<skip>\s+|--[^\n]*|/\*.*?\*/)
+    \s*+(?:
+    (?P<plain>[(),])
+   |(?P<skip>--[^\n]*|/\*.*?\*/|\Z)
    |(?P<q>[nN]?[qQ]'(?:\[.*?\]|\{.*?\}|<.*?>|\(.*?\)|(?P<qd>[^\s]).*?(?P=qd))')
    |(?P<string>[nN]?(?:'[^']*')+)
    |(?P<quoted>"[^"]*")
@@ -44,6 +46,7 @@ _PATTERN = re.compile(
    |(?P<word>(?:\$\$)?[^\W\d][\w$\#]*)
    |(?P<number>(?:\d+(?:\.(?!\.)\d*)?|\.\d+)(?:[eE][+-]?\d+)?[fFdD]?(?![\w]))
    |(?P<op>:=|=>|\|\||\.\.|<<|>>|<>|!=|\^=|<=|>=|\*\*|.)
+    )
     """,
     re.X | re.S,
 )
@@ -89,11 +92,14 @@ def _tokenize(sql: str) -> list[Token]:
     tokens: list[Token] = []
     for match in _PATTERN.finditer(sql):
         group = match.lastgroup or "op"
+        start, end = match.span(group)
+        if group == "plain":  # half of all tokens
+            tokens.append(Token(TokenKind.OP, sql[start], start, end))
+            continue
         if group == "skip":
             continue
         kind, make = _VALUES[group]
-        value = make(match[0])
-        start, end = match.span()
+        value = make(sql[start:end])
         if group == "op":
             if value in ("'", '"') or (value == "/" and sql.startswith("*", end)):
                 raise _unterminated(value, start)
