@@ -16,7 +16,7 @@ from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.causes import STANDBY_REMOVE, summarise_by_cause
 from lab.rehearsal.suites.overview import write_overview
 from lab.rehearsal.suites.suite import RehearsalSuitePlugin
-from lab.results.report.table import VerdictTable, list_table_footnotes, wide_console
+from lab.results.report.table import VerdictTable, list_table_footnotes, verdict_console
 from lab.results.seal.runs import verify_run_signature
 from lab.results.verdict import Outcome, Verdict, worst_outcome
 
@@ -85,7 +85,7 @@ class ResultTableReporter:
 
     def _print_row(self, verdict: Verdict) -> None:
         """Print through `sys.stdout`. The console itself would bypass a progress line, and write into it."""
-        console = wide_console()
+        console = verdict_console()
         table = VerdictTable([rehearsal.name for rehearsal in self._suite.planned], console.width)
         with console.capture() as captured:
             for line in (*(() if self._has_table else table.format_head()), *table.format_row(verdict)):

@@ -8,7 +8,7 @@ from itertools import chain
 from typing import Any
 
 from rich import box
-from rich.cells import cell_len, set_cell_size
+from rich.cells import cell_len
 from rich.columns import Columns
 from rich.console import Console
 from rich.segment import Segment, Segments
@@ -30,8 +30,11 @@ COLUMNS = (_("rehearsal"), _("verdict"), _("outage (RTO)"), _("planned stop"), _
 LEGEND = _("Times are in seconds: the longest that any client had / the limit.")
 FOOTNOTE = "* " + SIMULATED
 NUMERIC_COLUMNS = COLUMNS[2:]
-# Where the last three columns end, counted from the verdict. The default suite then fits into 100 columns.
-RIGHT_EDGES = (21, 35, 47)
+RIGHT_EDGES = (21, 35, 47)  # where the last three columns end, counted from the start of the title "verdict"
+LOG_WIDTH = 80  # of the verdict table in a file or a pipe
+GAP = 2  # the fewest spaces between two cells
+MAX_SHIFT = 4  # how far a long name may push a cell to the right; the cell must still stand under its title
+INDENT = "  "
 REAL_REPAIR = _("the outage ended only when the test removed the fault; a real repair can take hours")
 
 
@@ -151,10 +154,13 @@ def print_table(console: Console, names: Sequence[str], rows: Iterable[Sequence[
 
 @dataclass(frozen=True)
 class VerdictTable:
-    """A table with one line for each rehearsal, which can be printed row by row.
+    """A table with a row for each rehearsal, which can be printed row by row. No line is wider than `width`.
+
+    A row is one line if it fits. Otherwise its figures go to the next line. The verdict stays beside the name,
+    so that `grep` finds one by the other.
 
     Attributes:
-        names: The names of all expected rows. A name that does not fit gets a line of its own.
+        names: The names of all expected rows.
         width: The terminal's columns.
     """
 
@@ -163,29 +169,60 @@ class VerdictTable:
 
     def format_head(self) -> Iterator[Styled]:
         """Yield the titles of the columns, and a rule."""
-        yield from self._format_cells(COLUMNS)
+        yield from self._format_cells(COLUMNS, self._name_width)
         yield Styled("─" * min(self._name_width + RIGHT_EDGES[-1], self.width))
 
     def format_row(self, verdict: Verdict) -> Iterator[Styled]:
-        """Yield the line of one run, and further ones for an allowed loss and for checks that were not made."""
-        yield from self._format_cells(format_verdict_as_table_row(verdict), STYLES[verdict.verdict])
-        yield from (Styled(f"  {_localise_and_escape(text)}") for text in _list_row_marks(verdict))
+        """Yield the row of one run, and further lines for an allowed loss and for checks that were not made."""
+        verdict_start = min(self._longest_name + GAP, self._name_width + MAX_SHIFT)
+        yield from self._format_cells(format_verdict_as_table_row(verdict), verdict_start, STYLES[verdict.verdict])
+        for text in _list_row_marks(verdict):
+            yield from self._wrap(Styled(INDENT + _localise_and_escape(text)), INDENT * 2)
+
+    @property
+    def _longest_name(self) -> int:
+        return max(cell_len(_localise_and_escape(name)) for name in (COLUMNS[0], *self.names))
 
     @property
     def _name_width(self) -> int:
-        longest = max(cell_len(local(name)) for name in (COLUMNS[0], *self.names))
-        return max(0, min(longest + 2, self.width - RIGHT_EDGES[-1]))
+        return max(0, min(self._longest_name + GAP, self.width - RIGHT_EDGES[-1]))
 
-    def _format_cells(self, cells: Sequence[str], style: str = "") -> Iterator[Styled]:
+    def _format_cells(self, cells: Sequence[str], verdict_start: int, style: str = "") -> Iterator[Styled]:
         name, outcome, *figures = map(_localise_and_escape, cells)
-        if cell_len(name) + 2 > self._name_width:
-            yield Styled(name)
-            name = ""
-        line = Styled(set_cell_size(name, self._name_width)).append(outcome, style)
-        for figure, edge in zip(figures, RIGHT_EDGES, strict=True):
-            gap = self._name_width + edge - line.cell_len - cell_len(figure)
-            line.append(" " * max(1, gap) + figure)
-        yield line
+        label = Styled(name + " " * max(GAP, verdict_start - cell_len(name))).append(outcome, style)
+        if line := self._append_figures(label, figures):
+            yield line
+            return
+        yield from self._wrap(label, INDENT)
+        if line := self._append_figures(Styled(), figures):
+            yield line
+            return
+        for figure in figures:
+            yield from self._wrap(Styled(INDENT + figure), INDENT)
+
+    def _append_figures(self, label: Styled, figures: Sequence[str]) -> Styled | None:
+        """Return the label with each figure under its title, or None if they do not fit into one line."""
+        edges = [self._name_width + edge for edge in RIGHT_EDGES]
+        starts: list[int] = []
+        limit = self.width
+        for figure, edge in zip(reversed(figures), reversed(edges), strict=True):
+            starts.insert(0, min(edge, limit) - cell_len(figure))
+            limit = starts[0] - GAP  # a large figure pushes its neighbour to the left
+        line = label.copy()
+        for figure, start, edge in zip(figures, starts, edges, strict=True):
+            line.append(" " * max(GAP, start - line.cell_len) + figure)
+            if line.cell_len > min(edge + MAX_SHIFT, self.width):
+                return None
+        return line
+
+    def _wrap(self, text: Styled, indent: str) -> Iterator[Styled]:
+        """Yield the text in lines that fit, and indent all but the first."""
+        if text.cell_len <= self.width:
+            yield text
+            return
+        for number, line in enumerate(text.wrap(literal_console(), max(2, self.width - len(indent)))):
+            line.rstrip()
+            yield Styled(indent if number else "") + line
 
 
 def failure_reasons(verdict: Verdict) -> list[str]:
@@ -200,7 +237,7 @@ def failure_reasons(verdict: Verdict) -> list[str]:
 
 def print_verdicts(verdicts: Sequence[Verdict], console: Console | None = None) -> None:
     """Print the verdict table, followed by the reasons for each verdict other than pass."""
-    console = console or wide_console()
+    console = console or verdict_console()
     table = VerdictTable([*map(name_rehearsal, verdicts)], console.width)
     for row in chain(table.format_head(), *map(table.format_row, verdicts)):
         console.print(row, soft_wrap=True)
@@ -263,6 +300,11 @@ def _print_footnotes(console: Console, metrics: Iterable[Mapping[str, Any]]) -> 
 def _localise_and_escape(text: str) -> str:
     """Localise and escape text from a stored run, which is untrusted input."""
     return local(escaped(text))
+
+
+def verdict_console() -> Console:
+    """Return a console for the verdict table: as wide as the terminal, or 80 columns if there is none."""
+    return literal_console(width=None if Console().is_terminal else LOG_WIDTH)
 
 
 def wide_console() -> Console:

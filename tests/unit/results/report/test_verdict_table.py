@@ -1,0 +1,107 @@
+"""The verdict table fits 80 columns, and loses nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+import pytest
+from rich.cells import cell_len
+
+from lab.core.settings import PROJECT
+from lab.core.text import local
+from lab.rehearsal.suites.session import collect_rehearsals
+from lab.results.report.table import (
+    LEGEND,
+    VerdictTable,
+    format_verdict_as_table_row,
+    name_rehearsal,
+    print_verdicts,
+)
+from lab.results.verdict import Finding, Outcome, Unchecked, Verdict, verdict_from_dict
+
+USUAL = {"outage_s": 0.98, "outage_limit_s": 5, "planned_s": 0, "lost": 0, "operations": 191}
+LARGE = {
+    "outage_s": 12345.67,
+    "outage_limit_s": 86400,
+    "simulated": True,
+    "planned_s": 1234.56,
+    "planned_limit_s": 3600,
+    "lost": 123456,
+    "operations": 12345678,
+}
+SITE_NAMES = (
+    "cables: " + "the cleaner pulls a cable " * 6 + "out",
+    "cables: " + "x" * 170,
+    "机房: " + "核心交换机断电" * 12,
+)
+
+
+@pytest.fixture(autouse=True, params=["en", "zh"])
+def language(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> str:
+    monkeypatch.setenv("LAB_LANG", request.param)
+    return str(request.param)
+
+
+def make_verdict(name: str, figures: dict[str, float], outcome: str = "pass") -> Verdict:
+    procedure, _, trigger = name.partition(": ")
+    names = {"procedure": procedure, "trigger": trigger, "target": "", "engine": "standin"}
+    return verdict_from_dict(
+        {**names, "schema": 1, "verdict": outcome, "findings": [], "figures": figures, "limits": {}}
+    )
+
+
+def print_rows(verdicts: Sequence[Verdict], capsys: pytest.CaptureFixture[str]) -> list[str]:
+    """Print the table into a log, check its width, and return the lines below its head."""
+    print_verdicts(verdicts)
+    lines = capsys.readouterr().out.partition(local(LEGEND))[0].splitlines()
+    assert [line for line in lines if cell_len(line) > 80] == []
+    return lines[2:]
+
+
+def without_spaces(texts: Sequence[str]) -> str:
+    return "".join(map(local, texts)).replace(" ", "")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("figures", "outcome"), [(USUAL, "pass"), (LARGE, "unknown")])
+def test_every_rehearsal_fits_with_its_verdict_beside_its_name(
+    figures: dict[str, float], outcome: str, capsys: pytest.CaptureFixture[str]
+) -> None:
+    verdicts = [make_verdict(rehearsal.name, figures, outcome) for rehearsal in collect_rehearsals()]
+    lines = print_rows(verdicts, capsys)
+    rows = [format_verdict_as_table_row(verdict) for verdict in verdicts]
+    assert without_spaces(lines) == "".join(map(without_spaces, rows))
+    for name, word, *_ in rows:
+        assert any(line.startswith(f"{name}  ") and local(word) in line.removeprefix(name) for line in lines), name
+
+
+@pytest.mark.parametrize("figures", [USUAL, LARGE, {}])
+@pytest.mark.parametrize("name", SITE_NAMES, ids=["words", "one word", "Chinese"])
+def test_a_name_longer_than_the_line_is_wrapped(
+    name: str, figures: dict[str, float], capsys: pytest.CaptureFixture[str]
+) -> None:
+    verdict = make_verdict(name, figures)
+    assert without_spaces(print_rows([verdict], capsys)) == without_spaces(format_verdict_as_table_row(verdict))
+
+
+def test_a_long_list_of_missing_checks_is_wrapped(capsys: pytest.CaptureFixture[str]) -> None:
+    findings = [Finding(f"checker-{n}", Outcome.NOT_CHECKED, "", unchecked=Unchecked.ACCEPTED) for n in range(20)]
+    verdict = replace(make_verdict("cables: pulled", USUAL), findings=tuple(findings))
+    marks = print_rows([verdict], capsys)[1:]
+    assert len(marks) > 1
+    assert without_spaces(marks) == without_spaces(verdict.describe_unchecked())
+
+
+@pytest.mark.parametrize("width", [20, 40, 60, 120])
+def test_a_row_fits_a_terminal_of_any_width(width: int) -> None:
+    verdict = make_verdict(SITE_NAMES[0], LARGE)
+    lines = [line.plain for line in VerdictTable([name_rehearsal(verdict)], width).format_row(verdict)]
+    assert max(map(cell_len, lines)) <= width
+    assert without_spaces(lines) == without_spaces(format_verdict_as_table_row(verdict))
+
+
+def test_the_longest_row_of_the_readme_is_one_line(language: str, capsys: pytest.CaptureFixture[str]) -> None:
+    (line,) = print_rows([make_verdict("3.1.1-array: cut-fabric1, storage-switch", USUAL)], capsys)
+    readme = PROJECT / ("README.md" if language == "en" else "README.zh.md")
+    assert line.split() in [shown.split() for shown in readme.read_text("utf-8").splitlines()]
