@@ -17,7 +17,7 @@ if __name__ == "__main__":
     os.environ.pop("LAB_SITE", None)
     for module in ("test_schemas", "test_findings"):
         runpy.run_module(f"tests.docs.{module}", run_name="__main__")
-    for page in PROJECT.glob("docs/reference/*.md"):
+    for page in PROJECT.glob("docs/**/reference/*.md"):
         page.write_text(renew_page(page.read_text(encoding="utf-8")), encoding="utf-8")
     for procedure in read_emergency_plan().procedures:
         if status := main(["plan", "runbook", procedure, "--write"]):

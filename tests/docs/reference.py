@@ -208,12 +208,11 @@ def describe_site_file() -> Blocks:
     return describe_section("Top level", schema, schema["$defs"])
 
 
-def describe_oracle_notes() -> Blocks:
-    """Describe the faults on RAC and Data Guard, first in English and then in Chinese."""
-    for language, heading in ((Language.EN, "English"), (Language.ZH, "中文")):
-        yield f"## {heading}"
-        yield f"**{NOT_RUN.in_(language)}**"
-        yield from (note.format_markdown().in_(language) for note in read_oracle_notes().values())
+def describe_oracle_notes(code: str) -> Blocks:
+    """Describe the faults on RAC and Data Guard in the language with this code: `en` or `zh`."""
+    language = Language(code)
+    yield f"**{NOT_RUN.in_(language)}**"
+    yield from (note.format_markdown().in_(language) for note in read_oracle_notes().values())
 
 
 def format_docstring(subject: object) -> Blocks:

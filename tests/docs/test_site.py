@@ -49,7 +49,7 @@ def _keep_line_breaks(match: re.Match[str]) -> str:
 
 
 @pytest.mark.style
-@pytest.mark.parametrize("page", sorted(DOCS.glob("reference/*.md")), ids=lambda page: page.name)
+@pytest.mark.parametrize("page", sorted(DOCS.glob("**/reference/*.md")), ids=lambda page: page.name)
 def test_the_reference_is_up_to_date(page: Path) -> None:
     text = page.read_text()
     assert text.count("<!-- generated:") == len(GENERATED.findall(text)), "a generated part has no end"
@@ -91,7 +91,8 @@ def test_the_reference_is_complete() -> None:
             f"| `{key}` |" for part in (schema, *schema["$defs"].values()) for key in part.get("properties", ())
         ],
         "api": [f"### `{name}`" for name in lab.__all__],
-        "rac-and-data-guard": [text for note in read_oracle_notes().values() for text in (note.signs, note.signs.zh)],
+        "rac-and-data-guard": [note.signs for note in read_oracle_notes().values()],
+        "../zh/reference/rac-and-data-guard": [note.signs.zh for note in read_oracle_notes().values()],
         "runbooks": [f"(../{page.relative_to(DOCS)})" for page in DOCS.glob("runbooks/**/*.md")],
     }
     for page, entries in expected.items():
