@@ -21,7 +21,6 @@ from lab.core.ownership import (
     open_folder,
     open_kept_folder,
     read_file,
-    read_files,
     replace_file,
     resolve_folder,
     without_links,
@@ -346,10 +345,7 @@ def read_stored_run(path: Path, intact: IntactRuns | None = None) -> StoredRun |
         return StoredRun(path, RunMetadata(procedure=path.parent.name), None)
     if not (path / "run.json").is_file():
         return None
-    files = {}
-    with contextlib.suppress(BadInput):  # a link, which counts as a change of the run
-        files = read_files(path, ("run.json", "verdict.json"))
-    sealed = (intact or IntactRuns()).verify(path)
+    files, sealed = (intact or IntactRuns()).read(path)
     try:
         values = dict(json.loads(files["run.json"].decode()))
         verdict = verdict_from_dict(json.loads(files["verdict.json"].decode())) if "verdict.json" in files else None

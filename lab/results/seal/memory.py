@@ -17,9 +17,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from lab.core.errors import BadInput
-from lab.core.ownership import read_file
+from lab.core.ownership import read_file, read_files
 from lab.core.settings import make_state_folder, state_root_folder
-from lab.results.seal.runs import DRILL, SEAL, SEALED_FILES, RunSignatureCheckResult, sha256, verify_run_signature
+from lab.results.seal.runs import VERIFIED_FILES, RunSignatureCheckResult, read_and_verify_run, sha256
 from lab.results.seal.signature import (
     local_signing_key_fingerprint,
     signing_key,
@@ -28,7 +28,7 @@ from lab.results.seal.signature import (
     write_file_and_signature,
 )
 
-WATCHED = {*SEALED_FILES, SEAL, f"{SEAL}.sig", DRILL, f"{DRILL}.sig"}
+WATCHED = frozenset(VERIFIED_FILES)
 SETTLED_NS = 2 * 10**9  # a second edit within one tick of the file system's clock would keep the change time
 MAX_RUNS = 50_000
 FORMAT = "intact runs"  # no other signed file has this key
@@ -45,15 +45,18 @@ class IntactRuns:
     device: int | None = None
     signers: dict[str, str] = field(default_factory=dict)
 
-    def verify(self, path: Path) -> RunSignatureCheckResult:
-        """Verify a run's seal as `verify_run_signature` does with `quick`, unless no file has changed since."""
-        state = self._describe_files(path)
-        if state in self.signers:
-            return RunSignatureCheckResult(self.signers[state])
-        result = verify_run_signature(path, quick=True)
+    def read(self, path: Path) -> tuple[dict[str, bytes], RunSignatureCheckResult]:
+        """Return a run's run.json and verdict.json, and its seal. That is verified unless no file has changed since."""
+        files = {}
+        with suppress(BadInput):  # a link, which counts as a change of the run
+            files = read_files(path, ("run.json", "verdict.json"))
+        state = self._describe_files(path)  # after the reading, so that it also shows an edit that was undone
+        if files and state in self.signers:
+            return files, RunSignatureCheckResult(self.signers[state])
+        verified, result = read_and_verify_run(path, quick=True)
         if state and result.signer and not result.changes and state == self._describe_files(path):
             self.signers[state] = result.signer
-        return result
+        return verified or files, result
 
     def _describe_files(self, path: Path) -> str:
         """Return a digest that any edit of the run changes, or "" if there is none."""

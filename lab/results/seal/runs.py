@@ -18,6 +18,7 @@ from lab.results.history import CHAIN, find_hash_chain_break
 from lab.results.seal.outline import describe_changes_since_signing, parse_json_object, summarise_run_files
 from lab.results.seal.signature import (
     Key,
+    find_signer,
     local_signing_key_fingerprint,
     signing_key,
     verified_signer_fingerprint,
@@ -40,6 +41,7 @@ SEALED_FILES = {
     "verdict.json": _("the verdict"),
     "plan.json": _("the plan's text"),
 }
+VERIFIED_FILES = (*SEALED_FILES, SEAL, f"{SEAL}.sig", DRILL, f"{DRILL}.sig")
 TRUST_HINT = _("If you know that key, name it with --trust")
 SEAL_DISCLAIMER = _(
     "A seal shows that nothing was changed without this key. It cannot show that the key's holder was honest or that "
@@ -148,10 +150,16 @@ def verify_run_signature(path: Path, *, quick: bool = False) -> RunSignatureChec
     A killed run has no signature. If `quick` is true and the run is signed, the hash chain of the ledger
     is not verified. A link that root may not follow is a change, so that one such run does not stop a list of all.
     """
+    return read_and_verify_run(path, quick=quick)[1]
+
+
+def read_and_verify_run(path: Path, *, quick: bool) -> tuple[dict[str, bytes], RunSignatureCheckResult]:
+    """Return a run's files by name, and what `verify_run_signature` says about exactly these bytes."""
     try:
-        return _compare_run_with_seal(path, quick)
+        files = read_files(path, VERIFIED_FILES)
     except BadInput as error:
-        return RunSignatureCheckResult(changes=(error.format_one_line(),))
+        return {}, RunSignatureCheckResult(changes=(error.format_one_line(),))
+    return files, _compare_run_with_seal(files, quick)
 
 
 def sha256(content: bytes) -> str:
@@ -164,21 +172,25 @@ def summarise_run_folder(path: Path) -> Mapping[str, Any]:
     return summarise_run_files(_read_files_covered_by_signature(path))
 
 
-def _compare_run_with_seal(path: Path, quick: bool) -> RunSignatureCheckResult:
-    files, key = _read_files_covered_by_signature(path), verified_signer_fingerprint(path / SEAL)
+def _compare_run_with_seal(files: Mapping[str, bytes], quick: bool) -> RunSignatureCheckResult:
+    key = _find_signer_of(SEAL, files)
     run = parse_json_object(files.get("run.json", b""))
     if key and run.get("state") != "running":
         return RunSignatureCheckResult(
             key,
             (
-                *_find_file_changes_since_signing(path, files),
+                *_find_file_changes_since_signing(files),
                 *(() if quick else _find_ledger_hash_chain_problems(files)),
-                *_find_signer_and_drill_file_problems(path, run, key),
+                *_find_signer_and_drill_file_problems(files, run, key),
             ),
         )
-    if run.get("state") != "running" and (path / SEAL).exists():
+    if run.get("state") != "running" and SEAL in files:
         return RunSignatureCheckResult(changes=(_("the seal does not match its signature"),))
     return RunSignatureCheckResult(changes=tuple(_find_changes_without_seal(run, files)))
+
+
+def _find_signer_of(name: str, files: Mapping[str, bytes]) -> str:
+    return find_signer(files[name], files.get(f"{name}.sig", b"")) if name in files else ""
 
 
 def _find_changes_without_seal(run: Mapping[str, Any], files: Mapping[str, bytes]) -> Iterator[Text]:
@@ -191,8 +203,8 @@ def _find_changes_without_seal(run: Mapping[str, Any], files: Mapping[str, bytes
         yield from _find_ledger_hash_chain_problems(files)
 
 
-def _find_file_changes_since_signing(path: Path, files: Mapping[str, bytes]) -> Iterator[Text]:
-    sealed, current = parse_json_object(read_file(path / SEAL)), _hash_files(files)
+def _find_file_changes_since_signing(files: Mapping[str, bytes]) -> Iterator[Text]:
+    sealed, current = parse_json_object(files[SEAL]), _hash_files(files)
     try:
         changed = [name for name in SEALED_FILES if sealed["sha256"].get(name) != current.get(name)]
         yield from describe_changes_since_signing(sealed["outline"], summarise_run_files(files)) if changed else ()
@@ -210,17 +222,13 @@ def _find_ledger_hash_chain_problems(files: Mapping[str, bytes]) -> Iterator[Tex
 
 
 def _find_signer_and_drill_file_problems(
-    path: Path, run_json: Mapping[str, Any], key_fingerprint: str
+    files: Mapping[str, bytes], run_json: Mapping[str, Any], key_fingerprint: str
 ) -> Iterator[Text]:
     if run_json.get("signer", key_fingerprint) != key_fingerprint:
         yield _("it was sealed again with another key")
-    if (path / DRILL).exists() or (path / f"{DRILL}.sig").exists():
-        signed = (
-            parse_json_object(read_file(path / DRILL))
-            if verified_signer_fingerprint(path / DRILL) == key_fingerprint
-            else {}
-        )
-        if signed.get("seal") != sha256(read_file(path / SEAL)):
+    if DRILL in files or f"{DRILL}.sig" in files:
+        signed = parse_json_object(files[DRILL]) if _find_signer_of(DRILL, files) == key_fingerprint else {}
+        if signed.get("seal") != sha256(files[SEAL]):
             yield _("the drill's record was changed, or is another run's")
 
 

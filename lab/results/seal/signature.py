@@ -79,10 +79,18 @@ def write_file_and_signature(path: Path, content: bytes, key: Key) -> None:
 
 def verified_signer_fingerprint(path: Path, content: bytes | None = None) -> str:
     """Return the fingerprint of the key that signed a file, or its `content`; empty without a valid NAME.sig."""
-    with suppress(OSError, ValueError, InvalidSignature):
-        blob = base64.b64decode(b"".join(read_file(Path(f"{path}.sig")).splitlines()[1:-1]))
+    with suppress(OSError):
+        signature = read_file(Path(f"{path}.sig"))
+        return find_signer(read_file(path) if content is None else content, signature)
+    return ""
+
+
+def find_signer(content: bytes, signature: bytes) -> str:
+    """Return the fingerprint of the key that made this signature of `content`; empty if it is not valid."""
+    with suppress(ValueError, InvalidSignature):
+        blob = base64.b64decode(b"".join(signature.splitlines()[1:-1]))
         key = Ed25519PublicKey.from_public_bytes(blob[PUBLIC_KEY])
-        key.verify(blob[SIGNATURE], _build_message_to_sign(read_file(path) if content is None else content))
+        key.verify(blob[SIGNATURE], _build_message_to_sign(content))
         return fingerprint(key) if blob == _encode_ssh_signature(blob[PUBLIC_KEY], blob[SIGNATURE]) else ""
     return ""
 

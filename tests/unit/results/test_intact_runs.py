@@ -29,8 +29,8 @@ def run(tmp_path: Path, monkeypatch) -> Path:
 
 @pytest.fixture
 def verified(monkeypatch) -> list[Path]:
-    paths, verify = [], memory.verify_run_signature
-    monkeypatch.setattr(memory, "verify_run_signature", lambda path, quick: paths.append(path) or verify(path))
+    paths, verify = [], memory.read_and_verify_run
+    monkeypatch.setattr(memory, "read_and_verify_run", lambda path, **how: paths.append(path) or verify(path, **how))
     return paths
 
 
@@ -81,6 +81,15 @@ def test_a_memory_that_someone_else_wrote_is_ignored(run, tmp_path, is_signed: b
     file, content = tmp_path / "state/cache/intact-runs.json", json.dumps({memory.FORMAT: {state: signer}}).encode()
     write_file_and_signature(file, content, Key.generate()) if is_signed else file.write_bytes(content)
     assert list_verdicts() == ["fail"]
+
+
+def test_an_edit_that_is_undone_during_the_reading_is_not_shown_as_sealed(run, monkeypatch) -> None:
+    file = run / "verdict.json"
+    sealed = file.read_text()
+    file.write_text(sealed.replace('"outage_s": 1', '"outage_s": 0'))
+    monkeypatch.setattr(memory.IntactRuns, "_describe_files", lambda *_: file.write_text(sealed) and "")
+    (stored,) = store.stored_runs()
+    assert stored.verdict.figures["outage_s"] == 1
 
 
 def test_trust_is_not_remembered(run, monkeypatch, tmp_path) -> None:
