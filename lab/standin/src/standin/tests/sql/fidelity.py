@@ -1,5 +1,4 @@
-"""The tables of lab/standin/docs/fidelity.md, from the test tables. `python -m standin.tests.sql.fidelity` writes
-them."""
+"""The generated lists of lab/standin/docs/fidelity.md. `python -m standin.tests.sql.fidelity` writes them."""
 
 from __future__ import annotations
 
@@ -19,23 +18,26 @@ from standin.sql.writing.calls import CALLS
 from standin.tests.paths import DOCS
 from standin.tests.sql.test_refused_code import BLOCKS, DEFINITIONS
 from standin.tests.sql.test_translation import REFUSED
-from standin.tests.wire.plsql.test_cases import CASES
 
 DOCUMENT = DOCS / "fidelity.md"
-
-
-def _code(text: str) -> str:
-    return f"`{' '.join(text.split())}`".replace("|", "\\|")
+UNIMPLEMENTED = 3001  # ORA-03001; Oracle itself refuses the tested statements that get another code
+# The words of a message that are unclear without their statement -> the page's words.
+WORDING = {
+    "BULK COLLECT into what is no": "BULK COLLECT into what is no collection",
+    "CREATE PRIVATE": "private temporary tables",
+    "ERROR ON ERROR": "JSON_TABLE … ERROR ON ERROR",
+    "FLASHBACK": "FLASHBACK TABLE",
+    "flashback": "flashback queries",
+    "ON COMMIT": "REFRESH … ON COMMIT",
+    "ROWNUM in this condition": "ROWNUM in a condition such as `MOD(ROWNUM, 2) = 0`",
+    "ROWNUM together with ORDER BY": "ROWNUM with ORDER BY, over a join with USING",
+}
 
 
 def _refused() -> str:
-    rows = [f"| {_code(sql)} | ORA-{code:05d} … {names} |" for sql, code, names in REFUSED]
-    rows += [f"| {_code(text)} | ORA-03001 … {what} |" for text, what in [*DEFINITIONS, *BLOCKS]]
-    return "\n".join(["| statement | refused with |", "|---|---|", *rows])
-
-
-def _plsql() -> str:
-    return "\n".join(f"- {case.shows}" for case in CASES)
+    features = {feature for _sql, code, feature in REFUSED if code == UNIMPLEMENTED}
+    features |= {feature for _text, feature in [*DEFINITIONS, *BLOCKS]}
+    return "; ".join(sorted({WORDING.get(feature, feature) for feature in features}, key=str.upper)) + "."
 
 
 def _functions() -> str:
@@ -43,11 +45,13 @@ def _functions() -> str:
         {*AGGREGATES, *COUNTING, *POSITIONAL, *NATIVE, *OWN, *RENAMED, *SPECIAL_AGGREGATES, *SPECIAL, *CALLS}
     )
     lines = [f"Provided: {', '.join(provided)}.", "", f"Refused by name: {', '.join(sorted(ABSENT))}.", ""]
-    lines += [f"- {package}: {', '.join(sorted(names))}" for package, names in sorted(PACKAGES.items())]
+    lines += [f"- {package}: {', '.join(sorted(names))}" for package, names in sorted(PACKAGES.items()) if names]
+    absent = sorted(package for package, names in PACKAGES.items() if not names)
+    lines += ["", f"Other packages that are refused by name: {', '.join(absent)}."]
     return "\n".join(lines)
 
 
-SECTIONS = {"refused": _refused, "plsql": _plsql, "functions": _functions}
+SECTIONS = {"refused": _refused, "functions": _functions}
 
 
 def updated(text: str) -> str:

@@ -13,6 +13,6 @@ def test_the_document_is_up_to_date() -> None:
 
 def test_a_stale_table_is_noticed() -> None:
     text = DOCUMENT.read_text(encoding="utf-8")
-    stale = text.replace("| statement | refused with |", "| statement | refused once with |")
+    stale = text.replace("; PIVOT XML;", ";")
     assert stale != text
     assert updated(stale) == text

@@ -1,5 +1,5 @@
 """PL/SQL as a table: what it shows, definitions to make first, a block that fills :out, and what :out is then (or the
-error, "ORA-…"). The generated part of lab/standin/docs/fidelity.md lists what these show."""
+error, "ORA-…")."""
 
 from __future__ import annotations
 
