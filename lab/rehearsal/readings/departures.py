@@ -160,7 +160,9 @@ def find_unproved_clauses(plan: EmergencyPlan, site: Site, run_data: RunData) ->
     engine, timing = CAPABILITIES[run_data.run.engine], run_data.run.timing_profile
     reasons, restart_s = {}, run_data.run.restart_allowance_s
     for clause in clauses:
-        limits = _get_procedure_limits(plan, site, clause.procedure, clauses).for_timing(timing)
+        # A department does its duty during another procedure's outage, and has no limit of its own.
+        procedure = run_data.run.procedure if clause.kind is ClauseKind.DUTY else clause.procedure
+        limits = _get_procedure_limits(plan, site, procedure, clauses).for_timing(timing)
         if clause.kind is ClauseKind.AUTOMATIC:  # it does not get the time that the plan allows for people's steps
             clause_limits = _get_procedure_limits(plan, site, clause.procedure, [clause]).for_timing(timing)
             limits = replace(limits, rto_s=clause_limits.rto_s, failed_attempts=clause_limits.failed_attempts)

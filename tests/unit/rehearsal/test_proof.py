@@ -68,6 +68,21 @@ def test_a_failover_cannot_borrow_the_limit_of_another_clause() -> None:
     }
 
 
+def test_each_rehearsal_with_the_plans_limits_can_prove_all_its_clauses() -> None:
+    for test in collect_rehearsals():
+        run = claiming(*test.clauses)
+        described = replace(run.run, procedure=test.procedure, timing=test.timing)
+        run = replace(run, run=described, limits=test.limits.for_timing(test.timing))
+        if not test.limits.list_limits_looser_than(test.plan_limits):
+            assert LOOSER_LIMITS not in find_unproved_clauses(PLAN, SAMPLE, run).values(), test.name
+
+
+def test_a_duty_is_not_proved_with_looser_limits_than_its_rehearsal_has() -> None:
+    run = claiming("4.2.1-1", rto_s=901)
+    run = replace(run, run=replace(run.run, procedure="3.3.1-desktop"))
+    assert find_unproved_clauses(PLAN, SAMPLE, run) == {"4.2.1-1": LOOSER_LIMITS}
+
+
 def test_no_rehearsal_of_the_default_suite_loosens_a_limit() -> None:
     assert [
         test.name
