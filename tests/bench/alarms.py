@@ -96,3 +96,13 @@ def lines(watched: Watch) -> list[str]:
         f"{len(watched.alarms)} false alarms, longest outage {outage}"
     )
     return [head, *(f"    {line}" for line in (*watched.alarms[:20], *watched.problems))]
+
+
+def format_section(watched: Watch) -> str:
+    """Return the result as Markdown sentences."""
+    outage = "not measured" if watched.outage_s is None else f"{watched.outage_s:.1f} s"
+    problems = f" **Checks that did not pass: {len(watched.problems)}.**" if watched.problems else ""
+    return (
+        f"In {watched.minutes:g} minutes beside {watched.busy} busy programs, there were {len(watched.alarms)} "
+        f"false alarms. The longest outage was {outage}.{problems}"
+    )

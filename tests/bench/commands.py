@@ -30,14 +30,15 @@ from tests.bench import alarms as alarms_bench
 from tests.bench import emergency as emergency_bench
 from tests.bench import incidents as incidents_bench
 from tests.bench import nightly as nightly_bench
+from tests.bench import soak as soak_bench
 from tests.bench import speed
 from tests.bench import takeover as takeover_bench
+from tests.bench.detection import format_mutants, format_random_changes
 from tests.bench.figures import store
 from tests.bench.pools import measurement as pools_bench
 from tests.bench.pools.table import format_tables, save_figures_for_diagnosis
-from tests.bench.recording import RECORD_OPTION, record_markdown, record_output, replace_section
+from tests.bench.recording import RECORD_OPTION, record_markdown, replace_section
 from tests.bench.rehearsals import format_newest_runs
-from tests.bench.soak import soak as soak_lab
 from tests.bench.throttle import slow_processors
 from tests.mutants.catalogue import read_live_mutants, read_mutants
 from tests.mutants.generated import NOTICED_SHARE, random_changes
@@ -82,7 +83,7 @@ def _replica(options: Options, production: bool = False) -> Iterator[tuple[SiteR
 @command.command(epilog="Example: lab bench rehearsals --record")
 @RECORD_OPTION
 def rehearsals(record: bool) -> int:
-    """Print the figures of each rehearsal's newest stored run. This needs no replica."""
+    """Summarise each rehearsal's newest stored run, with a row for each procedure. This needs no replica."""
     table = format_newest_runs(stored_runs())
     click.echo(table)
     if record:
@@ -145,7 +146,7 @@ def takeover(
         click.echo(json.dumps(plain, indent=1))
     click.echo(f"figures: {stored}", err=True)
     if record:
-        record_output(takeover_bench.lines(measured), lab.settings.engine)
+        record_markdown(takeover_bench.format_section(measured), lab.settings.engine)
     return 0 if all(measurement.within_budget for measurement in measured) else 1
 
 
@@ -167,7 +168,7 @@ def nightly(options: Options, gigabytes: tuple[float, ...], record: bool) -> int
     click.echo(json.dumps(figures, indent=1) if options.json else "\n".join(nightly_bench.lines(figures)))
     click.echo(f"figures: {stored}", err=True)
     if record:
-        record_output(nightly_bench.lines(figures), lab.settings.engine)
+        record_markdown(nightly_bench.format_section(figures), lab.settings.engine)
     if not figures["within_budget"]:
         click.echo(nightly_bench.OVER_BUDGET, err=True)
         return 1
@@ -188,7 +189,7 @@ def emergency(options: Options, runs: int, record: bool) -> int:
     click.echo(json.dumps(openings.as_dict(), indent=1) if options.json else "\n".join(emergency_bench.lines(openings)))
     click.echo(f"figures: {stored}", err=True)
     if record:
-        record_output(emergency_bench.lines(openings), lab.settings.engine)
+        record_markdown(emergency_bench.format_section(openings), lab.settings.engine)
     return 0 if openings.within_budget else 1
 
 
@@ -241,9 +242,10 @@ def mutants(options: Options, live: bool, record: bool) -> int:
     plain = [result.as_dict() for result in results]
     click.echo(json.dumps(plain, indent=1) if options.json else "\n".join(lines(results, read_emergency_plan())))
     if record:
-        found = next(lines(results, read_emergency_plan()))  # the other lines contain paths of this machine
-        skipped = f"{sum(not result.run for result in results)} more had no suitable stored run"
-        record_output([found, skipped], lab.settings.engine if live else "none (stored runs)")
+        planted = [result for result in results if result.run]
+        detected = sum(result.killed for result in planted)
+        section = format_mutants(detected=detected, planted=len(planted), skipped=len(results) - len(planted))
+        record_markdown(section, lab.settings.engine if live else "none (stored runs)")
     if any(result.survived for result in results):
         return 1
     return 0 if any(result.killed for result in results) else 2
@@ -267,7 +269,9 @@ def changes(options: Options, run: str | None, count: int, seed: int, record: bo
     summary = "\n".join((*missed, f"{count - len(missed)} of {count} random changes were noticed"))
     click.echo(json.dumps([asdict(trial) for trial in tried], indent=1) if options.json else summary)
     if record:
-        record_output([f"changed run: {run_data.run.procedure}, {run_data.run.trigger}", summary], run_data.run.engine)
+        rehearsal = f"{run_data.run.procedure}: {run_data.run.trigger}"
+        unnoticed = [trial.what for trial in tried if not trial.noticed]
+        record_markdown(format_random_changes(rehearsal, count, unnoticed), run_data.run.engine)
     return 0 if count - len(missed) >= NOTICED_SHARE * count else 1
 
 
@@ -297,7 +301,7 @@ def incidents(options: Options, pairs: int, seed: int, record: bool) -> int:
     click.echo(json.dumps(plain, indent=1) if options.json else incidents_bench.summary(endured))
     click.echo(f"figures: {stored}", err=True)
     if record:
-        record_output([incidents_bench.summary(endured)], lab.settings.engine)
+        record_markdown(incidents_bench.format_section(endured), lab.settings.engine)
     return 0 if all(pair_result.sound for pair_result in endured) else 1
 
 
@@ -318,7 +322,7 @@ def alarms(options: Options, minutes: float, busy: int, production: bool, record
     click.echo(json.dumps(watched.as_dict(), indent=1) if options.json else "\n".join(alarms_bench.lines(watched)))
     click.echo(f"figures: {stored}", err=True)
     if record:
-        record_output(alarms_bench.lines(watched), lab.settings.engine)
+        record_markdown(alarms_bench.format_section(watched), lab.settings.engine)
     return 0 if watched.quiet else 1
 
 
@@ -336,7 +340,7 @@ def soak(options: Options, faults: int, seed: int | None, record: bool) -> int:
     chosen = random.SystemRandom().randrange(1_000_000) if seed is None else seed
     click.echo(f"seed {chosen}", err=True)
     with _replica(options) as (lab, say):
-        done = soak_lab(lab, faults, chosen, say)
+        done = soak_bench.soak(lab, faults, chosen, say)
     if options.json:
         click.echo(
             json.dumps({"run": str(done.path), **done.verdict.as_dict()}, ensure_ascii=False, indent=1, default=str)
@@ -345,6 +349,5 @@ def soak(options: Options, faults: int, seed: int | None, record: bool) -> int:
         print_verdicts([done.verdict])
         click.echo(f"report: {done.report}")
     if record:
-        figures = [f"{name}: {value}" for name, value in done.verdict.figures.items()]
-        record_output([f"seed {chosen}: {done.verdict.verdict}", *figures], lab.settings.engine)
+        record_markdown(soak_bench.format_section(done.verdict, chosen), lab.settings.engine)
     return EXIT_STATUS[done.verdict.verdict]

@@ -79,5 +79,16 @@ def lines(openings: Openings) -> list[str]:
     ]
 
 
+def format_section(openings: Openings) -> str:
+    """Return the result as Markdown sentences."""
+    return (
+        f"{openings.verdicts.count('pass')} of {len(openings.verdicts)} runs passed. "
+        f"The times (RTO) were {_seconds(openings.opening_s)} s. The median is {_seconds([openings.median_s])} s, "
+        f"and its budget {BUDGET_MEDIAN_S:g} s{'' if openings.within_budget else ': **not met**'}.\n"
+        f"At the declaration, the copy was {_seconds(openings.copy_age_s)} s old (RPO); "
+        "at a hospital, it is up to a day old."
+    )
+
+
 def _seconds(values: Sequence[float | None]) -> str:
     return ", ".join("none" if value is None else f"{value:.1f}" for value in values)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
@@ -32,3 +32,9 @@ def store(kind: str, figures: Mapping[str, Any], settings: LabSettings) -> Path:
 def two_digits(value: float | None) -> str:
     """Format with two digits, or as a dash if unknown."""
     return "-" if value is None else f"{value:.2f}"
+
+
+def markdown_table(titles: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    """Return a Markdown table."""
+    head, *body = (f"| {' | '.join(cells)} |" for cells in (titles, *rows))
+    return "\n".join([head, "|---" * len(titles) + "|", *body])

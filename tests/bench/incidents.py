@@ -181,3 +181,13 @@ def summary(endured: Sequence[Endured]) -> str:
     )
     helped = sum(pair_result.sound and not pair_result.by_itself for pair_result in endured)
     return f"{len(endured)} pairs: {alone} by itself, {helped} with a person who was told why, {bad} bad"
+
+
+def format_section(endured: Sequence[Endured]) -> str:
+    """Return the result as Markdown sentences. Each pair is counted once."""
+    sound = [pair_result for pair_result in endured if pair_result.sound]
+    alone = sum(pair_result.by_itself for pair_result in sound)
+    return (
+        f"Of {len(endured)} pairs, {alone} recovered by themselves, {len(sound) - alone} needed a person "
+        f"who was told why, and {len(endured) - len(sound)} failed."
+    )

@@ -32,7 +32,7 @@ from lab.replica.faults.processes import (
 )
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.site.hospital import SiteReplica
-from tests.bench.figures import two_digits
+from tests.bench.figures import markdown_table, two_digits
 from tests.bench.filling import fill
 
 GB = 1_000_000_000
@@ -173,6 +173,41 @@ def lines(figures: Values) -> list[str]:
         f"{PLANNED_GB} GB, at the rate of {projection['from_gb']:g} GB here and a gigabit link, hours: {hours} "
         f"(plan: export {BUDGET_HOURS['export']:g}, import {BUDGET_HOURS['import']:g}, all {BUDGET_HOURS['all']:g})",
     ]
+
+
+def format_section(figures: Values) -> str:
+    """Return a Markdown table with a column for each size, followed by the budget and the projection."""
+    columns = [_format_column(size_figures) for size_figures in figures["sizes"]]
+    titles, *rows = ([name, *(column[name] for column in columns)] for name in columns[0])
+    projection = figures["projection"]
+    hours = ", ".join(f"{name} {value:.2f}" for name, value in projection["hours"].items())
+    allowed = ", ".join(f"{name} {value:g}" for name, value in BUDGET_HOURS.items())
+    return (
+        f"{markdown_table(titles, rows)}\n\n"
+        f"The budget is {'met' if figures['within_budget'] else '**not met**'}. "
+        f"The largest size needs {figures['memory_ratio']:.2f} times the memory of the smallest.\n"
+        f"At its rate and with a gigabit link, {PLANNED_GB} GB would take these hours: {hours}.\n"
+        f"The plan allows: {allowed}."
+    )
+
+
+def _format_column(size_figures: Values) -> dict[str, str]:
+    """Return the cells of one size, by the titles of their rows."""
+    seconds = size_figures["seconds"]
+    return {
+        "database": f"{size_figures['bytes'] / GB:.2f} GB",
+        "dump, GB": f"{size_figures['dump_bytes'] / GB:.2f}",
+        "runs": str(size_figures["rounds"]),
+        **{f"{stage}, s": two_digits(value) for stage, value in seconds.items()},
+        "all stages, s": f"{sum(seconds.values()):.1f}",
+        "export and import, MB/s": f"{size_figures['mb_per_s']:.1f}",
+        **{
+            f"by hand, {kind}, MB/s (ratio)": f"{rate:.1f} ({two_digits(size_figures['ratio'][kind])})"
+            for kind, rate in size_figures["by_hand_mb_per_s"].items()
+        },
+        "memory, MiB": f"{size_figures['memory_mib']:.0f}",
+        **{f"{name}, s": two_digits(value) for name, value in size_figures["urgent_s"].items()},
+    }
 
 
 def _one_size(lab: SiteReplica, gigabytes: float, say: Say) -> Values:

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import os
 import platform
+import re
 import shlex
-import textwrap
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from datetime import UTC, datetime
+from pathlib import Path
 from typing import Any
 
 import click
@@ -18,16 +19,10 @@ from lab.rehearsal.readings.environment import describe_machine, package_version
 from lab.results.store import write_atomically
 
 PAGE = PROJECT / "docs/measurements.md"
-PAGE_WIDTH = 160
+CPU_INFO = Path("/proc/cpuinfo")
 END_MARKER = "\n<!-- end -->"
 UNRECORDED_OPTIONS = ("--record", "--json", "--lab", "--subnet", "--inventory", "--lang", "--against")
 RECORD_OPTION = click.option("--record", is_flag=True, help="Replace this benchmark's section of docs/measurements.md.")
-
-
-def record_output(lines: Iterable[str], engine: str) -> None:
-    """Record the running benchmark's text output as a code block."""
-    wrapped = (textwrap.fill(line, PAGE_WIDTH, subsequent_indent="    ") for line in "\n".join(lines).splitlines())
-    record_markdown("\n".join(["```text", *wrapped, "```"]), engine)
 
 
 def record_markdown(figures: str, engine: str) -> None:
@@ -38,7 +33,7 @@ def record_markdown(figures: str, engine: str) -> None:
         dates=[f"{datetime.now(UTC):%Y-%m-%d}"],
         versions=[format_version(package_versions(), read_git_state())],
         engines=[engine],
-        machines=[f"{describe_machine()}, Linux {kernel}, load {os.getloadavg()[1]:.1f}"],
+        machines=[f"{describe_machine()}, {_read_processor_model()}, Linux {kernel}, load {os.getloadavg()[1]:.1f}"],
     )
     replace_section(str(context.command.name), f"- Command: `{_format_command(context)}`\n{conditions}\n\n{figures}")
 
@@ -68,6 +63,11 @@ def replace_section(name: str, markdown: str) -> None:
         raise BadInput("This benchmark's section has no end", where=str(PAGE), todo=todo)
     write_atomically(PAGE, f"{before}{start_marker}\n\n{markdown}\n{END_MARKER}{after}")
     click.echo(f"recorded: {PAGE}", err=True)
+
+
+def _read_processor_model() -> str:
+    model = re.search(r"(?m)^model name\s*: (.+)", CPU_INFO.read_text(encoding="utf-8"))
+    return " ".join(model[1].split()) if model else platform.machine()
 
 
 def _format_command(context: click.Context) -> str:

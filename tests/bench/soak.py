@@ -20,6 +20,8 @@ from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.checker import SOAK
 from lab.results.details import ScrubDetail
 from lab.results.timeline import EntryKind, Kind
+from lab.results.verdict import Verdict
+from tests.bench.figures import markdown_table
 
 PROCEDURE = "3.1.1-array"
 FAULTS = (
@@ -41,6 +43,15 @@ FAULTS = (
 NODES = (Target.ACTIVE, Target.PASSIVE)
 HOLD_SECONDS = 2.0  # that a fault lasts before it is healed
 OUTAGE_SECONDS = 60.0
+FIGURE_TITLES = {
+    "outage_s": "longest outage, s",
+    "outage_limit_s": "limit, s",
+    "lost": "lost",
+    "operations": "operations",
+    "lasted_s": "duration, s",
+    "cpu_pressure": "CPU pressure",
+    "cpu_slowness": "slowness",
+}
 
 
 def drawn(faults: int, seed: int) -> list[FaultAndTarget]:
@@ -76,3 +87,11 @@ def one_after_the_other(context: RunContext, injections: list[FaultAndTarget]) -
     record.add_timeline_entry(
         Kind.SCRUB, record.now(), ScrubDetail.from_json(scrub_and_repair_disks(topology)), name="scrub"
     )
+
+
+def format_section(verdict: Verdict, seed: int) -> str:
+    """Return a Markdown table with the verdict and its main figures. One that was not measured is a dash."""
+    values = (verdict.figures.get(name) for name in FIGURE_TITLES)
+    row = [str(seed), verdict.verdict, *("-" if value is None else str(value) for value in values)]
+    repair = "\n\nAn outage ended only when the fault was healed." if verdict.figures.get("waited_for_repair") else ""
+    return markdown_table(["seed", "verdict", *FIGURE_TITLES.values()], [row]) + repair

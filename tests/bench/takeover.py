@@ -24,9 +24,17 @@ from lab.replica.faults import registry
 from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.phases import seconds_from_fault_to_each_event
 from lab.results.run_data import load_run_data
-from tests.bench.figures import two_digits
+from tests.bench.figures import markdown_table, two_digits
 
 PROBE_S = 1.0  # between two of the cluster's looks at the database, at most
+PHASE_TITLES = {
+    "the cluster detected the failure": "detected",
+    "the failed node was fenced": "fenced",
+    "storage started": "storage started",
+    "database started": "database started",
+    "the database moved": "moved",
+    "first commit through an application server": "first commit",
+}
 
 
 @dataclass(frozen=True)
@@ -137,3 +145,19 @@ def lines(takeovers: Sequence[Takeovers]) -> list[str]:
         )
         text += [f"    {seconds:6.2f} s  {name}" for name, seconds in trigger_runs.phases.items()]
     return text
+
+
+def format_section(takeovers: Sequence[Takeovers]) -> str:
+    """Return a Markdown table with a row for each trigger."""
+    rows = [
+        [
+            f"`{runs.trigger}`",
+            f"{runs.verdicts.count('pass')}/{len(runs.outages)}",
+            *(two_digits(runs.phases.get(phase)) for phase in PHASE_TITLES),
+            two_digits(runs.median_s),
+            two_digits(runs.worst_s),
+            f"{runs.budget_s:g}" + ("" if runs.within_budget else ", **missed**"),
+        ]
+        for runs in takeovers
+    ]
+    return markdown_table(["fault", "passed", *PHASE_TITLES.values(), "median outage", "longest", "limit"], rows)
