@@ -40,6 +40,18 @@ QUOTED_DATA = re.compile(
     r"(?s:.*?)(?=\s?[(（]\S+\.(?:sql|ya?ml)\b|\sORA-06512|\Z)"
     r"""|'(?:[^']|''|'(?=[A-Za-z]))*'|(?<![\w$#])"(?![A-Z][A-Z0-9_$#]*")[^"]*\""""
 )
+# A string of SQL, also inside the single quotes of YAML. An apostrophe in a word begins none.
+SQL_STRING = r"""(?<!\w)(?:n?q'(?:\[.*?]|\{.*?}|\(.*?\)|<.*?>|\S.*?\S)'|''\w[^']*''|n?(?:'[^']*')+)"""
+# A block of PL/SQL, or a statement from where it can have the values of rows.
+SQL_WITH_VALUES = re.compile(
+    r"\b(?:BEGIN|DECLARE)\b(?:(?!^/\s*$).)*\bEND\b"
+    r"|\b(?:(?:INSERT|MERGE)\s+(?:INTO|ALL)|UPDATE(?:\s+\S+){1,2}\s+SET|WHERE|(?:CALL|EXEC|EXECUTE)(?=\s+[\w.$#]+\s*\())\b"
+    rf"(?:--[^\n]*|{SQL_STRING}|(?!^/\s*$)[^;])*+",
+    re.IGNORECASE | re.DOTALL | re.MULTILINE,
+)
+SQL_VALUE = re.compile(
+    rf"(?P<code>--[^\n]*|'(?:CREATE|ALTER|DROP|GRANT|REVOKE)\s(?:[^']|'')*')|{SQL_STRING}", re.IGNORECASE | re.DOTALL
+)
 LOG_ENTRY = re.compile(r".+(?:\n[ \t].*)*")  # a line, with the indented lines that continue it
 # The fields of a stored run that hold messages, and no keys that a checker compares.
 FREE_TEXT = {"said", "evidence", "reasons", "problem", "assertion", "crash", "conflicts", "noted", "harm", "zh"}
@@ -101,6 +113,15 @@ def format_masked_row(row: Mapping[str, Any], key_columns: Collection[str]) -> s
 def mask_id_numbers_phones_emails(text: str) -> str:
     """Mask identity numbers, telephone numbers and e-mail addresses in a text. Names cannot be recognised."""
     return IDENTIFIER.sub(HIDDEN, text)
+
+
+def mask_script(text: str) -> str:
+    """Mask the secrets and identifiers in a script or a command, and the strings that its SQL writes or looks for."""
+
+    def mask_strings(statement: re.Match[str]) -> str:
+        return SQL_VALUE.sub(lambda token: token["code"] or f"'{HIDDEN}'", statement[0])
+
+    return mask_id_numbers_phones_emails(mask_secrets(SQL_WITH_VALUES.sub(mask_strings, text)))
 
 
 def mask_patient_data(text: str) -> str:

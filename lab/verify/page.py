@@ -13,7 +13,7 @@ from statistics import mean
 import jinja2
 
 from lab.core.errors import RunDataIncomplete
-from lab.core.privacy import mask_secrets
+from lab.core.privacy import mask_script
 from lab.core.text import _, local, reader_language
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
@@ -68,7 +68,7 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
         latency_head=LATENCY_HEAD,
         latency_rows=list(latency_table_rows(report.runs.latency.operations)),
         sensitivity=list(describe_sensitivity(report)),
-        scripts=[(path.name, mask_secrets(text)) for path, text in report.change.script_texts.items()],
+        scripts=[(path.name, mask_script(text)) for path, text in report.change.script_texts.items()],
         not_tried=list(list_untested_items(report)),
         conditions=describe_test_conditions(report),
         shown=shown,

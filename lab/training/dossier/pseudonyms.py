@@ -15,7 +15,7 @@ from typing import Any
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.ownership import read_file
-from lab.core.privacy import FREE_TEXT, extract_error_codes, mask_id_numbers_phones_emails, mask_secrets
+from lab.core.privacy import FREE_TEXT, HIDDEN, extract_error_codes, mask_id_numbers_phones_emails, mask_script
 from lab.core.text import SEMICOLON, _
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import READ, LedgerFileWriter, read_declared_record_count, read_ledger
@@ -42,6 +42,7 @@ PERSONAL_FIELDS = {
     "request_hash",
 }
 LOOKUP_ALIASES = ("patient", "item", "department", "age")  # a lookup's names for values from `name` and `born_on`
+CHINESE_WORD = re.compile(r"[\u3400-\u9fff\U00020000-\U000323af]+")  # no part of a command, but perhaps a name
 DATE_LENGTH = len("1958-04-16")
 
 
@@ -189,15 +190,11 @@ def _pseudonymise_drill_record(record: dict[str, Any], pseudonymiser: PersonalDa
 
     The trainee's name is not replaced.
     """
-    events = [
-        [
-            at,
-            kind,
-            where,
-            mask_secrets(pseudonymiser.pseudonymise_free_text(what, is_free_text=True)) if kind == "typed" else what,
-        ]
-        for at, kind, where, what in record["events"]
-    ]
+    events = []
+    for at, kind, where, what in record["events"]:
+        if kind == "typed":
+            what = CHINESE_WORD.sub(HIDDEN, mask_script(pseudonymiser.pseudonymise_free_text(what, is_free_text=True)))
+        events.append([at, kind, where, what])
     return {**pseudonymiser.pseudonymise_free_text(record), "events": events, "run": ""}
 
 

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.core.privacy import mask_log, mask_patient_data, mask_secrets, mask_unknown_words
+from lab.core.privacy import mask_log, mask_patient_data, mask_script, mask_secrets, mask_unknown_words
 from lab.core.text import Text
 from lab.replica.site.export_reader import ExportedStatement
 
@@ -143,3 +143,33 @@ def test_only_the_words_of_the_source_stay_in_a_programs_message() -> None:
     assert mask_unknown_words("'1101011...001234'", "") == "'***'"
     masked = mask_unknown_words(message, "assert state == 'active'")
     assert masked == "assert [('***', '*** ***', 12, ***(***))] == 'active'; Permission denied ORA-00942"
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "UPDATE patients p SET name = 'hush', phone = 13812345678 WHERE id = 7;",
+        "insert into settings values ('db', 'a; hush')",
+        "INSERT INTO t -- the ward's list\nVALUES (N'O''hush', q'[it's hush]')\n/",
+        "DELETE patients WHERE name IN ('hush');",
+        "BEGIN IF x THEN a('hush'); END IF; b('hush'); END;\n/",
+        "EXEC his.rename_patient(7, 'hush')",
+        "- name: Begin the ward's update\n  shell: 'sqlplus <<< \"UPDATE t SET n = ''hush'';\"'",
+    ],
+)
+def test_a_script_loses_the_values_of_rows(script: str) -> None:
+    assert "hush" not in mask_script(script)
+    assert "13812345678" not in mask_script(script)
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "DELETE FROM t WHERE n < 3;\nALTER TABLE t ADD kind CHAR(1) DEFAULT 'N';",
+        "UPDATE t SET n = 1\n/\nCOMMENT ON TABLE t IS 'fees'",
+        "BEGIN EXECUTE IMMEDIATE 'DROP INDEX old_one'; END;",
+        "- name: Update the package, and begin\n  copy: {mode: '0644'}",
+    ],
+)
+def test_a_script_keeps_what_a_reviewer_needs(script: str) -> None:
+    assert mask_script(script) == script

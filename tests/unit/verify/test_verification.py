@@ -117,6 +117,7 @@ def test_the_first_line_of_a_go_has_every_caveat_in_a_few_words(tmp_path: Path) 
 
 def test_the_page_shows_the_changes_text_without_passwords(tmp_path: Path) -> None:
     (sql := tmp_path / "a.sql").write_text('ALTER USER a IDENTIFIED BY "a tiger";\nDELETE FROM t WHERE n < 3;')
+    sql.write_text(sql.read_text() + "\nUPDATE patients SET name = 'tiger';")
     (playbook := tmp_path / "a.yml").write_text("- hosts: all\n  vars:\n    db_password: tiger\n")
     served = measured(tmp_path)
     report = decide(parse(PASSING), iter([*served.before, *served.after]), folder=tmp_path)

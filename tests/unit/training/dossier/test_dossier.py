@@ -229,6 +229,7 @@ def test_a_drill_has_its_trainee_and_commands_without_passwords(tmp_path: Path) 
     run = ended(write(sound_run()), purpose="drill")
     at = datetime.fromisoformat(sound_run().run.started).timestamp() + 20
     events = [[at, "typed", "dbserver-a", "\x1b sqlplus his/tiger@db"]] * 70  # more than a page in one cell
+    events += [[at, "typed", "dbserver-a", line] for line in ("grep 欧阳 log", "sql <<< \"a WHERE name = 'tiger'\"")]
     mark = {"solved": True, "passed": False, "points": 55, "hints": 2, "missed": ["3.1-one-A"], "early": []}
     entry = {"who": "Ann Lee", "drill": "asleep", "run": str(run), "events": events, "standstill_s": 9, **mark}
     register.store_drill_result(entry)
@@ -238,6 +239,7 @@ def test_a_drill_has_its_trainee_and_commands_without_passwords(tmp_path: Path) 
     in_the_script = form(folder, "05").count("sqlplus")
     assert printed(folder).count("sqlplus") == 70 + in_the_script
     assert "tiger" not in records(folder / "run")
+    assert "grep *** log" in records(folder / "run")
 
 
 @pytest.mark.thorough
