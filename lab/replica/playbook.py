@@ -142,6 +142,7 @@ class PlannedTask:
 
     `host` is where it runs, after `delegate_to`. It is empty or a template if that is known only when it runs.
     `is_optional` means that it has a condition, or that its failure may be tolerated.
+    `registers` are the variables that get its result, and `conditions` is the text of its `when`.
     """
 
     module: str
@@ -149,6 +150,8 @@ class PlannedTask:
     place: str
     host: str = ""
     is_optional: bool = False
+    registers: Sequence[str] = ()
+    conditions: str = ""
 
 
 def inspect_playbook(

@@ -6,7 +6,7 @@ import errno
 import json
 import re
 import shlex
-from collections.abc import Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -22,7 +22,7 @@ from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.engine import connect
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import pack_code_for_ansible_role
-from lab.replica.playbook import Event, PlannedTask
+from lab.replica.playbook import Event, PlannedTask, inspect_playbook
 from lab.replica.site.export_runner import predict_error, run_statements_strictly
 from lab.replica.site.hospital import SiteReplica
 from lab.replica.statements import require_nothing_newly_invalid
@@ -198,6 +198,8 @@ def _run_playbook(
     with temporary_inventory(replica.topology, change) as file:
         options: dict[str, Any] = {"environment": settings, "inventory": file, "limit": ""}
         result = provision.apply(replica, playbook, variables, on_event=events.append, check=False, **options)
+        ignored = list_ignored_failures(events)
+        tasks = inspect_playbook(playbook, file, change.ansible_environment)[0] if ignored else []
     errors = {message: event["event_data"] for event in events if (message := ansible_task_error_message(event))}
     if errors:
         places = (f"{message} ({playbook.name}: {data['task']}, {data['host']})" for message, data in errors.items())
@@ -211,15 +213,25 @@ def _run_playbook(
     idle = _list_unrun_parts(events)
     message = _("a part of {} ran on no server: {}")
     notes = [Finding.not_tried(message.format(playbook.name, SEMICOLON.join(idle)))] if idle else []
-    if ignored := list_ignored_failures(events):
-        message = _("a part of {} failed on every server, and that was ignored: {}")
-        brief = _("the task `{}` failed on every server").format(ignored[0])
-        notes.insert(0, Finding.not_tried(message.format(playbook.name, SEMICOLON.join(ignored)), brief))
-    return notes
+    return [*report_ignored_failures(playbook, ignored, tasks), *notes]
 
 
-def list_ignored_failures(events: list[Event]) -> list[str]:
-    """Name the user's tasks that failed wherever they ran, and had `ignore_errors` or `failed_when` to go on."""
+def report_ignored_failures(
+    playbook: Path, ignored: Iterable[tuple[str, str]], tasks: Sequence[PlannedTask]
+) -> Iterator[Finding]:
+    """Yield a finding for each ignored failure. It needs acceptance, unless the task only asks for another's `when`."""
+    asked = set(re.findall(r"\w+", " ".join(task.conditions for task in tasks)))
+    questions = {task.place.partition(": ")[0] for task in tasks if asked.intersection(task.registers)}
+    for path, name in ignored:
+        message = _("a part of {} failed on every server, and that was ignored: {}").format(playbook.name, name)
+        if Path(path).name in questions:
+            yield Finding.not_tried(message, _("the task `{}` failed on every server").format(name))
+        else:
+            yield Finding.needs_acceptance(message, name)
+
+
+def list_ignored_failures(events: list[Event]) -> list[tuple[str, str]]:
+    """List the path and name of the user's tasks that failed wherever they ran, and were allowed to."""
     failed = []
     worked = []
     for event in events:
@@ -232,7 +244,7 @@ def list_ignored_failures(events: list[Event]) -> list[str]:
             else:
                 worked.append(task)
     everywhere = dict.fromkeys(task for task in failed if task not in worked)
-    return [name for path, name in everywhere if not Path(path).is_relative_to(ANSIBLE)]
+    return [(path, name) for path, name in everywhere if not Path(path).is_relative_to(ANSIBLE)]
 
 
 def _is_tolerated_error(result: object) -> bool:

@@ -48,8 +48,9 @@ def test_the_guards_refusal_is_quoted(steady_lab: SiteReplica, tmp_path: Path) -
 def test_a_task_that_failed_on_every_server_is_named_first(steady_lab: SiteReplica, tmp_path: Path) -> None:
     tasks = "{name: Reload, command: lsnrctl reload, ignore_errors: true}"
     tasks += ", {name: Ask, command: 'false', failed_when: false}"
-    (note,) = apply_plays(steady_lab, tmp_path, f"- {{hosts: oracle_rac, tasks: [{tasks}]}}")
-    assert note == "a part of play.yml failed on every server, and that was ignored: Reload; Ask"
+    assert apply_plays(steady_lab, tmp_path, f"- {{hosts: oracle_rac, tasks: [{tasks}]}}") == [
+        f"a part of play.yml failed on every server, and that was ignored: {name}" for name in ("Reload", "Ask")
+    ]
 
 
 MOVE = (

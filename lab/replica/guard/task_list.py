@@ -139,6 +139,8 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
                     "place": place,
                     "host": str(host or ""),
                     "is_optional": _is_optional(task),
+                    "registers": [*(task.register or ())],
+                    "conditions": " ".join(map(str, task.when)),
                 }
                 for name in _as_list(self._fill_in(task.notify, known | item)):
                     self._notified += [TEMPLATE.sub("*", str(part)) for part in _as_list(name)]

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from lab.verify.deployment import list_ignored_failures
+from lab.core.settings import ANSIBLE
+from lab.replica.playbook import inspect_playbook
+from lab.verify.deployment import list_ignored_failures, report_ignored_failures
 from lab.verify.trace import find_restarts
 
 
@@ -25,4 +27,18 @@ def test_only_a_task_that_failed_everywhere_is_named() -> None:
         event("one server", "failed"),
         event("one server", "ok"),
     ]
-    assert list_ignored_failures(events) == ["ignored", "never fails", "in a loop"]
+    assert [name for _path, name in list_ignored_failures(events)] == ["ignored", "never fails", "in a loop"]
+
+
+def test_an_ignored_failure_needs_acceptance_unless_a_condition_asks_for_it(tmp_path) -> None:
+    (playbook := tmp_path / "play.yml").write_text("""- hosts: dbservers
+  tasks:
+    - {name: Ask, command: grep -q x /etc/hosts, register: found, ignore_errors: true}
+    - {name: Patch, command: ./patch, register: output, ignore_errors: true, when: found.rc != 0}
+    - {name: Reload, command: lsnrctl reload, failed_when: false}
+    - {name: Show, debug: {var: output}}
+""")
+    tasks, _unmatched, problem = inspect_playbook(playbook, ANSIBLE / "inventory/lab")
+    ignored = [(f"{playbook}:{line}", name) for line, name in enumerate(("Ask", "Patch", "Reload"), 3)]
+    names = [finding.name for finding in report_ignored_failures(playbook, ignored, tasks)]
+    assert (problem, names) == ("", ["", "Patch", "Reload"])
