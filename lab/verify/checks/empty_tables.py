@@ -13,6 +13,7 @@ from typing import NamedTuple
 import oracledb
 
 from lab.core.text import COMMA, _
+from lab.replica.site.references import OBJECT
 from lab.services.dbclient.script import COMMENT_OR_STRING, NAME, normalize_name, remove_comments
 from lab.verify.change.migrations import CHANGESET
 from lab.verify.findings import Finding
@@ -28,11 +29,15 @@ UNIQUE_INDEXES = "SELECT table_name, index_name FROM user_indexes WHERE uniquene
 INDEX_COLUMNS = "SELECT index_name, column_position, column_name FROM user_ind_columns"
 INDEX_EXPRESSIONS = "SELECT index_name, column_position, column_expression FROM user_ind_expressions"
 WORD = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>{NAME})|\S")
-# The ends of statements. Stored code counts as one, because it does not run when it is created.
-BETWEEN_STATEMENTS = re.compile(
-    r";|^\s*/\s*$|\bCREATE\s+(?:OR\s+REPLACE\s+)?(?:\w+ABLE\s+)?(?:PROCEDURE|FUNCTION|PACKAGE|TRIGGER)\b"
-    r".*?(?:^\s*/\s*$|\Z)",
+END_OF_STATEMENT = re.compile(r";|^\s*/\s*$", re.MULTILINE)
+PROGRAM = re.compile(
+    r"\bCREATE\s+(?:OR\s+REPLACE\s+)?(?:\w+ABLE\s+)?(?:PROCEDURE|FUNCTION|PACKAGE(?:\s+BODY)?|TRIGGER)\b"
+    rf"\s*(?:IF\s+NOT\s+EXISTS\s+)?(?:{OBJECT})?(.*?)(?:^\s*/\s*$|\Z)",
     re.IGNORECASE | re.DOTALL | re.MULTILINE,
+)
+# A name where a call can stand, with its account or package.
+CALL = re.compile(
+    rf"(?:^|:=|\b(?:BEGIN|CALL|EXEC|EXECUTE|THEN|ELSE|LOOP)\b)(?=\s*({NAME}(?:\.{NAME})*))", re.IGNORECASE
 )
 # These leave no trace on a table without rows. {0} is the table and {1} the column, in SQL or in a changelog.
 FILLS = r'(UPDATE|INTO)\s+(\S+\.)?"?{0}.*\bSET\b.*{1}|(<update\s|\bupdate"?:)(?=.*{0}).*{1}'
@@ -129,12 +134,25 @@ def find_untried_alters(
     """
     after = read_tables(connection)
     names = {table.id: name for name, table in after.items()}
-    parts = (remove_comments(part) for text in scripts for part in CHANGESET.split(text))
-    statements = [sql for part in parts for sql in BETWEEN_STATEMENTS.split(part)]
+    statements = _list_run_statements(scripts)
     for name, old in sorted(empty.items()):
         now = name if name in after else names.get(old.id)
         if now and (stricter := list(_list_stricter_parts(connection, (name, now), old, after[now], statements))):
             yield Finding.needs_acceptance(NO_ROWS.format(name, COMMA.join(stricter)), name)
+
+
+def _list_run_statements(scripts: Iterable[str]) -> list[str]:
+    """Split scripts into statements. Those of a program that they create count only if they also call it."""
+    statements: list[str] = []
+    programs = defaultdict[str, list[str]](list)
+    for part in (remove_comments(part) for text in scripts for part in CHANGESET.split(text)):
+        statements += END_OF_STATEMENT.split(PROGRAM.sub(";", part))
+        for name, body in PROGRAM.findall(part):
+            programs[normalize_name(name)] += body.split(";")
+    for sql in statements:  # the list grows
+        for name in re.findall(NAME, " ".join(CALL.findall(sql))):
+            statements += programs.pop(normalize_name(name), ())
+    return statements
 
 
 def _list_stricter_parts(
