@@ -18,6 +18,10 @@ from lab.verify.report import ChangeVerificationReport
 
 NOT_TRIED = _("not tried")
 ACCEPTED = _("accepted without a trial: {}")
+ACCEPT_IN_FILE = _("to accept what was not tried, put this line into the change's file: {}")
+ACCEPT_IN_SITE = _("to accept what was not tried, put this line into site.yml: {}")
+ACCEPTED_IN_FILE = _("{} (accepted in the change's file)")
+ACCEPTED_IN_SITE = _("{} (accepted in site.yml)")
 VIOLATED_KEY = re.compile(r"ORA-0229[12]: [^(]*\([^.]*\.([^)]+)\)")
 
 
@@ -41,7 +45,7 @@ def list_reasons(report: ChangeVerificationReport) -> list[str]:
     reasons = [*map(mask_secrets, (first, *others))]
     if decision.unaccepted:
         line = f"accept_untried: {json.dumps(_list_names(report.findings), ensure_ascii=False)}"
-        reasons.append(_("to accept what was not tried, put this line into the change's file: {}").format(line))
+        reasons.append((ACCEPT_IN_SITE if report.change.is_site_version else ACCEPT_IN_FILE).format(line))
     return reasons
 
 
@@ -66,9 +70,10 @@ def list_advice(report: ChangeVerificationReport) -> list[str]:
 def list_untested_parts(report: ChangeVerificationReport) -> list[str]:
     """List what was not applied, not used, or not tried as on Oracle. What needs acceptance comes first."""
     messages: list[str] = []
+    accepted = ACCEPTED_IN_SITE if report.change.is_site_version else ACCEPTED_IN_FILE
     for finding in sorted(report.findings, key=lambda finding: (not finding.name, not finding.brief)):
         if finding.name and is_accepted(finding.name, report.change.accepted):
-            messages.append(_("{} (accepted in the change's file)").format(finding.message))
+            messages.append(accepted.format(finding.message))
         elif finding.kind is Kind.NOT_TRIED:
             messages.append(finding.message)
     return [*map(mask_secrets, messages)]

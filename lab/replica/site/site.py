@@ -100,6 +100,7 @@ class Site:
         exported: The schema name inside the files of `schema`, if it differs from `owner`.
         accept_missing: The names of left-out triggers, constraints and programs that the workload may do without.
         accept_unchecked: The checkers with which a run may pass although they could not check.
+        accept_untried: The names of what `lab verify --against` could not try, and the site accepts.
         rows: The number of rows to generate in each empty table.
         schema: The SQL scripts and Data Pump files that create the schema, in order.
         schema_statements: The statements of these SQL scripts, with `owner` in place of `exported`.
@@ -136,6 +137,7 @@ class Site:
     exported: str = ""
     accept_missing: Sequence[str] = ()
     accept_unchecked: Sequence[str] = ()
+    accept_untried: Sequence[str] = ()
     rows: int = 0
     schema: tuple[Path, ...] = ()
     schema_statements: tuple[ExportedStatement, ...] = field(default=(), repr=False)

@@ -168,6 +168,10 @@ class SiteFile(StrictYamlModel):
         description="The checkers with which a run may pass although they could not check. Its row then names them.",
         examples=["accept_unchecked: [emergency-merged]"],
     )
+    accept_untried: list[Stripped] = Field(
+        [],
+        description="What `lab verify --against` cannot try and you accept, by the names that its answer gives.",
+    )
     rows: Count = Field(0, le=MAX_ROWS, description="Rows to generate in each empty table.")
 
 

@@ -12,6 +12,7 @@ from lab.core.settings import LabSettings, state_root_folder
 from lab.core.text import _
 from lab.replica.docker.lock import lab_lock
 from lab.replica.images.application_files import copy_application_entry, list_application_entries
+from lab.replica.site.loader import read_site
 from lab.verify.against.git import list_differing_files, run_git, temporary_checkout
 from lab.verify.against.pull_request import CHANGES, WITHOUT_EFFECT
 from lab.verify.change.planned import PlannedProductionChange
@@ -73,6 +74,7 @@ def describe_site_difference(commit: str, before: LabSettings, after: LabSetting
         programs=site / "application" if has_new_release else None,
         is_site_version=True,
         site_parts=tuple(sorted(parts)),
+        accepted=tuple(read_site(site).accept_untried),
     )
 
 

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import re
+import time
 import tomllib
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, suppress
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
@@ -18,12 +20,13 @@ from lab.replica.site.hospital import SiteReplica
 from lab.replica.site.loader import read_site
 from lab.verify.against.checkouts import ComparedGitCheckout
 from lab.verify.against.git import resolve_commit, run_git, temporary_checkout
+from lab.verify.against.untried import find_untried_jobs, find_untried_schema_changes
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.foreign_keys import query_foreign_keys
 from lab.verify.checks.schema_versions import LoadedSchema, check_new_version, read_loaded_schema
 from lab.verify.checks.timeouts import describe_site_timeouts
-from lab.verify.comparison import SERIES_NAMES, Series
+from lab.verify.comparison import SERIES_NAMES
 from lab.verify.findings import Finding
 from lab.verify.impact import describe_missing_fallbacks, describe_untested_settings
 from lab.verify.measurement import ORACLE_ERROR
@@ -34,6 +37,7 @@ from lab.verify.steps.build import find_schema_gaps, prepare_machine
 from lab.verify.steps.difference import compare_foreign_keys
 from lab.verify.steps.series import measure_steps
 from lab.verify.steps.trial import Step, Trial, describe_error
+from lab.verify.usage.jobs import read_database_jobs
 
 SQL_ERROR = re.compile(rf"{ORACLE_ERROR.pattern}|PLS-\d{{5}}")
 OLDEST_RELEASE = (2, 5, 0)
@@ -99,7 +103,7 @@ def _compare_versions(old_code: Path, old_settings: LabSettings, trial: Trial) -
     report, say = trial.report, trial.say
     prepare_machine(report, say)
     have_same_timing = read_site(old_settings.site).timing == read_site(report.settings.site).timing
-    schemas: dict[Series, LoadedSchema] = {}
+    schemas = _SchemaComparison(report)
     load_share = choose_load_share()
     for series, name in SERIES_NAMES.items():
         if not report.needs_control if series == "control" else report.must_stop:
@@ -117,19 +121,38 @@ def _compare_versions(old_code: Path, old_settings: LabSettings, trial: Trial) -
                 yield judge_error(describe_error(error))  # the operations need what did not load
                 return
             version.load_share = load_share
-            if settings.site:
-                replica = SiteReplica(settings)
-                schemas[series] = read_loaded_schema(replica.database, query_foreign_keys(replica))
+            if settings.site and series == "before":
+                schemas.read_old(SiteReplica(settings))
             if settings.site and is_new:
-                yield from _compare_schemas(report, schemas["before"], schemas["after"])
+                yield from schemas.check_new(SiteReplica(settings))
             yield from measure_steps(report, version, series, report.runs.measured_steps, say)
+            if settings.site and is_new and not report.must_stop:
+                yield from schemas.check_jobs(SiteReplica(settings))
 
 
-def _compare_schemas(report: ChangeVerificationReport, old: LoadedSchema, new: LoadedSchema) -> Iterator[Finding]:
-    error, notes = check_new_version(old, new)
-    if error:
-        yield judge_error(error)
-    else:
-        yield from compare_foreign_keys(report, old.foreign_keys, new.foreign_keys)
-    yield from map(Finding.not_tried, notes)
-    yield from find_schema_gaps(new.load)
+@dataclass
+class _SchemaComparison:
+    """Keeps what the old version's database had, because its replica is removed before the new one is built."""
+
+    report: ChangeVerificationReport
+    start_time: float = field(default_factory=time.time)
+    old: LoadedSchema = field(init=False)
+    old_jobs: dict[str, str] = field(init=False)
+
+    def read_old(self, replica: SiteReplica) -> None:
+        self.old = read_loaded_schema(replica.database, query_foreign_keys(replica))
+        self.old_jobs = read_database_jobs(replica)
+
+    def check_new(self, replica: SiteReplica) -> Iterator[Finding]:
+        new = read_loaded_schema(replica.database, query_foreign_keys(replica))
+        error, notes = check_new_version(self.old, new)
+        if error:
+            yield judge_error(error)
+        else:
+            yield from compare_foreign_keys(self.report, self.old.foreign_keys, new.foreign_keys)
+            yield from find_untried_schema_changes(self.old, new, replica.database)
+        yield from map(Finding.not_tried, notes)
+        yield from find_schema_gaps(new.load)
+
+    def check_jobs(self, replica: SiteReplica) -> Iterator[Finding]:
+        return find_untried_jobs(self.old_jobs, replica, self.start_time)

@@ -58,7 +58,7 @@ class PlannedProductionChange:
         project: Where the playbooks' roles and values lie in production. None without a playbook.
         is_site_version: Whether this only describes a new version of a site, which is built and not applied.
         site_parts: For such a version, the files and folders at the top of the site that differ.
-        accepted: The names of the untried things that the file accepts.
+        accepted: The names of the untried things that the file accepts, or for a site's version its site.yml.
     """
 
     title: str = "no change"

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import oracledb
 
-from lab.core.text import COMMA, _
+from lab.core.text import COMMA, Text, _
 from lab.replica.site.references import OBJECT
 from lab.services.dbclient.script import COMMENT_OR_STRING, NAME, normalize_name, remove_comments
 from lab.verify.change.migrations import CHANGESET
@@ -126,11 +126,11 @@ def _split_into_words(sql: str) -> tuple[str, ...]:
 
 
 def find_untried_alters(
-    connection: oracledb.Connection, empty: Mapping[str, Table], scripts: Iterable[str]
+    connection: oracledb.Connection, empty: Mapping[str, Table], scripts: Iterable[str], message: Text = NO_ROWS
 ) -> Iterator[Finding]:
     """Yield a finding for each table that was `empty` before the change, and that demands more of its rows now.
 
-    `scripts` are the texts of the change. Raises oracledb.Error.
+    `scripts` are the texts of the change. `message` takes the table and its stricter parts. Raises oracledb.Error.
     """
     after = read_tables(connection)
     names = {table.id: name for name, table in after.items()}
@@ -138,7 +138,7 @@ def find_untried_alters(
     for name, old in sorted(empty.items()):
         now = name if name in after else names.get(old.id)
         if now and (stricter := list(_list_stricter_parts(connection, (name, now), old, after[now], statements))):
-            yield Finding.needs_acceptance(NO_ROWS.format(name, COMMA.join(stricter)), name)
+            yield Finding.needs_acceptance(message.format(name, COMMA.join(stricter)), name)
 
 
 def _list_run_statements(scripts: Iterable[str]) -> list[str]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Set
+from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 
 from lab.core.text import _
@@ -35,7 +35,7 @@ def describe_untried_sql(
 
     `new_objects` names the objects that the schema has only while the change is in place.
     """
-    own = _OwnThings(new_objects, owner)
+    own = OwnThings(new_objects, owner)
     earlier = change.sql.statements if change.sql else ()
     if is_rollback and change.migration:
         for path, text in change.migration.scripts.items():  # a repeatable migration may create an object too
@@ -45,24 +45,37 @@ def describe_untried_sql(
             earlier += tuple(ExportedStatement(change.migration.folder, sql) for sql in split_statements(text))
             own.privileges |= list_granted(text, owner)  # a changelog has them inside XML or YAML
     rollback = change.back_sql.statements if change.back_sql and is_rollback else ()
-    untried = {}
-    uses = Counter[str]()
-    for position, statement in enumerate((*earlier, *rollback)):
-        words = _to_plain_words(statement, owner)
-        name = " ".join(words.split()[:MAX_WORDS_IN_NAME])
-        uses[name] += 1
-        has_just_run = position >= len(earlier) or not is_rollback
-        is_harmless = TAKES_NOTHING_AWAY.match(words) or COMPILE.match(statement.sql)  # the lab compiles it later
-        if has_just_run and statement in result.passed_over and not (is_harmless or own.covers(statement)):
-            untried[statement] = name if uses[name] == 1 else f"{name} ({uses[name]})"
-            message = _("{} in {} was passed over ({})").format(name, statement.place, result.passed_over[statement])
-            yield Finding.needs_acceptance(message, untried[statement])
-        own.add(statement)
+    start = len(earlier) if is_rollback else 0
+    untried = list(find_untried_statements((*earlier, *rollback), result.passed_over, own, start))
+    yield from (finding for _statement, finding in untried)
     if change.sql and not (is_rollback or result.may_have_changed):  # a rollback is judged by what it leaves behind
         message = _("nothing in {} changed the replica: each statement was passed over, only read, or found no rows")
         yield Finding.needs_acceptance(message.format(change.sql.name), change.sql.name)
-    remarks = (note for note in result.notes if note[0] not in untried)
+    named = dict(untried)
+    remarks = (note for note in result.notes if note[0] not in named)
     yield from map(Finding.not_tried, format_notes(remarks, _("in {}, {}: {}")))
+
+
+def find_untried_statements(
+    statements: Sequence[ExportedStatement],
+    passed_over: Mapping[ExportedStatement, str],
+    own: OwnThings,
+    start: int = 0,
+) -> Iterator[tuple[ExportedStatement, Finding]]:
+    """Yield each statement from position `start` on that needs acceptance, with its finding.
+
+    `passed_over` has the reason for each statement that was not run. What the statements create is added to `own`.
+    """
+    uses = Counter[str]()
+    for position, statement in enumerate(statements):
+        words = _to_plain_words(statement, own.owner)
+        name = " ".join(words.split()[:MAX_WORDS_IN_NAME])
+        uses[name] += 1
+        is_harmless = TAKES_NOTHING_AWAY.match(words) or COMPILE.match(statement.sql)  # the lab compiles it later
+        if position >= start and statement in passed_over and not (is_harmless or own.covers(statement)):
+            message = _("{} in {} was passed over ({})").format(name, statement.place, passed_over[statement])
+            yield statement, Finding.needs_acceptance(message, name if uses[name] == 1 else f"{name} ({uses[name]})")
+        own.add(statement)
 
 
 def _to_plain_words(statement: ExportedStatement, owner: str) -> str:
@@ -73,7 +86,7 @@ def _to_plain_words(statement: ExportedStatement, owner: str) -> str:
 
 
 @dataclass
-class _OwnThings:
+class OwnThings:
     """What the statements so far have created or granted. `things` holds kinds and names."""
 
     new_objects: Set[str]
@@ -82,6 +95,7 @@ class _OwnThings:
     privileges: set[Privilege] = field(default_factory=set)
 
     def add(self, statement: ExportedStatement) -> None:
+        """Note what the statement creates or grants."""
         if statement.verb == "GRANT":
             self.privileges |= list_privileges(statement.sql, self.owner)
         elif head := OUTSIDE.match(_to_plain_words(statement, self.owner)):
@@ -91,6 +105,7 @@ class _OwnThings:
             self.add_object(statement)
 
     def add_object(self, statement: ExportedStatement) -> None:
+        """Note the object of the schema that the statement creates, if it is new."""
         if statement.verb == "CREATE" and statement.subject[1] in self.new_objects:
             self.things.add(("OBJECT", statement.subject[1].upper()))
 

@@ -3,37 +3,65 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence, Set
+from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
 
 from lab.core.text import COLON, SEMICOLON, _
+from lab.replica.site.dump import is_data_pump_file_name
 from lab.replica.site.export_reader import PASSED_OVER, ExportedStatement, format_notes
 from lab.replica.site.export_runner import REPLICAS_LIMITS
 from lab.replica.site.hospital import HospitalDatabase
 from lab.replica.site.left_out import LeftOut, SchemaLoad
 from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.checks.empty_tables import Table, read_tables
 from lab.verify.checks.foreign_keys import ForeignKey
-from lab.verify.checks.hidden_effects import Names, find_altered_incomplete_tables, find_hidden_effects, read_names
+from lab.verify.checks.hidden_effects import (
+    Names,
+    find_altered_incomplete_tables,
+    find_hidden_effects,
+    open_session,
+    read_names,
+)
 from lab.verify.checks.repairs import list_repairs
 
 MAX_ERRORS_SHOWN = 10
+COUNT_ROWS = 'SELECT COUNT(*) FROM "{}" WHERE ROWNUM <= :1'
 COLUMN_TOO_NARROW_ERRORS = ("ORA-01441", "ORA-12899")
 
 
 @dataclass(frozen=True)
 class LoadedSchema:
-    """One version of a site's schema, as its replica has it."""
+    """One version of a site's schema, as its replica has it.
+
+    Attributes:
+        with_rows: The tables that have rows now. These may be from `rows:`, or from the application.
+        imported: The tables that have rows from a Data Pump file.
+    """
 
     statements: Sequence[ExportedStatement]
     load: SchemaLoad
     names: Names
     foreign_keys: Set[ForeignKey]
+    tables: Mapping[str, Table]
+    with_rows: Set[str]
+    imported: Set[str]
 
 
 def read_loaded_schema(database: HospitalDatabase, foreign_keys: Set[ForeignKey] = frozenset()) -> LoadedSchema:
     """Read how the schema was loaded. Raises StepFailed."""
+    site = database.site
+    with open_session(database) as connection, connection.cursor() as cursor:
+        tables = read_tables(connection)
+        counts = {name: cursor.execute(COUNT_ROWS.format(name), [site.rows + 1]).fetchall()[0][0] for name in tables}
+    has_dump = any(map(is_data_pump_file_name, site.schema))
     return LoadedSchema(
-        database.site.schema_statements, database.read_schema_load(), read_names(database), foreign_keys
+        site.schema_statements,
+        database.read_schema_load(),
+        read_names(database),
+        foreign_keys,
+        tables,
+        with_rows={name for name, count in counts.items() if count},
+        imported={name for name, count in counts.items() if has_dump and count > site.rows},
     )
 
 
@@ -58,8 +86,7 @@ def check_new_version(old: LoadedSchema, new: LoadedSchema) -> tuple[str, list[s
 
     Return the reason to refuse that version or "", and messages about what was not run as written.
     """
-    old_sql = {statement.sql for statement in old.statements}
-    added = [statement for statement in new.statements if statement.sql not in old_sql]
+    added = list_added_statements(old.statements, new.statements)
     never_run = [(item, PASSED_OVER.format(item.reason_not_to_run)) for item in added if item.reason_not_to_run]
     notes = list(format_notes(never_run))
     failures = []
@@ -81,6 +108,30 @@ def check_new_version(old: LoadedSchema, new: LoadedSchema) -> tuple[str, list[s
     if len(problems) > MAX_ERRORS_SHOWN:
         problems[MAX_ERRORS_SHOWN:] = [_("and {} more").format(len(problems) - MAX_ERRORS_SHOWN)]
     return SEMICOLON.join(problems), notes
+
+
+def list_added_statements(
+    old: Sequence[ExportedStatement], new: Sequence[ExportedStatement]
+) -> list[ExportedStatement]:
+    """List the statements that `old` lacks. One that has moved is not new, but a further copy of an old one is."""
+    in_old_file = Counter((item.path.name, to_one_line(item)) for item in old)
+    elsewhere = []
+    for item in new:
+        if not _take(in_old_file, (item.path.name, to_one_line(item))):
+            elsewhere.append(item)
+    moved = Counter(sql for _file, sql in in_old_file.elements())
+    return [item for item in elsewhere if not _take(moved, to_one_line(item))]
+
+
+def to_one_line(statement: ExportedStatement) -> str:
+    """Return the statement's text without its layout."""
+    return " ".join(statement.sql.split())
+
+
+def _take[T](stock: Counter[T], item: T) -> bool:
+    """Remove one such item, and tell whether there was one."""
+    stock[item] -= 1
+    return stock[item] >= 0
 
 
 def _find_new_ambiguities(old: Sequence[ExportedStatement], new: Sequence[ExportedStatement]) -> Iterator[str]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import time
 from dataclasses import dataclass, field
+from typing import Any
 
 import oracledb
 
@@ -18,6 +19,8 @@ CRON_TABLE = re.compile(r"/etc/(ana)?crontab|(/etc/cron\.d|/var/spool/cron(/cron
 AT_JOB = re.compile(r"/var/spool/(cron/atjobs|at)/[^/.][^/]*")
 UNIT_FILE = re.compile(r"/.*/systemd/(?:system|user)/(?:[^/]+\.wants/)?([^/]+\.(?:timer|service))(?:\.d/[^/]+)?")
 CRON_COMMAND = re.compile(r"\s*(?:@\w+|[\d*]\S*(?:\s+\S+){4})\s+(.*)")
+DATABASE_JOBS = """SELECT owner || '.' || job_name, enabled, repeat_interval, job_action
+  FROM dba_scheduler_jobs WHERE owner = :owner"""
 IDLE_DATABASE_JOBS = """SELECT owner || '.' || job_name FROM dba_scheduler_jobs j WHERE enabled = 'TRUE' AND NOT EXISTS
   (SELECT 1 FROM dba_scheduler_job_run_details r WHERE r.owner = j.owner AND r.job_name = j.job_name
    AND r.status = 'SUCCEEDED' AND r.log_date > SYSTIMESTAMP - NUMTODSINTERVAL(:seconds, 'SECOND'))"""
@@ -81,9 +84,18 @@ def find_idle_database_jobs(replica: SiteReplica, since: float) -> set[str]:
 
     Oracle also lists the jobs of DBMS_JOB as the scheduler's. Raise StepFailed if they cannot be read.
     """
+    return {name for (name,) in _query_jobs(replica, IDLE_DATABASE_JOBS, seconds=round(time.time() - since))}
+
+
+def read_database_jobs(replica: SiteReplica) -> dict[str, str]:
+    """Return the definition of each job of the site's owner, by `OWNER.NAME`. Raise StepFailed."""
+    rows = _query_jobs(replica, DATABASE_JOBS, owner=replica.site.owner.upper())
+    return {name: " ".join(map(str, definition)) for name, *definition in rows}
+
+
+def _query_jobs(replica: SiteReplica, query: str, **binds: object) -> list[Any]:
     try:
         with connect_as_system(replica, find_primary_database(replica).dsn) as connection:
-            rows = connection.cursor().execute(IDLE_DATABASE_JOBS, seconds=round(time.time() - since))
-            return {name for (name,) in rows}
+            return list(connection.cursor().execute(query, binds))
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0]) from None

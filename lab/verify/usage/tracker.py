@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping, Set
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
@@ -77,9 +77,7 @@ class UsageTracker:
         for name, places in unused.items():
             if messages := {server: message for group, server, message in places if (name, group) not in used}:
                 yield Finding.needs_acceptance(min(messages.values()).format(name, COMMA.join(messages)), name)
-        if self._database_jobs:
-            for job in sorted(self._database_jobs & find_idle_database_jobs(self.replica, self.since)):
-                yield Finding.needs_acceptance(IDLE_JOB.format(job, "DBMS_SCHEDULER"), job)
+        yield from find_untried_database_jobs(self.replica, self._database_jobs, self.since)
 
     def _examine(self, name: str) -> Iterator[tuple[str, Text, bool]]:
         """Yield each file or job of a server: its name, the message if it was not used, and whether it was."""
@@ -105,6 +103,13 @@ class UsageTracker:
     def _ask(self, server: str, action: str, paths: Collection[str]) -> Any:
         program = ["python3", "-IS", "-c", ACCESS_TIMES.read_text(encoding="utf-8"), action]
         return json.loads(self.replica.exec(server, program, stdin=json.dumps(list(paths))).stdout)
+
+
+def find_untried_database_jobs(replica: SiteReplica, jobs: Set[str], since: float) -> Iterator[Finding]:
+    """Yield a finding for each of these jobs that has not succeeded since a Unix time. Raise StepFailed."""
+    if jobs:
+        for job in sorted(jobs & find_idle_database_jobs(replica, since)):
+            yield Finding.needs_acceptance(IDLE_JOB.format(job, "DBMS_SCHEDULER"), job)
 
 
 def _needs_use(file: Setting, before: Facts, after: Facts) -> bool:
