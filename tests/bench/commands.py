@@ -100,8 +100,11 @@ def time_commands(against: Path | None, only: str, seed: int, record: bool) -> i
     """Time each command on a usual input, and on one ten times as large.
 
     The stored runs are copies of the newest passed ones, so rehearse first. The replica's commands are timed if it
-    is up. The exit status is 1 if a time or the memory grows more than twelvefold, or if the paired answers differ.
+    is up. The exit status is 1 if a command gives no answer, if a time or the memory grows more than twelvefold, or if
+    the paired answers differ.
     """
+    if only and record:
+        raise BadInput("--record replaces the whole table", todo="Leave out --only")
     state_root_folder().mkdir(mode=0o700, parents=True, exist_ok=True)
     with progress() as say, tempfile.TemporaryDirectory(dir=state_root_folder(), prefix="bench-") as folder:
         rows = list(speed.time_commands(Path(folder), seed, only, against, say))

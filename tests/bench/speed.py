@@ -107,14 +107,17 @@ class Row:
 
     @property
     def flaws(self) -> list[str]:
-        """Say what grows faster than the input, and whether an answer differs."""
-        names = ("cpu_s", "memory_mb")
-        flaws = [name for name in names if getattr(self.large, name) > MAX_GROWTH * getattr(self.usual, name)]
+        """Say what grows faster than the input, and whether an answer is missing or differs."""
+        flaws = []
+        for name in ("cpu_s", "memory_mb"):
+            if getattr(self.large, name) > MAX_GROWTH * getattr(self.usual, name):
+                flaws.append(f"{name} grows too fast")
         answers = {cost.answer for cost in (self.first, self.large, self.other) if cost}
-        is_comparable = self.input in (RUNS, FILES, SCRIPT)
-        return [f"{name} grows too fast" for name in flaws] + ["the answers differ"] * (
-            is_comparable and len(answers) > 1
-        )
+        if self.input in (RUNS, FILES, SCRIPT) and len(answers) > 1:
+            flaws.append("the answers differ")
+        if any(status and not output for status, output in (*answers, self.usual.answer)):
+            flaws.append("it ended with an error")
+        return flaws
 
 
 def time_commands(folder: Path, seed: int, only: str, against: Path | None, say: Say) -> Iterator[Row]:

@@ -151,3 +151,14 @@ def test_a_selection_that_times_no_command_is_refused(tmp_path, monkeypatch):
     result = CliRunner().invoke(bench.command, ["commands", "--only", "nothing"])
     assert isinstance(result.exception, bench.BadInput)
     assert "'nothing'" in str(result.exception)
+
+
+def test_a_part_of_the_commands_is_not_recorded() -> None:
+    result = CliRunner().invoke(bench.command, ["commands", "--only", "report", "--record"])
+    assert "whole table" in str(result.exception)
+
+
+@pytest.mark.parametrize(("answer", "flaws"), [((256, "overdue"), []), ((512, ""), ["it ended with an error"])])
+def test_a_command_that_fails_alike_in_every_call_is_a_flaw(answer, flaws) -> None:
+    cost = bench.speed.Cost(1, 1, 50, answer)
+    assert bench.speed.Row("lab due", bench.speed.RUNS, cost, cost, cost, cost).flaws == flaws
