@@ -75,7 +75,8 @@ class Export:
             tables = self._tables(connection, schemas) if self._parameters.content != "metadata_only" else []
             self._choose(connection, tables)
             self._export_data(writer, tables, now[0])
-            pre, post = entries_chosen(self._parameters, *definitions.result())
+            pre, post = definitions.result()
+            pre, post = entries_chosen(self._parameters, pre, [*post, *_disabled_constraints(connection, schemas)])
             self._report(pre, post)
             dictionary = dictionary_chosen(self._parameters, _dictionary(connection, schemas), [*pre, *post])
             sequences = _sequences(connection, schemas)
@@ -200,6 +201,19 @@ def _dictionary(connection: Connection, schemas: list[str]) -> dict[str, list[di
         rows = connection.execute(query.format(sql.Identifier("sys", name), sql.Identifier("t", column)), (owners,))
         dictionary[name] = [{"owner_column": column, "row": row[0]} for row in rows]
     return dictionary
+
+
+def _disabled_constraints(connection: Connection, schemas: list[str]) -> list[dict[str, str]]:
+    """Return an entry for each disabled constraint. They are only rows of sys.disabled$, so pg_dump has none."""
+    rows = connection.execute(
+        "SELECT c.relname || ' ' || d.name, CASE d.kind WHEN 'f' THEN 'FK CONSTRAINT' ELSE 'CONSTRAINT' END, n.nspname,"
+        " format('SELECT sys.note_disabled(%%L::regclass, %%L, %%L, %%L, %%L);',"
+        " format('%%I.%%I', n.nspname, c.relname), d.name, d.kind, d.definition, d.columns)"
+        " FROM sys.disabled$ d JOIN pg_class c ON c.oid = d.tab JOIN pg_namespace n ON n.oid = c.relnamespace"
+        " WHERE n.nspname = ANY(%s) ORDER BY 3, 1",
+        (schemas,),
+    )
+    return [dict(zip(("name", "type", "schema", "sql"), row, strict=True)) for row in rows]
 
 
 def _sequences(connection: Connection, schemas: list[str]) -> list[dict[str, Any]]:

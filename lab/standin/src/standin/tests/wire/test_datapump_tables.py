@@ -58,6 +58,39 @@ def test_a_table_brings_its_trigger_and_no_other_program(
     assert objects.fetchall() == [("TABLE", "LETTERS"), ("TRIGGER", "LETTERS_NOTE")]
 
 
+@pytest.mark.parametrize("options", [[], ["exclude=ref_constraint"]])
+def test_disabled_constraints_are_imported_as_disabled(
+    system: oracledb.Connection, standin: ServerThread, postgres_dsn: str, tmp_path: Path, options: list[str]
+) -> None:
+    admin = system.cursor()
+    for user in ("sender", "elsewhere"):
+        admin.execute(f"create user {user} identified by sesame")
+        admin.execute(f"grant create session, create table, unlimited tablespace to {user}")
+    with oracledb.connect(user="sender", password="sesame", dsn=standin.dsn) as sender:
+        sender.cursor().execute("create table wards (id number constraint wards_pk primary key)")
+        sender.cursor().execute(
+            "create table beds (id number constraint beds_pk primary key disable,"
+            " ward number constraint beds_fk references wards disable,"
+            " state varchar2(9) constraint beds_ck check (state like 'f%') disable)"
+        )
+        sender.cursor().execute("insert into beds values (1, 7, 'broken')")
+        sender.commit()
+    words = [f"directory={tmp_path}", "nologfile=y", "dumpfile=beds.dmp", "schemas=SENDER"]
+    Export(postgres_dsn, parse(words, "x.log"), Log(), "SYS").run()
+    admin.execute("drop user sender cascade")
+    log = Log()
+    Import(postgres_dsn, parse([*words, *options, "remap_schema=SENDER:ELSEWHERE"], "x.log"), log).run()
+    assert log.errors == 0
+    with oracledb.connect(user="elsewhere", password="sesame", dsn=standin.dsn) as copy, copy.cursor() as cursor:
+        cursor.execute("select constraint_name from user_constraints where status = 'DISABLED' order by 1")
+        names = [name for (name,) in cursor.fetchall()]
+        assert names == (["BEDS_CK", "BEDS_PK"] if options else ["BEDS_CK", "BEDS_FK", "BEDS_PK"])
+        cursor.execute("alter table beds enable constraint beds_pk")
+        for name in set(names) - {"BEDS_PK"}:
+            with pytest.raises(oracledb.DatabaseError, match=r"ORA-0229[38]"):
+                cursor.execute(f"alter table beds enable constraint {name}")
+
+
 def test_rows_come_after_the_right_to_store_them(
     system: oracledb.Connection,
     standin: ServerThread,
