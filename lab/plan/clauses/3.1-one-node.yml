@@ -104,18 +104,19 @@ clauses:
           en: >-
             Compare the rows of the schema's tables in both logs, and its objects with the main database, except the excluded types. Then run
             `DROP USER HIS_PROOF CASCADE;` on the proof's server. After a difference, an unfinished job, or an error about a table or its rows,
-            correct the cause, and repeat. Write down other errors. Delete an older dump only after this one is proved.
+            correct the cause, and repeat. Write down other errors. Delete older dumps only after this one is proved, and keep the previous proved one.
           zh: >-
             核对两份日志中该模式各表的行数，并与主库核对其对象（已排除的类型除外），再在验证服务器上执行 `DROP USER HIS_PROOF CASCADE;`。
-            有差异、作业未完成或有涉及表及其数据行的错误时，排除原因后重做；其他错误记录下来。本次备份通过验证后，才可删除旧的导出文件。
+            有差异、作业未完成或有涉及表及其数据行的错误时，排除原因后重做；其他错误记录下来。本次备份通过验证后，才可删除旧的导出文件，但须保留上一份通过验证的。
         page: servers
         destructive: true
       - note:
           en: >-
             The next command copies the dump, imports and compares it, and drops `HIS_PROOF`. After ORA-39168 it removes only that type from
-            `exclude`. After a proof it deletes older dumps. If its server is down, busy or full, the dump is "not proved": keep it, and go on.
+            `exclude`. After a proof it deletes older dumps, except the previous proved one.
+            If its server is down, busy or full, the dump is "not proved": keep it, and go on.
           zh: >-
-            下一条命令复制导出文件，导入并核对，再删除 `HIS_PROOF`。遇到 ORA-39168 时，它只从 `exclude` 中去掉该类型；验证通过后，删除旧的导出文件。
+            下一条命令复制导出文件，导入并核对，再删除 `HIS_PROOF`。遇到 ORA-39168 时，它只从 `exclude` 中去掉该类型；验证通过后，删除旧的导出文件，但保留上一份通过验证的。
             若该服务器停机、繁忙或空间不足，备份即为“未经验证”（not proved）：保留导出文件，继续执行。
         page: replica
       - at: ["emergency[0]"]

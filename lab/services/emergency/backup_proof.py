@@ -32,6 +32,7 @@ SCHEMA = "HIS_PROOF"
 GRANTS = ("CREATE SESSION", "CREATE TABLE", "DATAPUMP_IMP_FULL_DATABASE", "READ, WRITE ON DIRECTORY DATA_PUMP_DIR")
 # These could write to live systems, or need other schemas. `lab-schema-rows` does not count them.
 EXCLUDED = ("job", "procobj", "db_link", "trigger", "materialized_view", "refresh_group", "ref_constraint")
+PROVED = ".proved"  # the suffix of an empty file beside each proved dump
 DUMP_OPTION = re.compile(r"dumpfile=(backup-[A-Za-z0-9-]{1,53}\.dmp)")
 SERVER_ERROR = re.compile(
     r"""ORA-(01033|01034|01089|03113|03114|125\d\d)                      # the database is down
@@ -76,7 +77,7 @@ class BackupProof:
     _defect: str = ""
 
     def run(self) -> dict[str, Any]:
-        """Fetch the dump, import it, and compare it. If that proves it, delete the older backups on both servers.
+        """Fetch the dump, import it, and compare it. If that proves it, delete the backups that it replaces.
 
         Returns:
             The fields of `lab.results.details.BackupFigures`. With `not_proved`, those of the comparison may be absent.
@@ -181,9 +182,20 @@ class BackupProof:
             raise BadBackup("The backup does not match the database", where=where, todo="Correct the cause, and repeat")
 
     def _remove_older_backups(self, source: MainServerDumpClient, dump: DataPumpDumpFile) -> None:
+        """Delete the main server's older backups, and here those before the previous proved one.
+
+        That one stays, because a restore can still fail on the kinds that the proof excludes.
+        """
         try:
-            for path in self.settings.dumps.glob("backup-*.dmp"):
-                if path.stat().st_mtime < dump.written_at:
+            (self.settings.dumps / dump.name).with_suffix(PROVED).touch()
+            times = {path: path.stat().st_mtime for path in self.settings.dumps.glob("backup-*.dmp")}
+            proved = [time for path, time in times.items() if path.with_suffix(PROVED).exists()]
+            previous = max((time for time in proved if time < dump.written_at), default=None)
+            if previous is None:
+                return
+            for path, time in times.items():
+                if time < previous:
+                    path.with_suffix(PROVED).unlink(missing_ok=True)
                     delete_in_steps(path)
             source.remove_backups_before(dump.name)
         except (LabError, OSError) as error:  # the backup is still proved

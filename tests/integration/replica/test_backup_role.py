@@ -129,7 +129,35 @@ def count_copies(name: str) -> int:
     return len(list(Path.cwd().rglob(name)))
 
 
+def add_proved_backup(settings: EmergencySettings, name: str, written_at: int) -> None:
+    for folder in (Path.cwd(), settings.dumps):
+        (folder / name).touch()
+        os.utime(folder / name, (written_at, written_at))
+    (settings.dumps / name).with_suffix(".proved").touch()
+
+
+def test_a_dump_without_its_triggers_does_not_replace_the_previous_proved_one(settings: EmergencySettings) -> None:
+    add_proved_backup(settings, "backup-first.dmp", 1)
+    add_proved_backup(settings, "backup-previous.dmp", 2)
+    (settings.dumps / "backup-bad.dmp").touch()
+    os.utime(settings.dumps / "backup-bad.dmp", (3, 3))
+    export("exclude=trigger")
+    for _ in range(2):
+        assert "not_proved" not in prove(settings)
+        assert {path.name for path in settings.dumps.glob("backup-*")} == {
+            *("backup-previous.dmp", "backup-previous.proved", "backup-bad.dmp", NEW, "backup-new.proved")
+        }
+    assert [path.name for path in Path.cwd().glob("*.dmp")] == [NEW]
+
+
+def test_the_first_proved_backup_deletes_nothing(settings: EmergencySettings) -> None:
+    export()
+    assert "not_proved" not in prove(settings)
+    assert count_copies(OLD) == 2
+
+
 def test_a_proved_backup_is_encrypted_and_replaces_the_old_one(settings: EmergencySettings) -> None:
+    add_proved_backup(settings, "backup-previous.dmp", 1)
     install_data_pump("expdp", after="echo ORA-39127: unexpected >&2; exit 5")
     done = run_role("localhost")
     assert done.returncode == 0, done.stdout[-3000:]
@@ -137,7 +165,7 @@ def test_a_proved_backup_is_encrypted_and_replaces_the_old_one(settings: Emergen
     assert "Warnings: ORA-39127" in done.stdout
     assert "hush" not in done.stdout
     assert "manager" not in done.stdout
-    (kept,) = settings.dumps.glob("*.dmp")
+    (kept,) = settings.dumps.glob("backup-2*.dmp")
     assert kept.read_bytes() == Path(kept.name).read_bytes()
     assert count_copies(OLD) == 0
     with pytest.raises(JobFailed):
@@ -236,6 +264,7 @@ def test_only_the_refused_types_are_removed_from_the_exclusions(settings: Emerge
     export()
     refuse = '[[ $* =~ job|db_link ]] && echo "ORA-39168: Object path ${BASH_REMATCH^^} was not found." && exit 1'
     install_data_pump("impdp", before=refuse)
+    add_proved_backup(settings, "backup-previous.dmp", 1)
     Path("backup-newer.dmp").touch()
     assert "not_proved" not in prove(settings)
     assert Path("backup-newer.dmp").exists()
