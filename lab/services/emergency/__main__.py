@@ -10,17 +10,24 @@ from pathlib import Path
 
 import click
 
+from lab.core.digest import short_hash
 from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
 from lab.core.text import translations
 from lab.services.emergency import declaration
 from lab.services.emergency.backup_proof import BackupProof, parse_import_command
-from lab.services.emergency.business import CALL_TIMEOUT_S, MERGE_GROUP_SIZE, EmergencyDbActivationStep, EmergencyPlugin
+from lab.services.emergency.business import (
+    CALL_TIMEOUT_S,
+    MERGE_GROUP_SIZE,
+    EmergencyDbActivationStep,
+    EmergencyPlugin,
+    UnresolvedMergeConflict,
+)
 from lab.services.emergency.checksums import describe_checksum_mismatch
 from lab.services.emergency.commands import Deadline
 from lab.services.emergency.copies import read_database_copy_catalog, utc_now, without_checksums
 from lab.services.emergency.facts import open_connection, read_schema_statistics
-from lab.services.emergency.merge_script import run_merge_script
+from lab.services.emergency.merge_script import MERGE_SCRIPT, run_merge_script
 from lab.services.emergency.nightly import NightlyCopyJob
 from lab.services.emergency.notification import read_saved_alarm_message
 from lab.services.emergency.output import convert_database_errors, print_json, run_command_line
@@ -100,7 +107,9 @@ def print_emergency_server_status(settings: EmergencySettings, verify: bool) -> 
 def prove_main_backup(settings: EmergencySettings, command: tuple[str, ...]) -> None:
     """Fetch a backup from the main server, keep it, and prove it with the runbook's impdp command. Prints JSON.
 
-    Older backups are deleted once it is proved. Exit status 1: not proved; keep the dump. 2: the backup is bad.
+    Once it is proved, old backups are deleted; the previous proved one stays on this server.
+
+    Exit status 1: not proved; keep the dump. 2: the backup is bad.
     """
     name = parse_import_command(command, settings.owner)
     for number in (signal.SIGHUP, signal.SIGTERM):  # so that the schema with the patients' data is still dropped
@@ -200,7 +209,7 @@ def reopen_emergency_command(settings: EmergencySettings) -> None:
     show_default=True,
     help="Operations per transaction.",
 )
-@click.option("--settled", is_flag=True, help="The listed conflicts have been settled by hand.")
+@click.option("--settled", is_flag=True, help="The conflicts that an earlier merge listed are settled.")
 @click.pass_obj
 def merge_into_main_database(settings: EmergencySettings, batch: str, group: int, settled: bool) -> None:
     """Merge the emergency system's operations into the main database, each once. Prints the result as JSON.
@@ -220,11 +229,23 @@ def merge_into_main_database(settings: EmergencySettings, batch: str, group: int
         else:
             merge = run_merge_script if settings.own.merge else replay_operations_in_main_database
             result = merge(emergency_db, main_db, settings.own, batch)
-    complete = settled or not result.conflicts
+    hashes = set(map(_hash_conflict, result.conflicts))
+    unlisted = hashes.difference(opening.listed)
+    complete = not (unlisted if settled else hashes)
     if complete and not opening.merged:
         declaration.record_emergency_data_merged(settings)
     print_json(asdict(result))
+    if unlisted:
+        declaration.record_listed_conflicts(settings, unlisted)
+    if unlisted and settled:
+        click.echo(f"lab-emergency: new conflicts: {len(unlisted)}. Settle them too, and merge again", err=True)
     sys.exit(0 if complete else 1)
+
+
+def _hash_conflict(conflict: UnresolvedMergeConflict) -> str:
+    """Identify a conflict by its key, since the figures in its reason can change. A site's script has only one key."""
+    reason = conflict.why if conflict.op_key == MERGE_SCRIPT else ""
+    return short_hash(conflict.op_key.encode(), reason.encode())
 
 
 for _command in load_plugin(EmergencyPlugin).commands:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import asyncio
 import json
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -47,6 +47,7 @@ class EmergencyActivationRecord:
         overridden: Known problems of the copy, which was used despite them.
         used: The number of earlier activations of the same copy.
         numbers: The restart value of each Oracle sequence. It is empty for the sample hospital.
+        listed: A hash for each conflict that a merge has listed since the system was last closed.
     """
 
     schema: str
@@ -59,6 +60,7 @@ class EmergencyActivationRecord:
     overridden: tuple[str, ...] = ()
     used: int = 0
     numbers: Mapping[str, int] = field(default_factory=dict)
+    listed: tuple[str, ...] = ()
 
     def as_dict(self) -> dict[str, Any]:
         """Return plain values for JSON."""
@@ -73,7 +75,8 @@ def read_last_emergency_activation(state_folder: Path) -> EmergencyActivationRec
     path = state_folder / FILE
     try:
         values = json.loads(path.read_text(encoding="utf-8"))
-        return EmergencyActivationRecord(**{**values, "overridden": tuple(values["overridden"])})
+        lists = {"overridden": tuple(values["overridden"]), "listed": tuple(values.get("listed", ()))}
+        return EmergencyActivationRecord(**{**values, **lists})
     except FileNotFoundError:
         return None
     except (OSError, ValueError, KeyError, TypeError) as error:
@@ -157,7 +160,7 @@ def reopen_emergency_system(settings: EmergencySettings) -> EmergencyActivationR
     if not opening.closed:
         raise BadInput("The emergency system was not closed", todo="Continue with it, or open it")
     _write_app_settings_and_open_firewall(settings, opening)
-    opening = replace(opening, closed="")
+    opening = replace(opening, closed="", listed=())
     _save_activation_record(settings, opening)
     return opening
 
@@ -191,6 +194,12 @@ def record_emergency_data_merged(settings: EmergencySettings, *, merged: bool = 
                 write_database_copy_catalog(settings.state, catalog.with_updated_copy(updated))
     if opening:
         _save_activation_record(settings, replace(opening, merged=utc_now().isoformat() if merged else ""))
+
+
+def record_listed_conflicts(settings: EmergencySettings, hashes: Collection[str]) -> None:
+    """Record that a merge has shown these conflicts, so that a later one may take them as settled."""
+    opening = require_emergency_system_closed(settings)
+    _save_activation_record(settings, replace(opening, listed=tuple(sorted({*opening.listed, *hashes}))))
 
 
 def require_emergency_system_closed(settings: EmergencySettings) -> EmergencyActivationRecord:
