@@ -8,6 +8,7 @@ from __future__ import annotations
 import re
 from decimal import Decimal
 from functools import cache
+from itertools import pairwise
 from types import NoneType, UnionType
 from typing import Annotated, Any, Literal, Union, get_args, get_origin
 
@@ -26,6 +27,7 @@ BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, 
 WHOLE_NUMBER = re.compile(r"[-+]?\d(_?\d){0,37}")
 NUMBER = re.compile(r"[-+]?(\d{1,38}\.?\d{0,38}|\.\d{1,38})([eE][-+]?\d{1,2})?")
 PLAIN_DECIMAL = re.compile(r"-?(0|[1-9][0-9]{0,37})(\.[0-9]+)?")  # an Oracle NUMBER has 38 digits
+THOUSANDS = re.compile(r"[-+]?[0-9]+,[0-9]{3}(\.[0-9]+)?")
 RESOLVER: Any = yaml.resolver.Resolver()
 Types = tuple[Any, ...]
 
@@ -54,6 +56,8 @@ def _build(node: yaml.Node, types: Types) -> Any:
             lookalikes.refuse_in_scalar(item, lookalikes.ITEM_IN_BRACKETS)
         for item in node.value if Any in types else ():
             _refuse_pasted_cells(item)
+        for item, following in pairwise(node.value) if Any in types else ():
+            _refuse_split_number(item, following)
         return [_build(item, _find_child_types(types, None)) for item in node.value]
     takes_text = not types or any(map(_takes_text, types))
     if node.style and (takes_text or not node.value):  # type: ignore[attr-defined]
@@ -69,6 +73,16 @@ def _refuse_pasted_cells(item: yaml.Node) -> None:
     is_plain = isinstance(item, yaml.ScalarNode) and not item.style
     if is_plain and item.value and ("\t" in item.value or item.start_mark.line != item.end_mark.line):
         problem = _("a value in this list has a tab or a line break. Separate values with commas, or quote it")
+        raise describe_yaml_error(problem, item.start_mark)
+
+
+def _refuse_split_number(item: yaml.Node, following: yaml.Node) -> None:
+    """Refuse `[1,200.50]`: YAML reads two values, but the comma may separate the thousands of one."""
+    are_plain = all(isinstance(node, yaml.ScalarNode) and not node.style for node in (item, following))
+    end, start = item.end_mark, following.start_mark
+    has_no_space = (end.line, end.column + 1) == (start.line, start.column)
+    if are_plain and has_no_space and THOUSANDS.fullmatch(f"{item.value},{following.value}"):
+        problem = _("a list like [1,200.50] has two meanings. Write [1200.50] for one value, or [1, 200.50] for two")
         raise describe_yaml_error(problem, item.start_mark)
 
 
