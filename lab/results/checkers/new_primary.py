@@ -10,6 +10,7 @@ from lab.core.terms import translate_status_word
 from lab.core.text import _
 from lab.results.checkers.checker import CheckerCategory, checker, has_procedure_or_step_with_prefix
 from lab.results.checkers.procedure import SEQUENCE_OFFSET
+from lab.results.checkers.unchecked import could_not_check
 from lab.results.history import first_success_per_keyed_operation, first_success_per_operation
 from lab.results.records import require
 from lab.results.run_data import SCHEMA_WITH_NEW_PRIMARY, RunData
@@ -20,6 +21,10 @@ REDIRECT_STEPS = ("dr-failover-G", "dr-switchover-C")
 CLOSING_STEPS = ("dr-failover-B", "dr-switchover-B")
 SEQUENCES_STEP = "dr-failover-D"
 COUNTERS = "counters"  # in final.json, for each run of a site's script: the counts of numbers `lost`, `new`, `repeated`
+NOT_RAISED = _(
+    "step D left sequences to a DBA, so they may hand out the numbers of lost work again. "
+    "Widen those that are near their end; for an identity column, use an ordinary sequence"
+)
 
 
 @checker(
@@ -30,7 +35,8 @@ COUNTERS = "counters"  # in final.json, for each run of a site's script: the cou
 def check_new_primary(run_data: RunData) -> Finding:
     """Check that each new primary served every group of clients, and accepted a logon to every service.
 
-    After a failover, each sequence must be SEQUENCE_OFFSET increments higher, unless the playbook left it to a DBA.
+    After a failover, each sequence must be SEQUENCE_OFFSET increments higher.
+    One that the playbook left to a DBA, and that is not higher, could not be checked.
     If a site's script has set its counters, no number of the lost work may have been handed out again.
     The result is "unknown" if the clients were never redirected, or if a reading of the new primary is missing.
     """
@@ -69,6 +75,14 @@ def check_new_primary(run_data: RunData) -> Finding:
         "logons": sum(len(mark.detail.services) for mark in logons),
         "sequences": sum(len(mark.detail.raised) for mark in sequences),
     }
+    not_raised = {
+        name
+        for mark in sequences
+        for name, increments in mark.detail.raised.items()
+        if increments < SEQUENCE_OFFSET and name in mark.detail.by_hand
+    }
+    if not_raised and not problems:
+        return could_not_check("new-primary", NOT_RAISED, figures, tuple(sorted(not_raised)[:50]))
     summary = _("{} role changes, {} logons, {} sequences, {} problems").format(*figures.values(), len(problems))
     return Finding("new-primary", Outcome.FAIL if problems else Outcome.PASS, summary, figures, tuple(problems[:50]))
 

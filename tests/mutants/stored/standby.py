@@ -152,6 +152,12 @@ def second_schema_not_raised(run: RunData) -> RunData:
     return with_reading(run, Kind.RAISED_SEQUENCES, raised={"LIS.SAMPLES_SEQ": 32}, by_hand=[])
 
 
+@mutant("new-primary", PROCEDURE, says=Outcome.UNKNOWN)
+def sequence_left_to_a_dba(run: RunData) -> RunData:
+    """ALTER SEQUENCE has failed, and the playbook has only asked a person to raise the sequence."""
+    return with_reading(run, Kind.RAISED_SEQUENCES, raised={"LIS.SAMPLES_SEQ": 32}, by_hand=["LIS.SAMPLES_SEQ"])
+
+
 @mutant("new-primary", PROCEDURE)
 def counter_set_too_low(run: RunData) -> RunData:
     """A site's script leaves its invoice counter below the numbers of the lost work."""

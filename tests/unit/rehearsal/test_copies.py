@@ -5,13 +5,16 @@ from __future__ import annotations
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
+from unittest.mock import MagicMock
 
 import pytest
 
 from lab.plan.limits import Limits
-from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
+from lab.rehearsal.systems.copies.audit import CopyAudit, UnreadableDatabaseCopy
 from lab.rehearsal.systems.copies.mirror import compare_blocks
 from lab.replica.comparison import (
+    GROUPED,
+    SUMMED,
     Contents,
     CopyComparison,
     KeyedRows,
@@ -22,7 +25,7 @@ from lab.replica.comparison import (
 from lab.results.checkers.judge import CHECKERS, run_checker
 from lab.results.metadata import RunMetadata
 from lab.results.run_data import SCHEMA_WITH_COMPARISONS, RunData
-from lab.results.verdict import Outcome
+from lab.results.verdict import Outcome, Unchecked
 from lab.sample.writes import SampleRowChangeRules
 from lab.services.array.metadata import DATA_OFFSET
 from tests.mutants.copies import with_difference
@@ -130,6 +133,49 @@ def test_a_copy_passes_only_if_it_was_compared_and_is_equal() -> None:
     assert checker.applies(run)
     assert [finding.verdict for finding in findings] == [Outcome.UNKNOWN, Outcome.PASS, Outcome.UNKNOWN, Outcome.FAIL]
     assert "staff: 9 rows differ from the source in name" in findings[-1].details[0]
+
+
+def checksums(columns: tuple[str, ...], changed: int, value: int) -> Contents:
+    """Return a table of ten groups, of which the first `changed` have another checksum."""
+    groups = {group: (value if group < changed else 1,) * len(columns) for group in range(10)}
+    return {"visits": KeyedRows(columns, (), groups)}
+
+
+def compare_night(before: Contents, copy: Contents, after: Contents, monkeypatch: pytest.MonkeyPatch) -> list[str]:
+    """Return the problems that the audit records for a nightly copy."""
+    audit = CopyAudit(MagicMock(), record := MagicMock(now=lambda: 0.0), before)
+    monkeypatch.setattr(audit, "read_main_database", lambda *_: after)
+    monkeypatch.setattr(audit, "_read_emergency_schema_copy", lambda *_: copy)
+    monkeypatch.setattr(audit, "read_allowed_changes", lambda: PossibleRowChanges(statements_known=False))
+    monkeypatch.setattr(audit, "_list_tables_not_copied", list)
+    audit.compare_new_nightly_copy("COPY1")
+    return [difference.problem for difference in record.add_timeline_entry.call_args.args[2].differences]
+
+
+@pytest.mark.parametrize("columns", [GROUPED, SUMMED])
+@pytest.mark.parametrize(("unclear", "expected"), [(0, []), (5, []), (6, ["not-compared"]), (10, ["not-compared"])])
+def test_a_table_with_mostly_skipped_groups_is_not_compared(
+    columns: tuple[str, ...], unclear: int, expected: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    before, copy, after = checksums(columns, 0, 1), checksums(columns, unclear, 2), checksums(columns, 10, 3)
+    assert compare_night(before, copy, after, monkeypatch) == expected
+
+
+def test_an_altered_table_is_not_compared_but_a_busy_one_is(monkeypatch: pytest.MonkeyPatch) -> None:
+    altered = {"staff": KeyedRows.from_rows(("id",), ("id",), [(1,)])}
+    assert compare_night(contents(staff=STAFF), contents(staff=[]), altered, monkeypatch) == ["not-compared"]
+    before, copy, after = (contents(invoice_rolls=[(1, number)]) for number in (5, 7, 9))
+    assert compare_night(before, copy, after, monkeypatch) == []
+
+
+def test_a_skipped_table_could_not_be_checked_and_hides_no_difference() -> None:
+    run = compared(RunData(RunMetadata(schema=SCHEMA_WITH_COMPARISONS), Limits()), "night", "backup")
+    run = with_difference(run, "night", part="visits", problem="not-compared", count=1)
+    finding = CHECKERS["copy-contents"](run)
+    assert (finding.verdict, finding.unchecked) == (Outcome.UNKNOWN, Unchecked.COULD_NOT)
+    assert "visits" in finding.details[0]
+    run = with_difference(run, "backup", part="staff", problem="missing", count=1)
+    assert CHECKERS["copy-contents"](run).verdict is Outcome.FAIL
 
 
 def test_only_error_codes_are_kept_of_a_failed_restore() -> None:

@@ -18,6 +18,7 @@ from lab.core.wait import wait_until
 from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.systems.copies.nightly import connect_to_emergency_schema
+from lab.rehearsal.systems.copies.skipped import add_skipped_tables
 from lab.replica.comparison import (
     Contents,
     CopyComparison,
@@ -194,7 +195,9 @@ class CopyAudit:
 
         def compare() -> CopyComparison:
             self._copies[schema] = copy = self._read_emergency_schema_copy(schema, before)
-            return compare_copy(before, copy, after, self.read_allowed_changes(), self._list_tables_not_copied())
+            not_copied = self._list_tables_not_copied()
+            result = compare_copy(before, copy, after, self.read_allowed_changes(), not_copied)
+            return add_skipped_tables(result, before, copy, after, not_copied)
 
         if before and (after := self.read_main_database(before, TIMEOUT_S)):
             self.record_comparison("night", schema, compare)

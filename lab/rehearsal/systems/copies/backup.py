@@ -27,6 +27,7 @@ from lab.rehearsal.systems.copies.audit import (
     get_copy_audit,
     read_copied_schema,
 )
+from lab.rehearsal.systems.copies.skipped import add_skipped_tables
 from lab.replica.comparison import Contents, CopyComparison, compare_copy
 from lab.replica.database import connect_as_system
 from lab.replica.images.engines.registry import get_engine
@@ -119,16 +120,12 @@ class BackupAudit:
             if result.status not in COMPLETED_STATUSES or find_data_errors(output):
                 raise UnreadableDatabaseCopy.from_program_output(output)
             connector = partial(oracledb.connect, user=SCHEMA, password=password, dsn=replica.database.dsn)
-            comparison = compare_copy(
-                self.before,
-                read_copied_schema(replica, connector, self.before),
-                source_after,
-                self.audit.read_allowed_changes(),
-            )
+            restored = read_copied_schema(replica, connector, self.before)
+            comparison = compare_copy(self.before, restored, source_after, self.audit.read_allowed_changes())
         if (unproved := find_unproved_objects(output)) and not comparison.differences:
             self.audit.record.say(_("The backup is not proved: {}").format(unproved[0]))
             return CopyComparison()  # without a comparison, the verdict is "unknown"
-        return comparison
+        return add_skipped_tables(comparison, self.before, restored, source_after)
 
     @contextmanager
     def _stage_dump(self) -> Iterator[str]:

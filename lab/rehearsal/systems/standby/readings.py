@@ -25,6 +25,7 @@ from lab.rehearsal.systems.copies.audit import (
     get_copy_audit,
     read_copied_schema,
 )
+from lab.rehearsal.systems.copies.skipped import add_skipped_tables
 from lab.replica.comparison import Contents, CopyComparison, compare_second_site
 from lab.replica.database import LOGON_DENIED, connect_as_schema_owner, connect_as_system, find_dsn_of_site
 from lab.replica.docker.dictionary import USERS
@@ -82,7 +83,8 @@ class NewPrimaryReader:
     def _compare_second_site(self) -> None:
         def compare() -> CopyComparison:
             allowed = self.audit.read_allowed_changes()
-            return compare_second_site(self._at_start, copy, after, allowed, self._old_primary)
+            result = compare_second_site(self._at_start, copy, after, allowed, self._old_primary)
+            return add_skipped_tables(result, self._at_start, copy, after)
 
         copy, self._second_site = self._second_site, {}
         if copy and (after := self.audit.read_main_database(self._at_start, TIMEOUT_S)):

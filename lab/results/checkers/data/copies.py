@@ -36,6 +36,7 @@ COPY_LABELS = {
     "base-data": _("base data"),
     SECOND_SITE_COPY: _("database of the site"),
 }
+NOT_COMPARED = "not-compared"  # the one problem that is no proof of damage
 DIFFERENCE_TEXTS = {
     "changed": _("{0}: {1} rows differ from the source in {2}"),
     "missing": _("{0}: {1} rows of the source are missing"),
@@ -52,7 +53,12 @@ DIFFERENCE_TEXTS = {
     "blocks": _("{0}: {1} blocks differ from the first disk"),
     "file": _("the file on {0} is missing or differs from the original"),
     "unreadable": _("it cannot be read: {0}"),
+    NOT_COMPARED: _("the table {0} was not compared"),
 }
+CHANGED_TOO_MUCH = _(
+    "tables were altered during the copy, or most of their groups of rows changed. "
+    "Rehearse with fewer writes to them, and without changing their columns"
+)
 
 
 def _has_data_copies_to_check(run_data: RunData) -> bool:
@@ -69,12 +75,15 @@ def _has_data_copies_to_check(run_data: RunData) -> bool:
 def check_copy_contents(run_data: RunData) -> Finding:
     """Check that every data copy, such as a backup or a mirror, is readable and equals its source.
 
-    The result is "unknown" if the run did not make a required comparison.
+    The result is "unknown" if the run did not make a required comparison, or had to skip most of a table.
     """
     marks = run_data.timeline_entries(Kind.COMPARISON)
-    problems = [
-        describe_copy_source_difference(mark, difference) for mark in marks for difference in mark.detail.differences
-    ]
+    problems: list[str] = []
+    skipped: list[str] = []
+    for mark in marks:
+        for difference in mark.detail.differences:
+            lines = skipped if difference.problem == NOT_COMPARED else problems
+            lines.append(describe_copy_source_difference(mark, difference))
     lacking = _count_required_copy_comparisons(run_data) - Counter(
         mark.detail.copy for mark in marks if mark.detail.compared
     )
@@ -88,6 +97,8 @@ def check_copy_contents(run_data: RunData) -> Finding:
         "in_flux": sum(mark.detail.in_flux for mark in marks),
         "seconds": round(sum(mark.detail.seconds for mark in marks), 2),
     }
+    if skipped and not problems:
+        return could_not_check("copy-contents", CHANGED_TOO_MUCH, figures, tuple(skipped[:50]))
     summary = _(
         "{} comparisons of a copy with its source, {} differences; {} rows were being written and not compared exactly"
     ).format(len(marks), len(problems), figures["in_flux"])

@@ -138,13 +138,32 @@ def test_a_second_site_that_was_not_compared_is_unknown() -> None:
     assert run_checker("copy-contents", CHECKERS["copy-contents"], run).verdict is UNKNOWN
 
 
+@pytest.mark.parametrize(
+    ("raised", "accepted", "expected"),
+    [
+        ({"LIS.SHORT": 0}, [], UNKNOWN),
+        ({"LIS.SHORT": 0}, ["new-primary"], Outcome.NOT_CHECKED),
+        ({"LIS.SHORT": 200_000}, [], PASS),
+        ({"LIS.SHORT": 0, "LIS.FORGOTTEN": 0}, ["new-primary"], Outcome.FAIL),
+    ],
+)
+def test_a_sequence_left_to_a_dba_passes_only_if_it_rose(
+    raised: dict[str, int], accepted: list[str], expected: Outcome
+) -> None:
+    run = mutants.with_reading(recorded(RECORDING), Kind.RAISED_SEQUENCES, raised=raised, by_hand=["LIS.SHORT"])
+    run = replace(run, run=replace(run.run, accept_unchecked=accepted))
+    finding = compute_run_verdict(run, checkers=["new-primary"]).finding_of_checker("new-primary")
+    assert finding
+    assert finding.verdict is expected
+
+
 def test_declared_sequences_and_modified_servers_are_caveats() -> None:
     run = mutants.with_reading(
         recorded(RECORDING), Kind.RAISED_SEQUENCES, raised={"LIS.SHORT": 0}, by_hand=["LIS.SHORT"]
     )
     run = with_state(run, ("servers", "modified"), {"dbserver-a": ["/etc/fstab"]})
     verdict = compute_run_verdict(run, checkers=["new-primary"])
-    assert verdict.verdict is PASS
+    assert verdict.verdict is UNKNOWN
     assert "LIS.SHORT" in str(verdict.caveats)
     assert "dbserver-a differed from its image" in str(verdict.caveats)
 
