@@ -27,7 +27,7 @@ BOOLEANS = {"true": True, "yes": True, "on": True, "false": False, "no": False, 
 WHOLE_NUMBER = re.compile(r"[-+]?\d(_?\d){0,37}")
 NUMBER = re.compile(r"[-+]?(\d{1,38}\.?\d{0,38}|\.\d{1,38})([eE][-+]?\d{1,2})?")
 PLAIN_DECIMAL = re.compile(r"-?(0|[1-9][0-9]{0,37})(\.[0-9]+)?")  # an Oracle NUMBER has 38 digits
-THOUSANDS = re.compile(r"[-+]?[0-9]+,[0-9]{3}(\.[0-9]+)?")
+THOUSANDS = re.compile(r"[-+]?[0-9]{1,3},([0-9]{3}\.[0-9]+|0[0-9]{2})")  # not [101,102], the usual list of ids
 RESOLVER: Any = yaml.resolver.Resolver()
 Types = tuple[Any, ...]
 

@@ -102,7 +102,7 @@ def test_cells_that_are_pasted_into_binds_are_not_one_value(folder, values):
         read_site(folder)
 
 
-@pytest.mark.parametrize("values", ["[1,200.50]", "[5, -12,000]", "[1,000,000]", "[101,102]"])
+@pytest.mark.parametrize("values", ["[1,200.50]", "[5, -12,000]", "[1,000,000]"])
 def test_a_comma_that_may_separate_thousands_is_refused_in_binds(folder: Path, values: str) -> None:
     (folder / "operations/new.sql").write_text(f"/*\nevery: 1\nbinds: {{a: {values}}}\n*/\nSELECT :a FROM dual;")
     with pytest.raises(BadInput) as error:
@@ -111,7 +111,9 @@ def test_a_comma_that_may_separate_thousands_is_refused_in_binds(folder: Path, v
     assert [text for text in ("new.sql", "line 3", "[1200.50]", "[1, 200.50]") if text not in line] == []
 
 
-@pytest.mark.parametrize("values", ["[1, 200.50]", "[1,20]", "[1,2000]", "[1.5,200]", "['1,200',300]", "[1,'200']"])
+@pytest.mark.parametrize(
+    "values", ["[1, 200.50]", "[1,20]", "[101,102]", "[1,2000]", "[1.5,200]", "['1,200',300]", "[1,'200']"]
+)
 def test_a_list_with_one_meaning_has_two_values(folder: Path, values: str) -> None:
     (folder / "operations/new.sql").write_text(f"/*\nevery: 1\nbinds: {{a: {values}}}\n*/\nSELECT :a FROM dual;")
     (operation,) = (operation for operation in read_site(folder).lookups if operation.name == "new")
