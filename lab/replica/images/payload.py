@@ -49,6 +49,7 @@ PACKAGES = {
 # What a package imports beside itself.
 EXTRA_MODULES = {
     "services/emergency": (
+        "core/digest.py",
         "core/errors.py",
         "core/interruption.py",
         "core/text.py",
