@@ -117,6 +117,13 @@ def test_a_failure_counts_even_if_flyway_exits_with_zero(small_lab: SiteReplica,
         apply_migration(small_lab, Migration(tool, tmp_path, applied="1"))
 
 
+def test_a_tool_that_crashes_is_shown_with_its_exception(small_lab: SiteReplica, tmp_path: Path) -> None:
+    trace = 'Exception in thread "main" java.lang.NoSuchMethodError: parse\n\tat Main.main(Main.java:120)'
+    (tmp_path / "flyway").write_text(f"echo '{trace}' >&2; exit 1")
+    with pytest.raises(StepFailed, match="^java.lang.NoSuchMethodError: parse"):
+        apply_migration(small_lab, Migration(tmp_path, tmp_path))
+
+
 def test_a_hostile_tool_reaches_only_the_database(small_lab: SiteReplica, tmp_path: Path) -> None:
     address, port = small_lab.database.dsn.partition("/")[0].split(":")
     with socket.create_server((address, 0)) as other_service:

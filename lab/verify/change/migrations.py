@@ -45,7 +45,13 @@ LAST_UPDATE_SIZE_QUERY = """SELECT COUNT(*) FROM databasechangelog WHERE deploym
     (SELECT deployment_id FROM databasechangelog ORDER BY orderexecuted DESC FETCH FIRST 1 ROW ONLY)"""
 START_SCRIPT = ShellScript(__file__, "migrations.sh")
 # What a failed tool prints, the most telling first.
-ERROR_PATTERNS = (r"\b(?:ORA|PLS)-\d+.*", r"(?<=running Liquibase: ).+(?:\n +\S.*)*", r"(?<=ERROR: ).+", r"\S.*\s*\Z")
+ERROR_PATTERNS = (
+    r"\b(?:ORA|PLS)-\d+.*",
+    r"(?<=running Liquibase: ).+(?:\n +\S.*)*",
+    r"(?<=ERROR: ).+",
+    r'(?<=Exception in thread "main" ).+',
+    r"\S.*\s*\Z",
+)
 FAILED_SCRIPT = re.compile(r"(?:failed for change ?set |Location +: (?:\S*/)?)(\S*[^\s:])")
 
 
