@@ -56,7 +56,9 @@ def test_a_valid_engine_passes_every_step_and_its_warnings_are_reported(engine: 
 
 def test_three_breakages_make_one_report(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(
-        GoldenImageBuilder, "load_schema_and_data", lambda _, server: run_in_container(server, ["sh", "-c", BREAKAGES])
+        GoldenImageBuilder,
+        "load_schema_and_data",
+        lambda _, server, _owner: run_in_container(server, ["sh", "-c", BREAKAGES]),
     )
     report = doctor("oracle-xe")
     failed = report["failed"]

@@ -174,5 +174,8 @@ def test_the_trial_names_the_mistake(config: LocustConfig, task: str, message: s
 
 def test_the_libraries_have_bytecode_for_the_containers_python(config: LocustConfig) -> None:
     program = ["python3", "-c", "import sys; print(end=sys.implementation.cache_tag)"]
-    tag = connect().containers.run(config.image, program, remove=True, network_mode="none").decode()
+    container = connect().containers.run(config.image, program, detach=True, network_mode="none")
+    container.wait()  # Docker 20.10 can drop the end of a log that is followed
+    tag = container.logs().decode()
+    container.remove()
     assert {path.name.split(".")[-2] for path in Path(config.libraries).glob("locust/__pycache__/*")} == {tag}

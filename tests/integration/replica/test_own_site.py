@@ -223,7 +223,8 @@ def test_a_business_rule_error_is_not_an_outage(database: SiteDatabase, tmp_path
 
     with clients_of(own, tmp_path):
         wait_until(refused, LONG, "a payment of 50")
-    assert all(attempt.was_rejected_with_http_4xx and "too much" in attempt.error for attempt in refused())
+    assert all(attempt.was_rejected_with_http_4xx and "ORA-20001" in attempt.error for attempt in refused())
+    assert "too much" not in (tmp_path / "history.jsonl").read_text()  # such a message may name a patient
 
 
 def test_empty_tables_get_rows_that_respect_types_keys_and_checks(database: SiteDatabase) -> None:

@@ -2,8 +2,8 @@
 
 import asyncio
 import os
-import select
 import signal
+import subprocess
 
 import pytest
 
@@ -16,7 +16,6 @@ from standin.pg.connection import ConnectionLost, PgConnection
 def test_a_request_to_a_backend_that_is_shutting_down_does_not_wait_forever(postgres_dsn: str) -> None:
     async def send_during_shutdown() -> None:
         connection = await PgConnection.open(postgres_dsn)
-        backend = os.pidfd_open(connection.pid)
         os.kill(connection.pid, signal.SIGSTOP)
         await asyncio.sleep(0.1)
         os.kill(connection.pid, signal.SIGTERM)
@@ -24,8 +23,8 @@ def test_a_request_to_a_backend_that_is_shutting_down_does_not_wait_forever(post
         request = asyncio.ensure_future(connection.run([SimpleQuery("SELECT 1" + " " * 20_000)]))
         await asyncio.sleep(0)
         os.kill(connection.pid, signal.SIGCONT)
-        select.select([backend], [], [], 10)  # blocks the event loop until the backend has ended
-        os.close(backend)
+        # This blocks the event loop until the backend has ended.
+        subprocess.run(["tail", f"--pid={connection.pid}", "-s", "0.05", "-f", os.devnull], timeout=10, check=True)
         with pytest.raises(ConnectionLost):
             await asyncio.wait_for(request, 10)
         await connection.close()
