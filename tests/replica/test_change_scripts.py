@@ -35,7 +35,7 @@ def run_as_oracle(lab, folder, host, *tasks):
 
 
 def list_changes(lab, before):
-    return [item.name for item in diff_servers(before, snapshot_replica(lab, before).servers)]
+    return [item.name for item in diff_servers(before, snapshot_replica(lab, before).servers).changed]
 
 
 def test_a_script_spools_into_the_home_folder(steady_lab, tmp_path):
