@@ -52,7 +52,7 @@ LABELS = {
     r"ROWS (.*)": _("data in table {}"),
     r"TABLE (.*)": _("table {}"),
     r"COLUMN (.*)": _("table column {}"),
-    r"INDEX (.*)": _("search index {}"),
+    r"INDEX (.*)": _("index {}"),
     r"CONSTRAINT (.*)": _("rule for data {}"),
     r"(?:PROCEDURE|FUNCTION|PACKAGE|TRIGGER) (.*)": _("database program {}"),
     r"GRANT (.*)": _("access right {}"),

@@ -83,7 +83,7 @@ def latency_table_rows(operations: Sequence[OperationLatency]) -> Iterator[tuple
         yield (
             operation.name,
             *(_format_figure(_("{:.0f} ms"), value) for value in operation.medians_ms),
-            _("{:+.0f} ms ({:+.0f} to {:+.0f})").format(*operation.shift_ms) if operation.shift_ms else MISSING,
+            _("{:+z.0f} ms ({:+z.0f} to {:+z.0f})").format(*operation.shift_ms) if operation.shift_ms else MISSING,
             " / ".join(str(len(times)) for times in operation.times_ms),
             " / ".join(_format_figure("{}", count) for count in operation.errors),
             _("SLOWER") if operation.slowdown else _("BROKEN") if operation.reason_to_reject else unclear,
