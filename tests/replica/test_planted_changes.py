@@ -11,8 +11,10 @@ import pytest
 
 from lab.cli import main
 from lab.core.settings import PROJECT, make_settings
+from lab.replica.site.loader import read_site
 from lab.replica.site.production import production_timeout_variables
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
+from lab.verify.change.sql import read_change_script
 from lab.verify.checks.coverage import NO_TRACE
 from lab.verify.decision import GO, NO_GO, UNDECIDED
 from lab.verify.impact import select_rehearsals_for_change
@@ -123,7 +125,8 @@ def test_documented_changes_apply_and_roll_back(name: str, tmp_path: Path) -> No
 )
 def test_a_change_that_cannot_be_made_is_blamed_for_nothing(key: str, text: str, first: str, tmp_path: Path) -> None:
     (tmp_path / "it").write_text(text)
-    report = verified(PlannedProductionChange("a mistake", **{key: tmp_path / "it"}), "3.1-one-node", "power-loss")
+    part = read_change_script(tmp_path / "it", read_site(None)) if key == "sql" else tmp_path / "it"
+    report = verified(PlannedProductionChange("a mistake", **{key: part}), "3.1-one-node", "power-loss")
     assert report.decision.answer == UNDECIDED, list_reasons(report)
     assert list_reasons(report)[0].startswith(first), list_reasons(report)
     assert not report.runs.latency.after, list_reasons(report)
