@@ -14,7 +14,6 @@ from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
-from lab.replica.docker.facts import FIRST_BOOT
 from lab.replica.handle import Replica
 
 CONFIGURATION = "/etc/corosync/corosync.conf"
@@ -59,14 +58,6 @@ def restore_default_timing(replica: Replica) -> list[str]:
     _edit_block_and_reload(replica, "d")
     _marker_file(replica).unlink()
     return [_("restored the cluster's own time-outs")]
-
-
-def shorten_cold_start(replica: Replica) -> None:
-    """Let the pair start as a new one does, without waiting `dc_deadtime` for a DC, until `lab up`. Raises LabError."""
-    pair = f'<nvpair id="{FIRST_BOOT}-dc-deadtime" name="dc-deadtime" value="1s"/>'
-    xml = f'<cluster_property_set id="{FIRST_BOOT}" score="INFINITY">{pair}</cluster_property_set>'
-    command = ["cibadmin", "--modify", "--allow-create", "--scope", "crm_config", "--xml-text", xml]
-    replica.exec(_node_names(replica)[0], command)
 
 
 def format_profile_block(profile: TimingProfile, running: dict[str, int]) -> str:

@@ -12,7 +12,6 @@ from functools import partial
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.rehearsal.hospital import Hospital
-from lab.replica.cluster_timing import shorten_cold_start
 from lab.verify.checks.foreign_keys import query_foreign_keys
 from lab.verify.deployment import apply_change, install_emergency_release, offer_packages_of_change
 from lab.verify.findings import Finding, Kind
@@ -51,7 +50,6 @@ def _apply_and_rehearse(trial: Trial) -> Iterator[Finding]:
     keys = query_foreign_keys(replica)
     if not (error := catch_failure(partial(_apply_without_measuring, trial))):
         yield from compare_foreign_keys(report, keys, query_foreign_keys(replica))
-        shorten_cold_start(replica)  # the pair starts while clients use the fallback, so that wait measures nothing
         yield from measure_with_change(trial, report.runs.fallbacks)
     elif (finding := judge_error(error)).kind is Kind.HARM:
         yield finding

@@ -146,12 +146,11 @@ def test_without_a_way_back_all_is_rehearsed_and_nothing_is_rolled_back(verify, 
 
     monkeypatch.setattr(replicas.TrialReplica, "build", note_build)
     replace_everywhere(monkeypatch, query_foreign_keys=MagicMock(side_effect=[set(), {BARE}] * 2))
-    replace_everywhere(monkeypatch, apply_change=MagicMock(), shorten_cold_start=lambda _: events.append("shortened"))
+    replace_everywhere(monkeypatch, apply_change=MagicMock())
     status, answer = verify(note_run, fallbacks=True)
     assert status == 0, answer
     assert re.match("GO  the change has no way back; .*\nnote: .*EMPLOYEES_GRADE_FK", answer), answer
-    assert events[:5] == ["build", "shortened", "after: power-loss", "after: power-loss", "build"]
-    assert events.count("shortened") == 1  # the compared runs have production's time-outs
+    assert events[:4] == ["build", "after: power-loss", "after: power-loss", "build"]
     assert events[-2:] == ["after: serving without a fault", "after: power-loss"]
     assert ROLLING_BACK not in answer
 
