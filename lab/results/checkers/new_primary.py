@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from math import inf
+from typing import Any
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.terms import translate_status_word
@@ -43,24 +44,9 @@ def check_new_primary(run_data: RunData) -> Finding:
     redirects = _list_steps(run_data, *REDIRECT_STEPS)
     logons, sequences = run_data.timeline_entries(Kind.NEW_PRIMARY), run_data.timeline_entries(Kind.RAISED_SEQUENCES)
     problems = [text for step in redirects for text in _describe_unserved_groups(run_data, step)]
-    problems += [
-        _("the service {} refused a logon at the site {}: {}").format(service, mark.name, error)
-        for mark in logons
-        for service, error in mark.detail.services.items()
-        if error
-    ]
-    problems += [
-        _("the sequence {} rose by {} in the failover, less than {}").format(name, increments, SEQUENCE_OFFSET)
-        for mark in sequences
-        for name, increments in mark.detail.raised.items()
-        if increments < SEQUENCE_OFFSET and name not in mark.detail.by_hand
-    ]
     counters = (run_data.final or {}).get(COUNTERS, ())
-    problems += [
-        _("{} numbers of the lost work were handed out again: correct standby/counters.sql").format(row["repeated"])
-        for row in counters
-        if row.get("repeated")
-    ]
+    problems += _describe_refused_logons(logons)
+    problems += _describe_repeated_numbers(sequences, counters)
     if not problems and not all(row.get("new") for row in counters):
         raise RunDataIncomplete(
             _("`numbers` in standby/counters.sql showed no new number, or the old primary was not read")
@@ -89,6 +75,28 @@ def check_new_primary(run_data: RunData) -> Finding:
 
 def _list_steps(run_data: RunData, *clauses: str) -> list[TimelineEntry]:
     return [step for step in run_data.timeline_entries(Kind.STEP) if step.clause in clauses]
+
+
+def _describe_refused_logons(logons: Iterable[TimelineEntry]) -> Iterator[str]:
+    for mark in logons:
+        for service, error in mark.detail.services.items():
+            if error:
+                yield _("the service {} refused a logon at the site {}: {}").format(service, mark.name, error)
+
+
+def _describe_repeated_numbers(
+    sequences: Iterable[TimelineEntry], counters: Iterable[Mapping[str, Any]]
+) -> Iterator[str]:
+    """Describe each sequence that may hand out a number of the lost work again, and each counter that did."""
+    for mark in sequences:
+        for name, increments in mark.detail.raised.items():
+            if increments < SEQUENCE_OFFSET and name not in mark.detail.by_hand:
+                yield _("the sequence {} rose by {} in the failover, less than {}").format(
+                    name, increments, SEQUENCE_OFFSET
+                )
+    for row in counters:
+        if repeated := row.get("repeated"):
+            yield _("{} numbers of the lost work were handed out again: correct standby/counters.sql").format(repeated)
 
 
 def _describe_unserved_groups(run_data: RunData, step: TimelineEntry) -> Iterator[str]:
