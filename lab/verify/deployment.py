@@ -43,7 +43,7 @@ DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
 ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")
 OBJECTS = "SELECT object_name FROM user_objects"
 CONNECTION_CLOSED = re.compile(r"(Shared c|C)onnection to \S+ closed\.?")  # the connection's line, not the script's
-LAST_LINES = 5
+LAST_LINES = 5  # of each stream
 GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 
 
@@ -168,10 +168,15 @@ def _describe_failed_result(result: Mapping[str, Any]) -> str:
     # If it cannot start the program, Ansible gives the error's number as `rc`, and no name.
     if command and result.get("rc") == errno.ENOENT and str(result.get("msg")).startswith("Error executing command"):
         return MISSING_PROGRAM.format(shlex.split(command)[0] if isinstance(command, str) else command[0])
-    # `script` and `raw` run on a terminal, which sends their errors to stdout. A mask may need the lines before these.
-    output = mask_log(f"{result.get('stdout', '')}\n{result.get('stderr', '')}".replace("\r\n", "\n"))
-    lines = [line for line in map(str.strip, output.splitlines()) if line and not CONNECTION_CLOSED.fullmatch(line)]
-    return " | ".join(lines[-LAST_LINES:]) or str(result.get("msg") or result).strip().splitlines()[-1]
+    # The answer must begin with the error. `script` and `raw` run on a terminal, which sends theirs to stdout.
+    lines = [*_list_last_lines(result.get("stderr", "")), *_list_last_lines(result.get("stdout", ""))]
+    return " | ".join(lines) or str(result.get("msg") or result).strip().splitlines()[-1]
+
+
+def _list_last_lines(output: object) -> list[str]:
+    masked = mask_log(str(output).replace("\r\n", "\n"))  # all of it, because a mask may need the earlier lines
+    lines = [line for line in map(str.strip, masked.splitlines()) if line and not CONNECTION_CLOSED.fullmatch(line)]
+    return lines[-LAST_LINES:]
 
 
 def usual_ansible_settings(playbook: Path) -> dict[str, str]:
