@@ -18,7 +18,7 @@ CLOSED = "Shared connection to hospital-dbserver-a closed.\r\n"
         ("+ sqlplus his/Winter26\r\nbad number 13812345678\r\n", CLOSED, "+ sqlplus his/*** | bad number ***"),
         ("ALTER USER his IDENTIFIED BY\r\nWinter26;\r\n2\r\n3\r\n4\r\n5\r\n", CLOSED, "***; | 2 | 3 | 4 | 5"),
     ],
-    ids=["terminal", "silent", "only-stdout", "both-streams", "secrets", "secret-at-the-cut"],
+    ids=["terminal", "silent", "only-stdout", "both-streams", "many-warnings", "secrets", "secret-at-the-cut"],
 )
 def test_the_last_lines_are_shown_masked(stdout, stderr, expected):
     result = {"rc": 1, "stdout": stdout, "stderr": stderr, "msg": "non-zero return code"}
