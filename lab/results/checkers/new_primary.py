@@ -12,6 +12,7 @@ from lab.core.text import _
 from lab.results.checkers.checker import CheckerCategory, checker, has_procedure_or_step_with_prefix
 from lab.results.checkers.procedure import SEQUENCE_OFFSET
 from lab.results.checkers.unchecked import could_not_check
+from lab.results.details import NewPrimaryDetail, SequencesDetail
 from lab.results.history import first_success_per_keyed_operation, first_success_per_operation
 from lab.results.records import require
 from lab.results.run_data import SCHEMA_WITH_NEW_PRIMARY, RunData
@@ -77,7 +78,7 @@ def _list_steps(run_data: RunData, *clauses: str) -> list[TimelineEntry]:
     return [step for step in run_data.timeline_entries(Kind.STEP) if step.clause in clauses]
 
 
-def _describe_refused_logons(logons: Iterable[TimelineEntry]) -> Iterator[str]:
+def _describe_refused_logons(logons: Iterable[TimelineEntry[NewPrimaryDetail]]) -> Iterator[str]:
     for mark in logons:
         for service, error in mark.detail.services.items():
             if error:
@@ -85,7 +86,7 @@ def _describe_refused_logons(logons: Iterable[TimelineEntry]) -> Iterator[str]:
 
 
 def _describe_repeated_numbers(
-    sequences: Iterable[TimelineEntry], counters: Iterable[Mapping[str, Any]]
+    sequences: Iterable[TimelineEntry[SequencesDetail]], counters: Iterable[Mapping[str, Any]]
 ) -> Iterator[str]:
     """Describe each sequence that may hand out a number of the lost work again, and each counter that did."""
     for mark in sequences:
