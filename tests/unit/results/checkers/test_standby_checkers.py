@@ -90,6 +90,8 @@ CASES: list[tuple[str, Outcome, str, Plant]] = [
     ),
     ("right-answers", FAIL, "lost prescriptions", without_prices),
     ("new-primary", FAIL, "never redirected", lambda run: with_marks(run, "address_change", lambda mark: None)),
+    ("new-primary", FAIL, "a refused logon", mutants.service_refuses_logons.plant),
+    ("new-primary", FAIL, "a counter too low", mutants.counter_set_too_low.plant),
     ("new-primary", UNKNOWN, "no steps", lambda run: with_marks(run, "step", lambda mark: None)),
     ("numbers-unique", FAIL, "a card number twice", mutants.sequences_not_raised.plant),
     ("numbers-unique", UNKNOWN, "no answers", lambda run: with_records(run, ())),
