@@ -9,7 +9,7 @@ from lab.verify.trace import read_starts
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 NODES = ("dbserver-a", "dbserver-b")
 # The nodes check the LAN once a second, each at its own moment. The outages begin at different moments of that second.
-PAUSES = (0, 0.2, 0.4, 0.6, 0.8)
+PAUSES = [tenths / 10 for tenths in range(10)]
 
 
 def count_nodes(replica, reach):
@@ -18,9 +18,14 @@ def count_nodes(replica, reach):
     return replica.exec(NODES[0], ["sh", "-c", script], timeout=40).stdout.count(f'name="reach" value="{reach}"')
 
 
+def read_group_starts(replica, node):
+    starts = read_starts(replica)[node]
+    return {name: starts[f"{name} on {node}"] for name in ("storage", "database", "vip")}
+
+
 def test_the_database_stays_open_where_it_is(steady_lab):
     active = steady_lab.find_active_node()
-    start = read_starts(steady_lab)[active][f"database on {active}"]
+    starts = read_group_starts(steady_lab, active)
     cables = [cable for node in NODES for cable in list_network_cables(steady_lab, node, ("lan",))]
     for pause in PAUSES:
         for change, reach in ((unplug_cable, 0), (plug_in_cable, 1)):
@@ -29,4 +34,4 @@ def test_the_database_stays_open_where_it_is(steady_lab):
                 change(cable)
             wait_until(lambda reach=reach: count_nodes(steady_lab, reach) == len(NODES), 60, "both nodes to report")
             assert steady_lab.find_active_node() == active
-    assert read_starts(steady_lab)[active][f"database on {active}"] == start
+    assert read_group_starts(steady_lab, active) == starts
