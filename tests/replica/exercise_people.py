@@ -123,7 +123,7 @@ class Person:
         form = page.frame_locator("iframe").get_by_role("form", name=step)
         if await form.get_by_role("button").inner_text() != "再次提交":
             for label, value in zip(labels, values, strict=True):
-                entry = form.get_by_label(label)
+                entry = form.get_by_label(re.compile(rf"{re.escape(label)}(?!\d)"))  # line 1, and not 10 to 19
                 await (entry.fill(value) if await entry.get_attribute("type") else entry.select_option(label=value))
 
         async def send() -> None:
