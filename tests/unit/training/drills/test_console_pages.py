@@ -16,6 +16,7 @@ from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.faults.registry import _write_unhealed_faults_file
 from lab.results.report.page import render_report_html, write_report
 from lab.results.run_data import load_run_data
+from lab.results.seal import memory
 from lab.results.store import read_verdict_checking_signature
 from lab.training.console import classroom
 from lab.training.console.app import ConsoleAccessTokens, make_app
@@ -133,7 +134,8 @@ def read_files(folder: Path) -> dict:
 
 
 @pytest.mark.parametrize(("server", "page"), [("en", "zh"), ("zh", "en")])
-def test_viewing_writes_nothing_and_follows_the_page(browser, tmp_path, monkeypatch, server: str, page: str) -> None:
+def test_viewing_only_caches_and_follows_the_page(browser, tmp_path, monkeypatch, server: str, page: str) -> None:
+    monkeypatch.setattr(memory, "SETTLED_NS", 10**12)
     rehearsed("2026-12-01T04:00:00+00:00", 4.0)
     run = rehearsed("2026-12-02T04:00:00+00:00", 5.0).path
     monkeypatch.setenv(VARIABLE, page)
@@ -141,13 +143,15 @@ def test_viewing_writes_nothing_and_follows_the_page(browser, tmp_path, monkeypa
     monkeypatch.setenv(VARIABLE, server)
     write_report(run)
     before = read_files(tmp_path)
+    monkeypatch.setattr(memory, "SETTLED_NS", 0)  # the runs are now old enough to be remembered as intact
     links = re.findall('href="(/reports/.*?)"', browser.get(f"/trends?lang={page}").text)
     reports = [browser.get(link).text for link in links]
     assert reports[0] == expected
     assert [f'<html lang="{page}">' in report for report in reports] == [True] * 3
     assert browser.get("/").is_success
     assert browser.get("/desk").is_success
-    assert read_files(tmp_path) == before
+    changed = {path.relative_to(tmp_path).as_posix() for path, _ in read_files(tmp_path).items() ^ before.items()}
+    assert changed == {"state", "state/cache", "state/cache/intact-runs.json", "state/cache/intact-runs.json.sig"}
 
 
 @pytest.mark.parametrize("path", ["/", "/?token=break", "/desk", "/trends", "/reports/a/b"])
