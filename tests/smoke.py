@@ -46,21 +46,21 @@ class Total:
     """The results so far. `skipped` counts tests by reason; `not_run` says which parts cannot run here, and why."""
 
     passed: int = 0
-    failed: int = 0
+    failed: list[str] = field(default_factory=list)
     skipped: Counter[str] = field(default_factory=Counter)
     not_run: str = ""
 
-    def add(self, junit: Path, exit_status: int) -> None:
+    def add(self, title: str, junit: Path, exit_status: int) -> None:
         """Add a run of pytest. One that broke off, or found no test, counts as a failure."""
-        failed = 0
+        failed = []
         for case in ElementTree.parse(junit).iter("testcase") if junit.exists() else ():
             if {"failure", "error"} & {child.tag for child in case}:
-                failed += 1
+                failed.append(f"{case.get('classname')}::{case.get('name')}")
             elif (skip := case.find("skipped")) is not None:
                 self.skipped[skip.get("message", "")] += 1
             else:
                 self.passed += 1
-        self.failed += failed or bool(exit_status)
+        self.failed += failed or ([title] if exit_status else [])
 
     @property
     def is_success(self) -> bool:
@@ -70,7 +70,7 @@ class Total:
     def describe(self, seconds: float) -> str:
         """Return the last line."""
         word = "FAILED" if not self.is_success else "incomplete" if self.not_run else "ok"
-        texts = [f"make test: {word}: {self.passed} passed, {self.failed} failed, in {seconds / 60:.1f} min"]
+        texts = [f"make test: {word}: {self.passed} passed, {len(self.failed)} failed, in {seconds / 60:.1f} min"]
         texts += [f"{count} skipped ({reason})" for reason, count in self.skipped.items()]
         return "; ".join(filter(None, [*texts, self.not_run]))
 
@@ -105,7 +105,7 @@ def run_part(part: Part, total: Total) -> None:
             if process.poll() is None:
                 os.killpg(process.pid, signal.SIGINT)
                 process.wait()
-        total.add(junit, process.returncode)
+        total.add(part.title, junit, process.returncode)
         if process.returncode:
             text = log.read_text(errors="replace")
             failures = re.search(r"^=+ (ERRORS|FAILURES) =", text, re.MULTILINE)
@@ -134,6 +134,8 @@ def run_parts(parts: list[Part]) -> int:
     for number, part in enumerate(parts, 1):
         say(f"{number} of {len(parts)}: {part.title}")
         run_part(part, total)
+    for name in total.failed:  # their output may be far above, and a CI service shows only the end
+        say(f"failed: {name}")
     say(total.describe(time.monotonic() - begin))
     return 0 if total.is_success else 1
 

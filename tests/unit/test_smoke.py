@@ -8,16 +8,16 @@ from tests import smoke
 
 
 @pytest.mark.parametrize(
-    ("body", "ci", "status", "total"),
+    ("body", "ci", "status", "total", "failed"),
     [
-        ("pass", "", 0, "incomplete: 1 passed, 0 failed"),
-        ("pass", "true", 1, "FAILED: 1 passed, 0 failed"),
-        ("assert False", "", 1, "FAILED: 0 passed, 1 failed"),
-        ("import os; os._exit(9)", "", 1, "FAILED: 0 passed, 1 failed"),
+        ("pass", "", 0, "incomplete: 1 passed, 0 failed", []),
+        ("pass", "true", 1, "FAILED: 1 passed, 0 failed", []),
+        ("assert False", "", 1, "FAILED: 0 passed, 1 failed", ["failed: test_it::test_it"]),
+        ("import os; os._exit(9)", "", 1, "FAILED: 0 passed, 1 failed", ["failed: quick"]),
     ],
 )
 def test_without_docker_the_last_line_says_what_did_not_run(
-    body: str, ci: str, status: int, total: str, tmp_path: Path, monkeypatch, capsys
+    body: str, ci: str, status: int, total: str, failed: list[str], tmp_path: Path, monkeypatch, capsys
 ) -> None:
     (tmp_path / "test_it.py").write_text(f"def test_it(): {body}")
     monkeypatch.chdir(tmp_path)
@@ -27,6 +27,7 @@ def test_without_docker_the_last_line_says_what_did_not_run(
     monkeypatch.setattr(smoke, "measure_capacity", lambda: 1)
     parts = [smoke.Part("quick", ["test_it.py"], needs_docker=False), smoke.Part("a failover", ["nowhere"])]
     assert smoke.run_parts(parts) == status
-    last_line = capsys.readouterr().out.splitlines()[-1]
+    *lines, last_line = capsys.readouterr().out.splitlines()
+    assert [line for line in lines if line.startswith("failed: ")] == failed
     assert total in last_line
     assert last_line.endswith("not run: a failover. No root.")
