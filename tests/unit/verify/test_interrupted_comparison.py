@@ -16,7 +16,8 @@ signal.signal(signal.SIGINT, signal.default_int_handler)
 input()
 try:
     print("{}", flush=True)
-    time.sleep(30)
+    for _ in range(300):  # a signal just before a sleep is handled only after it
+        time.sleep(0.1)
 except KeyboardInterrupt:
     pathlib.Path("healed").touch()
 """
