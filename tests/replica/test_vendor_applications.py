@@ -110,12 +110,16 @@ def running_replica(folder: Path) -> Iterator[SiteReplica]:
         provision.down(lab)
 
 
+def read_log(run: RunResult, server: str) -> str:
+    logs = load_lab_settings(run.run.lab).private_logs / run.path.parent.name / run.path.name
+    return (logs / f"{server}.log").read_text()
+
+
 def assert_measured_and_logged(run: RunResult, logged_at_start: str) -> None:
     assert run.verdict.figures["outage_s"] > 0
     assert (lost := run.verdict.finding_of_checker("lost-operations"))
     assert lost.verdict is Outcome.PASS
-    logs = load_lab_settings(run.run.lab).private_logs / run.path.parent.name / run.path.name
-    assert logged_at_start in (logs / f"{SERVER}.log").read_text()
+    assert logged_at_start in read_log(run, SERVER)
 
 
 def test_keycloak_loses_nothing_in_a_failover(tmp_path: Path) -> None:
@@ -161,7 +165,7 @@ def test_a_war_runs_on_last_nights_copy_and_its_merge_script_is_judged(
     assert run.verdict.figures["lost"] == {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.NOT_CHECKED: None}[expected]
     assert (merged := run.verdict.finding_of_checker("emergency-merged"))
     assert merged.verdict is expected
-    assert "Apache Tomcat/9" in (run.path / "application/emergency-server.log").read_text()
+    assert "Apache Tomcat/9" in read_log(run, "emergency-server")
 
 
 @pytest.fixture(scope="module")
