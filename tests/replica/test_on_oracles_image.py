@@ -20,7 +20,8 @@ import pytest
 from lab.core.settings import make_settings
 from lab.replica import provision
 from lab.replica.site.hospital import SiteReplica
-from lab.results.verdict import Outcome
+from lab.results.store import read_verdict_checking_signature
+from lab.results.verdict import Outcome, Unchecked
 from tests.oracle_double import EDITIONS, VARIANTS, build_double
 from tests.replica.conftest import perform
 from tests.replica.test_whole_state import rehearse_with
@@ -83,7 +84,11 @@ def test_one_run_names_three_surprises_and_judges_the_independent_rehearsals(tmp
     names = ("dba_col_privs", "ora-00942", "result_cache_max_size", "activate standby database", "not tried")
     assert [name for name in names if name not in summary] == []
     assert status != 0
-    assert verdicts == {"3.1-one-node": "pass", "dr-switchover": "pass"}
+    assert verdicts == {"3.1-one-node": "unknown", "dr-switchover": "unknown"}
+    for path in tmp_path.glob("*/2*"):  # only the missing view keeps them from passing
+        (finding,) = (item for item in read_verdict_checking_signature(path).findings if item.prevents_pass)
+        assert (finding.checker, finding.unchecked) == ("as-before", Unchecked.COULD_NOT)
+        assert finding.details[0].startswith("DBA_COL_PRIVS: ORA-00942")
 
 
 @pytest.mark.catalogue
