@@ -147,7 +147,7 @@ def choose_load_share() -> float:
 
     It is measured once, so all runs of one command have the same rate.
     """
-    capacity = measure_capacity(enough=LOAD_SHARES[0][0])
+    capacity = measure_capacity()
     return next((share for needed, share in LOAD_SHARES if capacity >= needed), MIN_LOAD_SHARE)
 
 

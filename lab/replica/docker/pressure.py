@@ -70,29 +70,39 @@ def measure_slowness() -> float:
     return (time.thread_time() - begin) / REFERENCE_LOOP_S
 
 
-def measure_capacity(enough: float = float("inf")) -> float:
+@dataclass(frozen=True)
+class CapacityTrial:
+    """How many fixed loops all processors finished in `seconds`, and how much processor time that took."""
+
+    loops: int
+    cpu_s: float
+    seconds: float
+
+
+def measure_capacity() -> float:
     """Return how many processors of the reference speed this machine can spare. This takes about a second.
 
-    The best trial counts, so other work lowers the result only if it lasts. The trials end when one finds `enough`.
+    The trial that got most processors counts, so other work lowers the result only if it lasts.
+    The speed is the mean of all trials: that of a virtual machine changes from moment to moment.
     """
+    trials = [_try_capacity() for _trial in range(CAPACITY_TRIALS)]
+    speed = sum(trial.loops for trial in trials) * REFERENCE_LOOP_S / sum(trial.cpu_s for trial in trials)
+    return speed * max(trial.cpu_s / trial.seconds for trial in trials)
 
-    def count_loops(deadline: float) -> int:
-        loops = 0
+
+def _try_capacity() -> CapacityTrial:
+    def count_loops(deadline: float) -> tuple[int, float]:
+        loops, cpu_begin = 0, time.thread_time()
         while time.monotonic() < deadline:
             zlib.compress(LOOP_INPUT)
             loops += 1
-        return loops
+        return loops, time.thread_time() - cpu_begin
 
     threads = min(CAPACITY_THREADS, len(os.sched_getaffinity(0)))
-    best = 0.0
+    begin = time.monotonic()
     with ThreadPoolExecutor(threads) as pool:
-        for _trial in range(CAPACITY_TRIALS):
-            begin = time.monotonic()
-            loops = sum(pool.map(count_loops, [begin + CAPACITY_TRIAL_S] * threads))
-            best = max(best, loops * REFERENCE_LOOP_S / (time.monotonic() - begin))
-            if best >= enough:
-                break
-    return best
+        loops, cpu_s = zip(*pool.map(count_loops, [begin + CAPACITY_TRIAL_S] * threads), strict=True)
+    return CapacityTrial(sum(loops), sum(cpu_s), time.monotonic() - begin)
 
 
 @dataclass(frozen=True)
