@@ -48,6 +48,11 @@ privileges: ## Check that this user may run a replica
 	@! python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || \
 		$(if $(findstring zh,$(ARGS)),LAB_LANG=zh) python3 -B -m lab.core.privileges
 
+# For the tests that use containers. The lab's commands and `make test` see to Docker themselves.
+.PHONY: docker
+docker: privileges $(READY)
+	@$(BIN)/python -c 'from lab.replica.docker.engine import connect; connect()'
+
 NEXT_en = Open the report in a browser. To run the default suite:
 NEXT_zh = 请用浏览器打开报告。运行标准演练：
 start: privileges $(READY) ## Begin here: set everything up, and rehearse one failover
@@ -90,7 +95,7 @@ check: privileges $(DEVELOPS) ## After `make test`, before a pull request: lint,
 	@$(MAKE) --no-print-directory -j 2 --output-sync test-images $(LINT) test-containers test-clients test-slow-unit
 	@$(MAKE) --no-print-directory test-replica
 
-test-images: $(DEVELOPS)
+test-images: docker $(DEVELOPS)
 	@$(BIN)/python -m tests.images
 
 test-unit: $(DEVELOPS) ## The tests that need nothing but Python
@@ -102,17 +107,17 @@ test-slow-unit: $(DEVELOPS)
 test-clients: $(DEVELOPS) ## Real clients against the stand-in, the disk array and a cashier's PC as processes
 	@$(BIN)/pytest $(SIDE_BY_SIDE) $(CLIENTS)
 
-test-containers: $(DEVELOPS) ## Single containers: the stand-in's image, faults, the lab's own care for the machine
+test-containers: docker $(DEVELOPS) ## Single containers: the stand-in's image, faults, the lab's own care for the machine
 	@$(BIN)/pytest --timeout 1800 $(CONTAINERS)
 
-test-replica: $(DEVELOPS) ## A replica's servers, each as its role has made it, then whole rehearsals on it
+test-replica: docker $(DEVELOPS) ## A replica's servers, each as its role has made it, then whole rehearsals on it
 	@$(BIN)/pytest --timeout 3600 --durations 10 $(REPLICA)
 
-test-standin: $(DEVELOPS) ## All of the stand-in's tests, the drivers' own whole; before a change of lab/standin is done
+test-standin: docker $(DEVELOPS) ## All of the stand-in's tests, the drivers' own whole; before a change of lab/standin is done
 	@$(BIN)/pytest -m "" $(SIDE_BY_SIDE) $(STANDIN) tests/integration/sample/his tests/integration/replica tests/integration/services/dbclient
 	@$(BIN)/pytest -m "" tests/machine/test_standin_*.py
 
-test-setups: privileges $(DEVELOPS) ## The default suite with RAC's timing, a site's application, a DBA's export, and the double of XE; goes on where it was stopped
+test-setups: docker $(DEVELOPS) ## The default suite with RAC's timing, a site's application, a DBA's export, and the double of XE; goes on where it was stopped
 	@$(BIN)/python -m tests.setups $(SETUPS)
 
 .PHONY: box
@@ -132,13 +137,13 @@ test-all: $(DEVELOPS) ## Every test, with one case of each long table (or CASES=
 	@$(MAKE) --no-print-directory -j 1 --keep-going $(if $(filter 1/%,$(SHARD)),lint all-local all-setups) all-replica all-rehearsals
 
 # The thorough ones of these tests mostly wait, so each processor takes two.
-all-local: $(DEVELOPS)
+all-local: docker $(DEVELOPS)
 	@$(TIER) $(SIDE_BY_SIDE) -n $$((2 * $$(nproc))) --timeout 1800 $(UNIT) $(CLIENTS) $(CONTAINERS)
 
-all-replica: $(DEVELOPS)
+all-replica: docker $(DEVELOPS)
 	@$(TIER) -v --timeout 3600 $(SLICE) $(REPLICA)
 
-all-setups: $(DEVELOPS)
+all-setups: docker $(DEVELOPS)
 	@$(BIN)/python -m tests.setups --resume
 
 all-rehearsals: export LAB_NAME = rehearsals
