@@ -50,8 +50,8 @@ privileges: ## Check that this user may run a replica
 
 # For the tests that use containers. The lab's commands and `make test` see to Docker themselves.
 .PHONY: docker
-docker: privileges $(READY)
-	@$(BIN)/python -c 'from lab.replica.docker.engine import connect; connect()'
+docker: privileges $(DEVELOPS)
+	@$(BIN)/python -c 'from tests import smoke; raise SystemExit(smoke.find_why_docker_is_unusable() or None)'
 
 NEXT_en = Open the report in a browser. To run the default suite:
 NEXT_zh = 请用浏览器打开报告。运行标准演练：

@@ -1,6 +1,9 @@
 """No target of the Makefile needs another command before it, even on a machine without Docker."""
 
-from subprocess import check_output
+import os
+import sys
+from pathlib import Path
+from subprocess import check_output, run
 
 import pytest
 
@@ -15,7 +18,21 @@ WITH_CONTAINERS = [
 @pytest.mark.parametrize("target", WITH_CONTAINERS)
 def test_docker_is_installed_before_the_tests_that_use_it(target):
     commands = check_output(["make", "--dry-run", "--no-print-directory", target], cwd=PROJECT, text=True)
-    before, found, after = commands.partition("import connect; connect()")
-    assert found
-    assert "tests" not in before
-    assert "tests" in after
+    first, *later = [line for line in commands.splitlines() if "tests" in line]
+    assert "find_why_docker_is_unusable" in first
+    assert later
+
+
+def test_an_unusable_docker_stops_make_with_one_line():
+    command = ["make", "--no-print-directory", "--old-file=privileges", "--old-file=.venv/.develops", "docker"]
+    done = run(
+        [*command, f"BIN={Path(sys.executable).parent}"],
+        cwd=PROJECT,
+        env={"PATH": os.environ["PATH"], "DOCKER_CONTEXT": "missing"},
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert done.returncode == 2
+    reason, _ = done.stderr.splitlines()  # the second line is make's own
+    assert "Docker" in reason or "root" in reason  # without root, that is the first cause
