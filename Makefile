@@ -234,7 +234,7 @@ clean: ## Remove the lab of this checkout, its images and the Python environment
 generate: setup ## Renew the reference, the runbooks, the schemas and the Chinese catalogue; list what is to be translated
 	@$(BIN)/python -m tests.docs.generate
 
-VERSIONED = pyproject.toml lab/standin/pyproject.toml lab/replica/site/example/.ci/lab-version docs/how-to/install.md docs/zh/how-to/install.md
+VERSIONED = pyproject.toml lab/standin/pyproject.toml lab/site/example/.ci/lab-version docs/how-to/install.md docs/zh/how-to/install.md
 version: ## Set the version everywhere: VERSION=2.5.0
 	@[[ "$(VERSION)" =~ ^[0-9]+\.[0-9]+\.[0-9]+$$ ]] || { echo "version: VERSION needs three numbers. Run: make version VERSION=$(RELEASE)" >&2; exit 2; }
 	@sed -i -E 's/(^|^version = "|failover_lab-)$(subst .,\.,$(RELEASE))\b/\1$(VERSION)/' $(VERSIONED)

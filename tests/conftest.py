@@ -16,9 +16,9 @@ from threading import Event
 import pytest
 
 from lab.core.settings import PROJECT, load_lab_settings, make_settings
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.site.hospital import SiteReplica
 from tests.without_cashier_pcs import pytest_runtest_call, pytest_runtest_setup  # noqa: F401
 
 NAME = os.environ.get("LAB_TEST_NAME") or f"tests-{zlib.crc32(str(PROJECT).encode()):08x}"
@@ -52,10 +52,10 @@ def replica() -> Iterator[SiteReplica]:
     was_up = known.status().has_containers
     if not was_up:
         known = SiteReplica(make_settings(NAME, size="tiny"))
-    provision.up(known, say, new_data=True)
+    replicas.up(known, say, new_data=True)
     yield known
     if not was_up:
-        provision.down(known)
+        replicas.down(known)
 
 
 @pytest.fixture(scope="session")

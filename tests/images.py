@@ -3,14 +3,14 @@
 from dataclasses import replace
 
 from lab.core.settings import load_lab_settings, make_settings
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.preflight import install_tools_and_raise_inotify_limit
-from lab.replica.site.hospital import SiteReplica
 from tests.conftest import NAME, say
 
 if not SiteReplica(load_lab_settings(NAME)).status().has_containers:
     lab = SiteReplica(replace(make_settings(NAME, size="tiny"), standby=True))
     with lab_lock(lab.settings):
         install_tools_and_raise_inotify_limit(say)
-        provision.prepare_image_store(lab, say).build_missing_images()
+        replicas.prepare_image_store(lab, say).build_missing_images()

@@ -20,14 +20,14 @@ from lab.core.errors import BadInput, MachineNotReady
 from lab.core.installation import SAMPLE_PYTHON
 from lab.core.settings import PROJECT, LabSettings
 from lab.core.text import Say, _
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker import programs
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.handle import convert_docker_errors
 from lab.replica.images.apt import temporary_apt_config
 from lab.replica.images.payload import PROCESSOR, ensure_python_libraries_tarball
-from lab.replica.site.hospital import SiteReplica
 from lab.verify.change.tool_container import ensure_java_image
 
 Versions = dict[str, dict[str, str]]  # part of the bundle -> package -> version
@@ -77,7 +77,7 @@ def write_archive(target: Path, folder: Path, manifest: Mapping[str, Any]) -> No
 def _collect_files(replica: SiteReplica, folder: Path, scratch: Path, say: Say) -> dict[str, Any]:
     """Fill `folder` with the bundle's files, and return the manifest without checksums."""
     interpreter.write_tarball(folder / installer.PYTHON, interpreter.list_files())
-    tags = [*provision.prepare_image_store(replica, say).build_shared_images(), ensure_java_image(replica.client, say)]
+    tags = [*replicas.prepare_image_store(replica, say).build_shared_images(), ensure_java_image(replica.client, say)]
     versions = {f"image {tag}": _read_image_packages(tag) for tag in tags}
     tags += _list_application_images(replica.settings)
     versions["images"] = {tag: str(replica.client.images.get(tag).id) for tag in tags}

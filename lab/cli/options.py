@@ -29,7 +29,7 @@ from lab.core.settings import (
     selected_site_folder,
 )
 from lab.core.text import VARIABLE, Language, Text, _, reader_language
-from lab.replica.site.loader import load_saved_lab_settings, load_updated_settings
+from lab.site.loader import load_saved_lab_settings, load_updated_settings
 from lab.training.drills.state import DrillState
 
 # A command that a text tells the reader to type, if it is one of those that take --lab.

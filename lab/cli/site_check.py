@@ -18,14 +18,14 @@ from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure
 from lab.plan.production import read_production_inventory
 from lab.plan.servers import list_replica_servers, select_servers
+from lab.provision.sequence_room import Obstacle
 from lab.rehearsal.suites.coverage import coverage_claimed_by_tests
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.replica.site.counters import COUNTERS_SCRIPT
-from lab.replica.site.operation import read_client_operation_file
-from lab.replica.site.sequence_room import Obstacle
-from lab.replica.site.site import FEATURES, Site
 from lab.results.checkers.judge import CHECKERS
 from lab.services.emergency.merge_script import MERGE_SCRIPT
+from lab.site.counters import COUNTERS_SCRIPT
+from lab.site.operation import read_client_operation_file
+from lab.site.site import FEATURES, Site
 from lab.training.drills.drill import SITE_DRILLS_FOLDER, load_drills_from_folder
 
 SCRIPTS = {"merge": MERGE_SCRIPT, "counters": COUNTERS_SCRIPT}  # by the attribute of `Site`

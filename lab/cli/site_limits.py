@@ -9,13 +9,13 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.settings import RESOURCES
 from lab.core.text import COMMA, SEMICOLON, _, labelled
 from lab.core.timing import TimingProfile
+from lab.health.check import ONE_NODE
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.limits import Limits
 from lab.plan.site_limits import SiteLimit, list_followed_procedures
 from lab.rehearsal.suites.marks import SUITES, Rehearsal
-from lab.replica.health.check import ONE_NODE
-from lab.replica.site.site import Site
 from lab.results.departures import LIMITS_BY_CHECKER
+from lab.site.site import Site
 
 MAIN_LIMITS = ("rto_s", "rpo_s", "planned_stop_s", "opening_s")  # printed even if the site does not set them
 

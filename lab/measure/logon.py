@@ -24,9 +24,9 @@ from lab.core.errors import BadInput, LabError
 from lab.core.privacy import mask_secrets
 from lab.core.text import _
 from lab.core.textfile import read_password_file
+from lab.health.oracle_client import explain_thin_mode_limit, resolve_alias
+from lab.health.refusals import raise_if_password_rejected_before, record_rejected_password
 from lab.measure.statements import NAME, PROGRAM, read_identity
-from lab.replica.health.oracle_client import explain_thin_mode_limit, resolve_alias
-from lab.replica.health.refusals import raise_if_password_rejected_before, record_rejected_password
 from lab.results.measurement import is_url
 from lab.services.dbclient.loss import describe_error, find_ora_code
 

@@ -18,6 +18,9 @@ from lab.core.problems import Problem, format_problem_lines, parse_problem_patte
 from lab.core.text import SEMICOLON, _
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.health.runner import run_replica_health_checks
+from lab.provision.connections import connect_as_schema_owner, connect_as_system, dsn_on_management_network
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.readings.cluster import record_cluster_events
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import wait_for_database
@@ -30,14 +33,11 @@ from lab.rehearsal.systems.emergency.server import EmergencyServer, get_emergenc
 from lab.rehearsal.systems.offline import OfflineWorkSimulation, PaperFormsSimulation
 from lab.rehearsal.systems.standby.counters import get_counters
 from lab.rehearsal.systems.standby.site import StandbySite
-from lab.replica.database import connect_as_schema_owner, connect_as_system, dsn_on_management_network
 from lab.replica.docker.backend import LabBackend
 from lab.replica.docker.standby import find_primary_site
 from lab.replica.docker.status import can_appserver_commit_transaction, http_get
 from lab.replica.faults import registry
 from lab.replica.faults.registry import get_fault_by_name
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.site.hospital import SiteReplica
 from lab.results.details import ReplyCode
 from lab.services.standby.state import DR
 

@@ -12,6 +12,8 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager, nullco
 from dataclasses import replace
 from enum import Enum, auto
 
+from lab.health.versions import read_versions_and_timeouts_by_group
+from lab.provision.application_servers import keep_application_logs
 from lab.rehearsal.readings.environment import read_database_clients
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.sampler import postpone_full_garbage_collections
@@ -19,8 +21,6 @@ from lab.rehearsal.systems.application_recovery import get_recovery
 from lab.rehearsal.systems.copies.backup import watch_backups
 from lab.rehearsal.systems.standby.sampler import sample_sites
 from lab.replica.docker.pressure import ProcessorSampler, find_server_containers
-from lab.replica.health.versions import read_versions_and_timeouts_by_group
-from lab.replica.site.application_servers import keep_application_logs
 from lab.results.run_data import CpuHistory
 
 Observer = Callable[[RunContext], AbstractContextManager[object]]

@@ -10,9 +10,9 @@ from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.core.textfile import read_user_file
 from lab.plan.catalogue import read_base_plan, read_emergency_plan
-from lab.replica.site.owner_obstacles import find_owner_obstacles
-from lab.replica.site.sequence_room import Obstacle, find_short_sequences, predict_room
-from lab.replica.site.site import Site
+from lab.provision.owner_obstacles import find_owner_obstacles
+from lab.provision.sequence_room import Obstacle, find_short_sequences, predict_room
+from lab.site.site import Site
 
 
 def find_obstacles(site: Site) -> list[Obstacle]:

@@ -20,6 +20,9 @@ from lab.plan.areas import HospitalArea
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import ClauseKind
 from lab.plan.limits import limits_from_dict
+from lab.provision import replicas
+from lab.provision.configuration import hash_configuration_parts
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal import lifecycle
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.readings.cluster import store_cluster_state
@@ -31,12 +34,9 @@ from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.masking import describe_error
 from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario, fit_load_to_machine
-from lab.replica import provision
-from lab.replica.configuration import hash_configuration_parts
 from lab.replica.docker.lock import lab_lock
 from lab.replica.images.engines.oracle import read_image_digest
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.metadata import GitState, Locustfile, RequiredSteps, RunMetadata
@@ -111,9 +111,9 @@ def _prepare_second_site(replica: SiteReplica, scenario: Scenario, say: Say, ses
     if needed != replica.settings.standby:
         if session:
             session.close()
-        (provision.add_second_site if needed else provision.remove_second_site)(replica, say)
+        (replicas.add_second_site if needed else replicas.remove_second_site)(replica, say)
     elif needed:
-        provision.restore_site_roles(replica, say)
+        replicas.restore_site_roles(replica, say)
 
 
 def _add_control_result(replica: SiteReplica, scenario: Scenario, say: Say) -> Scenario:

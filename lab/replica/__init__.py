@@ -1,1 +1,1 @@
-"""Build, inspect and break the replica's servers, and drive the workload."""
+"""The replica's containers and images, the faults that break them, and the guard that keeps playbooks inside."""

@@ -1,4 +1,4 @@
-"""`Replica`: the handle through which the lab reaches its servers. `provision.py` builds and removes them."""
+"""`Replica`: the handle through which the lab reaches its servers. `lab.provision` builds and removes them."""
 
 from __future__ import annotations
 

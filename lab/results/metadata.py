@@ -81,7 +81,7 @@ class WorkloadParameters(Record):
 
     Attributes:
         run: The run's random id, with which the key of each operation begins.
-        pace: The values of `lab.replica.workload.config.RateAndTimeouts`.
+        pace: The values of `lab.workload.config.RateAndTimeouts`.
         groups: The hospital area that each application server serves.
     """
 
@@ -166,7 +166,7 @@ class RunMetadata(Record):
         git: The lab's code.
         machine: The processors and the memory, in words. For a measurement, the host name.
         plan_hash: The hash of the emergency plan.
-        configuration: A hash for each part of the configuration; see `lab.replica.configuration`.
+        configuration: A hash for each part of the configuration; see `lab.provision.configuration`.
         seed: The seed of the clients' random choices.
         site: The site's folder; empty for the sample hospital.
         purpose: `drill`, `exercise`, `soak`, `mishaps`, `change` or `measure`; empty for a rehearsal.

@@ -15,10 +15,10 @@ from lab.core.errors import BadInput, StepFailed
 from lab.core.installation import require_sample_extra
 from lab.core.text import SEMICOLON, _, labelled
 from lab.core.wait import wait_until
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.people import StaffLedger
 from lab.rehearsal.systems.offline import ANNOUNCER
-from lab.replica.database import connect_as_schema_owner
-from lab.replica.site.hospital import SiteReplica
 from lab.sample.cashier.approval import compute_offline_approval_code, derive_pc_secret
 from lab.sample.cashier.audit import utc_now
 from lab.sample.cashier.collection import verify_and_parse_transaction_file

@@ -1,4 +1,4 @@
-"""The sample's implementation of `lab.replica.site.hospital.HospitalDatabase`."""
+"""The sample's implementation of `lab.provision.hospital.HospitalDatabase`."""
 
 from __future__ import annotations
 
@@ -11,15 +11,8 @@ import oracledb
 
 from lab.core.text import Say
 from lab.plan.areas import HospitalArea
-from lab.replica.comparison import Contents, PossibleRowChanges
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.handle import Replica
-from lab.replica.site.left_out import SchemaLoad
-from lab.replica.site.references import find_references
-from lab.replica.site.site import Site
-from lab.replica.snapshot import read_snapshot
-from lab.replica.table_snapshot import Snapshot
-from lab.replica.workload.outcome import RepeatedOperation, RequestOutcome, post_and_classify
 from lab.results.run_state import TableRows
 from lab.sample.his.audit import Row, diff_snapshots_with_related_rows, rows_for_final_state_file
 from lab.sample.operations import PATHS, REFERENCES
@@ -31,7 +24,14 @@ from lab.sample.writes import (
     SampleRowChangeRules,
     list_own_tables,
 )
+from lab.schema.scripts.left_out import SchemaLoad
+from lab.schema.scripts.references import find_references
+from lab.schema.tables.comparison import Contents, PossibleRowChanges
+from lab.schema.tables.snapshot import read_snapshot
+from lab.schema.tables.table_snapshot import Snapshot
 from lab.services.emergency.tables import list_transaction_tables
+from lab.site.site import Site
+from lab.workload.outcome import RepeatedOperation, RequestOutcome, post_and_classify
 
 
 @dataclass(frozen=True)
@@ -72,13 +72,13 @@ class SampleDatabase:
         """
         chosen = self.addresses if home_servers is None else home_servers
         areas = {name: HospitalArea(self.areas[name]) for name in chosen}
-        return "lab.replica.workload", {"servers": {name: self.addresses[name] for name in chosen}, "areas": areas}
+        return "lab.workload", {"servers": {name: self.addresses[name] for name in chosen}, "areas": areas}
 
     def emergency_workload_config(
         self, server: str, dsn: str, schema: str, password: str
     ) -> tuple[str, dict[str, Any]]:
         """Return the Python module name and the settings for simulating clients of the emergency server."""
-        return "lab.replica.workload", {"servers": {server: f"http://{dsn.partition(':')[0]}"}}
+        return "lab.workload", {"servers": {server: f"http://{dsn.partition(':')[0]}"}}
 
     def allowed_row_changes(self, connection: oracledb.Connection) -> PossibleRowChanges:
         """Return the rules that say which rows the simulated clients may update or delete.

@@ -11,18 +11,18 @@ import oracledb
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, _
 from lab.core.wait import wait_until
+from lab.provision.connections import connect_as_schema_owner
 from lab.rehearsal.run.clients import app_server_url
 from lab.rehearsal.run.record import Rows
 from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target
 from lab.rehearsal.systems.copies.audit import TIMEOUT_S, get_copy_audit
 from lab.rehearsal.systems.offline import OfflineWorkSimulation
-from lab.replica.comparison import Contents
-from lab.replica.database import connect_as_schema_owner
 from lab.sample.centre import SimulatedItDepartment
 from lab.sample.hospital_on_paper import PaperWorkSimulation
 from lab.sample.orders import read_patients
 from lab.sample.reference_data import compare_pc_data_with_database, read_expected_reference_data
+from lab.schema.tables.comparison import Contents
 
 PCS = 2
 INSURED, OTHERS = 6, 3

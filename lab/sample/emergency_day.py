@@ -9,12 +9,12 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, _
+from lab.provision.connections import connect_as_schema_owner
 from lab.rehearsal.run.clients import app_server_url
 from lab.rehearsal.run.record import Rows
 from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.run.targets import Target
 from lab.rehearsal.systems.emergency.day import EmergencyServerPeriod
-from lab.replica.database import connect_as_schema_owner
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE
 from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.history import load_write_request_records

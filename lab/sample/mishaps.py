@@ -19,6 +19,7 @@ from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.plan.catalogue import read_emergency_plan
+from lab.provision.connections import connect_as_schema_owner
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import wait_for_database
 from lab.rehearsal.run.people import ManualStepResponder
@@ -26,7 +27,6 @@ from lab.rehearsal.run.runbook import Step, Steps
 from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.systems.copies.nightly import ActivatedCopySummary, connect_to_emergency_schema, read_copy_summary
 from lab.rehearsal.systems.emergency.day import BATCH, DECLARER, PROCEDURE
-from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.execution import CompletedCommand
 from lab.replica.faults.processes import (
     cpu_time_ns,

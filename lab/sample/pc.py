@@ -10,7 +10,6 @@ from pathlib import Path
 from typing import Any
 
 from lab.rehearsal.run.people import StaffLedger
-from lab.replica.workload.outcome import RequestOutcome
 from lab.results.history import ClientRequestState
 from lab.sample.cashier.audit import invoice_check_code
 from lab.sample.cashier.download import fetch_reference_data
@@ -20,6 +19,7 @@ from lab.sample.cashier.reference_data import OfflineReferenceData, PriceItem
 from lab.sample.cashier.users import PcUser
 from lab.sample.orders import PaperPrescriptionOrExam
 from lab.sample.program import CashierProgram
+from lab.workload.outcome import RequestOutcome
 
 CENTRE = "centre"
 CASH_BEFORE = Decimal("300.00")  # in the drawer from before the switch, kept apart

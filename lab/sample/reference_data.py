@@ -7,10 +7,10 @@ from dataclasses import asdict
 import oracledb
 
 from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
-from lab.replica.comparison import Contents, CopyComparison, KeyedRows, compare_copy
 from lab.sample.cashier.download import read_reference_data_version
 from lab.sample.pc import SimulatedCashierPc
 from lab.sample.writes import SampleRowChangeRules
+from lab.schema.tables.comparison import Contents, CopyComparison, KeyedRows, compare_copy
 
 # Part of the base data -> its key, and what it must hold. The database has no pinyin for services.
 PARTS = {

@@ -9,10 +9,10 @@ from typing import Any
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME, PROJECT, RESOURCES
 from lab.core.text import _
-from lab.replica.site.operation import MAX_INTERVAL_S, ClientOperation
-from lab.replica.site.site import Site
 from lab.sample.forms import FORMS
 from lab.sample.operations import PATHS
+from lab.site.operation import MAX_INTERVAL_S, ClientOperation
+from lab.site.site import Site
 
 PROGRAMS = (
     "__init__.py",

@@ -1,4 +1,4 @@
-"""How the sample's application changes existing rows, for the comparison of copies (`lab/replica/comparison.py`)."""
+"""How the sample's application changes existing rows, for the comparison of copies (`lab.schema.tables`)."""
 
 from __future__ import annotations
 
@@ -6,8 +6,8 @@ import re
 from pathlib import Path
 from typing import Any
 
-from lab.replica.comparison import GROUPED, Contents, PossibleRowChanges, Row
 from lab.sample.emergency.states import STATUS_ORDER
+from lab.schema.tables.comparison import GROUPED, Contents, PossibleRowChanges, Row
 
 OPENING_TABLES = ("queue_numbers", "emergency_openings", "emergency_sequences", "health_checks")
 CASCADING_KEYS = """SELECT p.table_name, c.table_name FROM user_constraints c

@@ -17,8 +17,8 @@ from lab.core.yamlfile import load_yaml_unvalidated
 from lab.replica.docker.changes import SaltedHash, get_file_version
 from lab.replica.docker.dictionary import GENERATED
 from lab.replica.images.content import list_ansible_roles_for_group
-from lab.replica.site.application import INSTALL_FOLDER
 from lab.results.state_diff import DELETED, UP
+from lab.site.application import INSTALL_FOLDER
 from lab.verify.change.planned import SITE, PlannedProductionChange
 from lab.verify.config_keys import READABLE_KEY, ConfigKeys, diff_config_keys
 from lab.verify.leftovers import CHANGED, GONE, NEW, PACKAGE_RECORD, ROWS, ItemId, ReplicaSnapshot, SchemaItem, Setting

@@ -17,15 +17,15 @@ from lab.core.errors import StepFailed
 from lab.core.privacy import mask_log
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import SEMICOLON, Say, _
-from lab.replica import provision
-from lab.replica.database import connect_as_schema_owner
+from lab.provision import replicas
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.engine import connect
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import pack_code_for_ansible_role
 from lab.replica.playbook import Event, PlannedTask, inspect_playbook
-from lab.replica.site.export_runner import predict_error, run_statements_strictly
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.statements import require_nothing_newly_invalid
+from lab.schema.scripts.export_runner import predict_error, run_statements_strictly
+from lab.schema.scripts.invalid_objects import require_nothing_newly_invalid
 from lab.verify.change.inventory import list_inventory_names, temporary_inventory
 from lab.verify.change.migrations import apply_migration, roll_back_liquibase
 from lab.verify.change.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
@@ -202,7 +202,7 @@ def _run_playbook(
     events, settings = list[Event](), usual_ansible_settings(playbook) | change.ansible_environment
     with temporary_inventory(replica.topology, change) as file:
         options: dict[str, Any] = {"environment": settings, "inventory": file, "limit": ""}
-        result = provision.apply(replica, playbook, variables, on_event=events.append, check=False, **options)
+        result = replicas.apply(replica, playbook, variables, on_event=events.append, check=False, **options)
         ignored = list_ignored_failures(events)
         tasks = inspect_playbook(playbook, file, change.ansible_environment)[0] if ignored else []
     errors = {message: event["event_data"] for event in events if (message := ansible_task_error_message(event))}
@@ -272,7 +272,7 @@ def _apply_variables(replica: SiteReplica, variables: Variables, change: Planned
     """Set the Ansible variables, and rerun the Ansible roles on the server groups that the change affects."""
     replica.change_settings(variables=variables)
     tags = ("settings", "configure", "run")  # `settings` marks the tasks that put a variable's value into the image
-    provision.apply(replica, SITE, tags=tags, limit=_format_ansible_limit(replica, *change.variables))
+    replicas.apply(replica, SITE, tags=tags, limit=_format_ansible_limit(replica, *change.variables))
 
 
 def _format_ansible_limit(replica: SiteReplica, *groups: str) -> str:
@@ -287,15 +287,15 @@ def install_emergency_release(replica: SiteReplica, change: PlannedProductionCha
     """Give the emergency server the change's release, if it has one. Raise StepFailed if that fails."""
     playbook = ANSIBLE / "emergency_release.yml"
     if change.release and (payload := pack_code_for_ansible_role("app_server", change.release)):
-        provision.apply(replica, playbook, payload.ansible_variables())
+        replicas.apply(replica, playbook, payload.ansible_variables())
     elif change.programs:
-        provision.apply(replica, playbook, replica.site.ansible_variables_for_release(change.programs))
+        replicas.apply(replica, playbook, replica.site.ansible_variables_for_release(change.programs))
 
 
 def _install_release(replica: SiteReplica, release: Path) -> None:
     """Install an application release on the application servers, updating one instance at a time."""
     payload = pack_code_for_ansible_role("app_server", release)
-    provision.apply(
+    replicas.apply(
         replica,
         SITE,
         payload.ansible_variables() if payload else {},

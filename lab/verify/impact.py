@@ -17,7 +17,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals, first_rehearsal_of_procedure
 from lab.replica.playbook import inspect_playbook
-from lab.replica.site.site import Site
+from lab.site.site import Site
 from lab.verify.change.inventory import temporary_inventory
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.impact_table import DATABASE, STANDBY, KnownSetting, find_rehearsals, read_impact_table

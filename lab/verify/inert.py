@@ -8,8 +8,8 @@ from fnmatch import translate
 
 from lab.core.text import _
 from lab.replica.docker.changes import COPIES_AND_DOCUMENTS, get_file_version
-from lab.replica.site.application import INSTALL_FOLDER
 from lab.results.state_diff import DELETED
+from lab.site.application import INSTALL_FOLDER
 
 # This is the list. Comments, in a file or in the database, are inert too.
 RECORD = re.compile(r"/var/lib/(dpkg|apt|ucf|python)/.*|/etc/(ld\.so\.cache|(passwd|group|g?shadow|sub[ug]id)-)")

@@ -13,13 +13,13 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import Text, _
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.readings.snapshots import list_compared_parts, read_servers_and_dictionary
-from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.changes import get_file_version
-from lab.replica.large_tables import read_group_sums
-from lab.replica.site.hospital import SiteReplica
 from lab.results.control import mark_noise_harmless
 from lab.results.state_diff import DELETED, Facts, diff_replica_snapshots, list_unread_views
+from lab.schema.tables.large_tables import read_group_sums
 from lab.services.emergency.row_hash import read_columns
 from lab.services.emergency.tables import list_transaction_tables
 from lab.verify.inert import name_inert_file

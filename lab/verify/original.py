@@ -7,10 +7,10 @@ import time
 from dataclasses import dataclass, field
 
 from lab.core.text import Text
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.readings.control import read_control_result
 from lab.rehearsal.readings.snapshots import without_changes_by_application
-from lab.replica.database import connect_as_schema_owner
-from lab.replica.site.hospital import SiteReplica
 from lab.results.state_diff import Facts
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.empty_tables import Table, read_tables

@@ -17,12 +17,12 @@ from lab.core.problems import Code, Problem
 from lab.core.text import COMMA, Say, _
 from lab.core.topology import Topology
 from lab.core.wait import wait_until
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import STEADY_SECONDS, clear_cluster_failures, wait_for_steady_state
 from lab.replica.docker.boot import wait_booted
 from lab.replica.docker.changes import find_files_differing_from_image
 from lab.replica.docker.facts import RUNNING_SETTINGS, run_script_and_parse_settings
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.site.hospital import SiteReplica
 from lab.results.state_diff import NOTE, UP
 from lab.services.bmc import firmware
 from lab.verify.replica import run_in_parallel

@@ -19,28 +19,28 @@ from lab.core.interruption import cancel_other_threads
 from lab.core.settings import LabSettings
 from lab.core.text import Say, _
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.health.check import ONE_NODE
 from lab.plan.limits import FailoverExpectation, Limits
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.run.clients import MIN_ACKNOWLEDGED, Session
 from lab.rehearsal.run.health import STEADY_SECONDS
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.replica import provision
 from lab.replica.docker.cleanup import list_lab_containers
 from lab.replica.docker.pressure import read_cpu_seconds_of_containers
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.health.check import ONE_NODE
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.site import Site
-from lab.replica.workload.config import RateAndTimeouts
 from lab.results.checkers.checker import CHANGE
 from lab.results.run_data import load_run_data
 from lab.results.timeline import Kind
+from lab.site.site import Site
 from lab.verify.latency import MIN_ANSWERS
 from lab.verify.measurement import WITHOUT_FAULT
 from lab.verify.warm_up import warm_up
+from lab.workload.config import RateAndTimeouts
 
 NICENESS = 10
 CPU_SHARES = 4096  # four times Docker's default
@@ -81,13 +81,13 @@ class TrialReplica(SiteReplica):
         """Delete the replica if it exists, and start a new one with new data. Raise LabError on failure."""
         self.remove()
         self._use_settings(self._built_with)  # a change may have replaced them
-        provision.up(self, self.say, new_data=True)
+        replicas.up(self, self.say, new_data=True)
         raise_cpu_priority(self)
 
     def remove(self) -> None:
         """Stop the simulated clients and delete the replica, whether or not the replica is running."""
         self.session.close()
-        provision.down(SiteReplica(self._built_with))
+        replicas.down(SiteReplica(self._built_with))
 
     def rehearse(self, rehearsal: Rehearsal, active_node: str = "") -> RunResult:
         """Run a rehearsal once, with the database on `active_node` if one is named. Raise LabError if it cannot run."""

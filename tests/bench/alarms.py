@@ -13,12 +13,12 @@ from typing import Any
 from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
 from lab.plan.limits import FailoverExpectation, Limits
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.readings.cluster import parse_cluster_log
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import rehearse
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.workload.config import RateAndTimeouts
+from lab.workload.config import RateAndTimeouts
 
 LOOP = "import sys, time; end = time.monotonic() + float(sys.argv[1])\nwhile time.monotonic() < end: pass"
 VISITS = RateAndTimeouts(visits_per_second=0.5)  # an hour of them can still be judged

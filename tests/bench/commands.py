@@ -18,14 +18,14 @@ from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder, state_root_folder
 from lab.core.text import Say
 from lab.plan.catalogue import read_emergency_plan
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.lock import lab_lock
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.production import production_timeout_variables
 from lab.results.report.table import print_verdicts
 from lab.results.run_data import load_run_data
 from lab.results.store import find_run, stored_runs
 from lab.results.verdict import EXIT_STATUS
+from lab.site.production import production_timeout_variables
 from tests.bench import alarms as alarms_bench
 from tests.bench import emergency as emergency_bench
 from tests.bench import incidents as incidents_bench
@@ -76,7 +76,7 @@ def _replica(options: Options, production: bool = False) -> Iterator[tuple[SiteR
         )
     )
     with progress(quiet=options.json) as say, lab_lock(lab.settings):
-        provision.up(lab, say, new_data=True)
+        replicas.up(lab, say, new_data=True)
         yield lab, say
 
 

@@ -8,10 +8,10 @@ from statistics import median
 from typing import Any
 
 from lab.core.text import Say
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica.site.hospital import SiteReplica
 from tests.bench.figures import two_digits
 
 PROCEDURE, TRIGGER, TARGET = "3.2.1-emergency-server", "power-loss", "everything"

@@ -17,15 +17,15 @@ from lab.core.errors import BadInput, StepFailed, TimedOut
 from lab.core.problems import format_problem_lines
 from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
+from lab.health.runner import run_replica_health_checks
 from lab.plan.limits import Limits
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.health import clear_cluster_failures
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.rehearsal.runner import rehearse
-from lab.replica import provision
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Verdict
 
 # What pairs are known to meet, in bug reports, mailing lists and vendors' notes.
@@ -90,7 +90,7 @@ def endure(lab: SiteReplica, pairs: int, seed: int, say: Say) -> Iterator[Endure
     def trial(injections: tuple[FaultAndTarget, ...], delay: float) -> Endured:
         endured = _one(lab, injections, delay, say)
         if endured.problems:
-            provision.reset(lab, say)
+            replicas.reset(lab, say)
         return endured
 
     for number, pair in enumerate(drawn(pairs, seed), 1):

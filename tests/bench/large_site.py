@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from pathlib import Path
 
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 
 ROW_BYTES = 280  # on the stand-in, with the primary key
 EMPTY_TABLE_BYTES = 45_000

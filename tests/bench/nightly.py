@@ -17,10 +17,11 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import Say
+from lab.provision import replicas
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.systems.emergency.server import EmergencyServer
-from lab.replica import provision
-from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.preflight import measure_free_resources, require_room_for_data
 from lab.replica.docker.servers import COPIES
 from lab.replica.faults.processes import (
@@ -31,7 +32,6 @@ from lab.replica.faults.processes import (
     read_process_command_line,
 )
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.site.hospital import SiteReplica
 from tests.bench.figures import markdown_table, two_digits
 from tests.bench.filling import fill
 
@@ -110,13 +110,13 @@ def measure(lab: SiteReplica, gigabytes: Sequence[float], say: Say) -> Values:
         large = SiteReplica(replace(lab.settings, data_gib=math.ceil(wanted[-1])))
         require_room_for_data(measure_free_resources(lab.client), large.settings.data_gib)
     try:
-        provision.up(large, say, new_data=True)
+        replicas.up(large, say, new_data=True)
         sizes = [_one_size(large, size, say) for size in wanted]
     except oracledb.Error as error:
         raise StepFailed("The data could not be created", where=str(error)) from None
     finally:
-        provision.down(lab)
-        provision.up(lab, say)
+        replicas.down(lab)
+        replicas.up(lab, say)
     return {"sizes": sizes, "projection": project(sizes), **judged(sizes)}
 
 

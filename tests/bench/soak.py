@@ -7,6 +7,7 @@ import random
 from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
 from lab.plan.limits import Limits
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import SETTLING_SECONDS
@@ -16,7 +17,6 @@ from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.systems.copies.audit import get_copy_audit
 from lab.rehearsal.systems.copies.mirror import compare_disks
 from lab.replica.docker.array import scrub_and_repair_disks
-from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.checker import SOAK
 from lab.results.details import ScrubDetail
 from lab.results.timeline import EntryKind, Kind

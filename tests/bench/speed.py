@@ -21,10 +21,10 @@ from lab.core.errors import LabError
 from lab.core.settings import PROJECT, state_root_folder
 from lab.core.text import Say
 from lab.core.wait import deliberate_sleep
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import load_saved_lab_settings
+from lab.provision.hospital import SiteReplica
 from lab.results.seal.memory import SETTLED_NS
 from lab.results.seal.signature import signing_key_path
+from lab.site.loader import load_saved_lab_settings
 from tests.bench import speed_inputs
 
 LARGER = 10

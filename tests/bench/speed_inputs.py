@@ -9,11 +9,11 @@ from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 from lab.core.errors import BadInput
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.results.report.trend import key_for_grouping_runs
 from lab.results.seal.runs import SEAL, SEALED_FILES
 from lab.results.store import LATEST, stored_runs
 from lab.results.verdict import Outcome
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 
 EDITED_SHARE = 0.002
 LEFT_OUT_SHARE = 0.05

@@ -15,13 +15,13 @@ from lab.core.text import Say
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.limits import FailoverExpectation, Limits
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.health import STEADY_SECONDS
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.phases import seconds_from_fault_to_each_event
 from lab.results.run_data import load_run_data
 from tests.bench.figures import markdown_table, two_digits

@@ -17,15 +17,15 @@ from lab.core.settings import LabSettings
 from lab.core.text import Language
 from lab.core.topology import read_topology
 from lab.core.yamlfile import json_schema
+from lab.health.check import CHECKS, RUNNING
+from lab.health.runner import list_parameters
 from lab.plan.limits import Limits
 from lab.plan.oracle_notes import NOT_RUN, read_oracle_notes
 from lab.rehearsal.run.targets import Target
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.health.check import CHECKS, RUNNING
-from lab.replica.health.runner import list_parameters
-from lab.replica.site.values import SiteFile
 from lab.results.checkers.checker import CheckerCategory
 from lab.results.checkers.judge import CHECKERS
+from lab.site.values import SiteFile
 
 Blocks = Iterator[str]  # paragraphs, headings and tables in Markdown
 Schema = dict[str, Any]

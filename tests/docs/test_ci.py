@@ -15,7 +15,7 @@ import yaml
 
 from lab.core.settings import PROJECT
 
-PLACES = (PROJECT, PROJECT / "lab" / "replica" / "site" / "example")
+PLACES = (PROJECT, PROJECT / "lab" / "site" / "example")
 WORKFLOWS = [path for place in PLACES for path in place.glob(".github/workflows/*.yml")]
 SUITE = {"failover.yml rehearse": 4, "failover.yml report": 1}
 

@@ -11,8 +11,8 @@ from lab.cli import cli
 from lab.cli.commands.evidence import CommandGroupDefaultingToWrite
 from lab.cli.commands.faults import CommandGroupDefaultingToList
 from lab.core.settings import PROJECT
-from lab.replica.site.loader import check_site
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.site.loader import check_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import read_planned_change_file
 from tests.docs.examples import blocks, save_examples
 

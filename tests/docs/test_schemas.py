@@ -11,7 +11,7 @@ from lab.core.yamlfile import json_schema, load_yaml_unvalidated
 
 FOLDER = PROJECT / "docs" / "schemas"
 SCHEMAS = {
-    "site": ("lab.replica.site.values:SiteFile", "lab/replica/site/example/site.yml"),
+    "site": ("lab.site.values:SiteFile", "lab/site/example/site.yml"),
     "change": ("lab.verify.change.planned:ChangeFile", "changes/*.yml"),
     "clauses": ("lab.plan.files:ClausesFile", "lab/**/plan/clauses/*.yml"),
     "procedure": ("lab.plan.files:ProcedureFile", "lab/**/plan/procedures/*.yml"),
@@ -22,7 +22,7 @@ SCHEMAS = {
     "roles": ("lab.plan.files:RolesFile", "lab/plan/roles.yml"),
     "traits": ("lab.plan.traits:TraitsFile", "lab/plan/traits.yml"),
     "departures": ("lab.plan.departures:DeparturesFile", "lab/plan/departures.yml"),
-    "struck": ("lab.plan.files:ExclusionsFile", "lab/replica/site/example/plan/struck.yml"),
+    "struck": ("lab.plan.files:ExclusionsFile", "lab/site/example/plan/struck.yml"),
 }
 
 

@@ -13,8 +13,8 @@ from lab.core.settings import PROJECT
 from lab.core.yamlfile import json_schema
 from lab.plan.oracle_notes import read_oracle_notes
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.site.values import SiteFile
 from lab.results.checkers.judge import CHECKERS
+from lab.site.values import SiteFile
 from tests.docs.reference import GENERATED, renew_page
 
 DOCS = PROJECT / "docs"

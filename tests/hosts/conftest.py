@@ -14,8 +14,8 @@ import testinfra.backend
 
 from lab.core.settings import load_lab_settings, make_settings
 from lab.core.topology import read_topology
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.backend import LabBackend
-from lab.replica.site.hospital import SiteReplica
 from tests.conftest import NAME
 
 TOPOLOGY = read_topology(replace(make_settings(NAME), standby=load_lab_settings(NAME).keep_standby))

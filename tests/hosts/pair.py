@@ -5,8 +5,8 @@ from __future__ import annotations
 import xml.etree.ElementTree as ET
 from dataclasses import dataclass
 
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.execution import CompletedCommand
-from lab.replica.site.hospital import SiteReplica
 
 
 @dataclass(frozen=True)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 
 PLACES = "/etc /opt /usr/local /var/lib /var/log"
 

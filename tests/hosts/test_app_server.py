@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from lab.core.wait import wait_until
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from lab.sample.faults.bad_release import BROKEN, SCRIPT
 from lab.sample.faults.broken_program import FAULTS
 from lab.sample.operations import PATHS

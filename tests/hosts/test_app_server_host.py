@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from tests.hosts.secret_search import PLACES, readable_by_everybody, secret
 
 pytestmark = pytest.mark.lab

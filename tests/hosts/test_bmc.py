@@ -8,7 +8,7 @@ from pathlib import Path
 import httpx
 import pytest
 
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://bmcs"]

@@ -14,10 +14,10 @@ import pytest
 
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
+from lab.provision import replicas
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import run_testinfra_checks
-from lab.replica import provision
-from lab.replica.database import connect_as_schema_owner
-from lab.replica.site.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 
@@ -130,8 +130,8 @@ def test_a_table_made_by_hand_outlives_lab_up(lab: SiteReplica) -> None:
     with connect_as_schema_owner(lab) as connection, connection.cursor() as cursor:
         cursor.execute("CREATE TABLE my_own (id NUMBER)")
         try:
-            assert provision.up(lab, new_data=True).started == []
-            assert provision.up(lab).started == []
+            assert replicas.up(lab, new_data=True).started == []
+            assert replicas.up(lab).started == []
             cursor.execute("SELECT COUNT(*) FROM my_own")
             assert cursor.fetchone() == (0,)
         finally:

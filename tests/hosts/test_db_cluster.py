@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from lab.core.settings import ANSIBLE
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from tests.hosts.pair import Pair, find_pair
 from tests.hosts.secret_search import readable_by_everybody, secret
 from tests.hosts.test_by_hand import typed

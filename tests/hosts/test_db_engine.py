@@ -6,8 +6,8 @@ from contextlib import suppress
 
 import pytest
 
+from lab.provision.hospital import SiteReplica
 from lab.replica.faults.processes import _read_proc_stat, list_database_pids, read_process_command_line
-from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import Pair, find_pair
 from tests.hosts.secret_search import secret
 

@@ -7,7 +7,7 @@ import json
 import pytest
 
 from lab.core.wait import wait_until
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from tests.hosts.pair import Pair, find_pair
 
 pytestmark = pytest.mark.lab

@@ -13,9 +13,9 @@ from jinja2 import Template
 from lab.core.errors import ServiceFailedPermanently
 from lab.core.settings import ANSIBLE
 from lab.core.wait import wait_until
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import find_pair
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # each restarts a server
@@ -35,7 +35,7 @@ def test_a_dead_server_does_not_respond(lab: SiteReplica, how: str) -> None:
             assert lab.container(pair.active).status != "running"
     finally:
         registry.heal_all(lab)
-        provision.up(lab)
+        replicas.up(lab)
 
 
 def test_a_storage_that_starts_nowhere_is_reported_with_its_log(lab: SiteReplica) -> None:
@@ -45,11 +45,11 @@ def test_a_storage_that_starts_nowhere_is_reported_with_its_log(lab: SiteReplica
             lab.exec(node, ["sed", "-i", '1a [ "$1" != seize ] || { echo no superblock >&2; exit 1; }', program])
             lab.container(node).kill()
         with pytest.raises(ServiceFailedPermanently, match="cannot start") as caught:
-            provision.up(lab)
+            replicas.up(lab)
         assert "storage failed on dbserver-a" in caught.value.format_one_line()
         assert "no superblock" in caught.value.log
     finally:
-        provision.reset(lab)
+        replicas.reset(lab)
 
 
 def test_step_a_releases_the_locks_of_a_failed_application_server(lab: SiteReplica) -> None:

@@ -6,8 +6,8 @@ import json
 
 import pytest
 
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.array import array_status
-from lab.replica.site.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://controllers", "lab://disks"]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 

@@ -5,9 +5,9 @@ from __future__ import annotations
 import pytest
 
 from lab.core.wait import wait_until
+from lab.health.runner import run_replica_health_checks
+from lab.provision.hospital import SiteReplica
 from lab.replica.faults import registry
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import find_pair
 
 pytestmark = pytest.mark.lab

@@ -10,8 +10,8 @@ import oracledb
 import pytest
 
 from lab.cli import main
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.servers import COPIES
-from lab.replica.site.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 testinfra_hosts = ["lab://emergency"]

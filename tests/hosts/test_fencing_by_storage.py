@@ -7,10 +7,10 @@ from collections.abc import Iterator
 import pytest
 
 from lab.core.wait import wait_until
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.status import can_appserver_commit_transaction
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import Pair, find_pair
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]  # a minute
@@ -26,7 +26,7 @@ def frozen(lab: SiteReplica) -> Iterator[Pair]:
         yield pair
     finally:
         registry.heal_all(lab)
-        provision.up(lab)
+        replicas.up(lab)
 
 
 @pytest.mark.catalogue
@@ -57,4 +57,4 @@ def test_a_node_that_is_fenced_alive_restarts_its_cluster_and_rejoins(lab: SiteR
         assert can_appserver_commit_transaction(lab.topology, "appserver-1")
     finally:
         registry.heal_all(lab)
-        provision.up(lab)
+        replicas.up(lab)

@@ -3,8 +3,8 @@
 import pytest
 
 from lab.core.settings import ANSIBLE
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 
@@ -15,6 +15,6 @@ pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 )
 def test_without_mitogen_it_changes_nothing(lab: SiteReplica, monkeypatch: pytest.MonkeyPatch, server: str) -> None:
     monkeypatch.setenv("LAB_MITOGEN", "0")
-    result = provision.apply(lab, ANSIBLE / "site.yml", tags=("configure", "run"), limit=server)
+    result = replicas.apply(lab, ANSIBLE / "site.yml", tags=("configure", "run"), limit=server)
     assert {task.host for task in result.tasks} == {server}
     assert [task.name for task in result.tasks if task.status == "changed"] == []

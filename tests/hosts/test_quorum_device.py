@@ -5,10 +5,10 @@ from __future__ import annotations
 import pytest
 
 from lab.core.wait import wait_until
-from lab.replica import provision
+from lab.health.runner import run_replica_health_checks
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.faults import registry
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import find_pair
 
 pytestmark = pytest.mark.lab
@@ -53,7 +53,7 @@ def test_its_restart_brings_no_server_back_into_the_cluster(lab: SiteReplica) ->
     finally:
         lab.exec(pair.passive, ["systemctl", "start", "corosync", "pacemaker"], timeout=60)
     wait_until(lambda: state("corosync-qdevice") == "active", 20, "the quorum device to be back")
-    provision.up(lab)
+    replicas.up(lab)
 
 
 @pytest.mark.thorough  # half a minute
@@ -74,7 +74,7 @@ def test_database_stays_open_when_both_nodes_are_isolated(lab: SiteReplica) -> N
         assert lab.exec(pair.active, oldest).stdout == before
     finally:
         registry.heal_all(lab)
-    provision.up(lab)
+    replicas.up(lab)
 
 
 def _leader(lab: SiteReplica, node: str) -> str:

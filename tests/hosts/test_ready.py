@@ -9,15 +9,15 @@ import pytest
 from pydantic import SecretStr
 
 from lab.core.text import Language, local
+from lab.health.check import ONE_NODE
+from lab.health.checks.expiry import check_bmc_access_and_certificate
+from lab.health.checks.replica import HAPROXY
+from lab.health.runner import list_checks_for_server, run_checks
+from lab.health.targets import make_replica_health_check_targets
+from lab.health.versions import read_versions_and_timeouts_by_group
 from lab.plan.production import NightlyJobCheckSettings
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import wait_for_steady_state
-from lab.replica.health.check import ONE_NODE
-from lab.replica.health.checks.expiry import check_bmc_access_and_certificate
-from lab.replica.health.checks.replica import HAPROXY
-from lab.replica.health.runner import list_checks_for_server, run_checks
-from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.health.versions import read_versions_and_timeouts_by_group
-from lab.replica.site.hospital import SiteReplica
 from lab.results.metadata import RunMetadata
 
 pytestmark = pytest.mark.lab

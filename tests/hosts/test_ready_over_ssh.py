@@ -14,14 +14,14 @@ from click.testing import CliRunner
 from lab.cli.commands.ready import command
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
+from lab.health.targets import make_replica_health_check_targets
+from lab.provision import replicas
+from lab.provision.connections import connect_as_system
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import clear_cluster_failures
-from lab.replica import provision
-from lab.replica.database import connect_as_system
 from lab.replica.docker.engine import connect
 from lab.replica.docker.keys import generate_ssh_key_pair
 from lab.replica.faults import registry
-from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.site.hospital import SiteReplica
 from tests.hosts.pair import find_pair
 from tests.machine.plain_servers import SUDOERS, debian
 
@@ -87,7 +87,7 @@ def inventory(lab: SiteReplica, tmp_path_factory: pytest.TempPathFactory) -> Ite
         (folder / name).touch(0o600)
         (folder / name).write_text(text)
     yield folder
-    provision.reset(lab)
+    replicas.reset(lab)
 
 
 def codes(inventory: Path) -> set[str]:

@@ -7,12 +7,12 @@ from collections.abc import Iterator
 import pytest
 
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import wait_for_steady_state
 from lab.replica.docker.boot import wait_booted
 from lab.replica.faults import registry
 from lab.replica.faults.cables import list_unplugged_networks
 from lab.replica.faults.power_loss import cut_power
-from lab.replica.site.hospital import SiteReplica
 from lab.services.bmc.firmware import BOOT_ID
 from lab.verify.reboots import ServerStateTracker
 

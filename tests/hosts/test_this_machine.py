@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 
 pytestmark = pytest.mark.lab
 OURS = ("dockerd", "docker-proxy", "containerd", str(Path(sys.executable).parent))

@@ -14,13 +14,13 @@ import pytest
 
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
+from lab.health.check import FAILOVER, REINSTATE, SWITCHOVER
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import playbook_command
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.standby import APPSERVER_GROUPS, find_primary_site, read_status_of_both_sites
 from lab.replica.docker.status import can_appserver_commit_transaction
-from lab.replica.health.check import FAILOVER, REINSTATE, SWITCHOVER
-from lab.replica.site.hospital import SiteReplica
 from lab.services.standby.state import DR, MAIN, Role
 from tests.hosts.pair import find_pair
 from tests.hosts.test_by_hand import running_since
@@ -86,7 +86,7 @@ def test_a_procedure_is_run_whole_from_its_headers_command(lab: SiteReplica, pro
         lab.exec("emergency-server", ["lab-emergency", "nightly"], timeout=600)
         command += " -e main_is_up=true"  # as nothing has failed here; without it, the emergency system stays closed
     run_to_the_end(command)
-    provision.up(lab)
+    replicas.up(lab)
     assert can_appserver_commit_transaction(lab.topology, "appserver-1")
     assert can_appserver_commit_transaction(lab.topology, "appserver-2")
 
@@ -100,10 +100,10 @@ def assert_site_serves(lab: SiteReplica, site: str) -> None:
 @pytest.fixture(scope="class")
 def second_site(lab: SiteReplica) -> Iterator[None]:
     """Give the replica its second site. Afterwards, remove it unless the user wants to keep it."""
-    provision.add_second_site(lab)
+    replicas.add_second_site(lab)
     yield
-    (provision.restore_site_roles if lab.settings.keep_standby else provision.remove_second_site)(lab)
-    provision.up(lab)
+    (replicas.restore_site_roles if lab.settings.keep_standby else replicas.remove_second_site)(lab)
+    replicas.up(lab)
 
 
 @pytest.mark.usefixtures("second_site")
@@ -124,10 +124,10 @@ class TestWithSecondSite:
 
     @pytest.mark.catalogue
     def test_a_failover_and_the_reinstatement(self, lab: SiteReplica) -> None:
-        provision.restore_site_roles(lab)
+        replicas.restore_site_roles(lab)
         run_to_the_end(playbook_command(PLAN[FAILOVER], lab.settings.name))
         assert_site_serves(lab, DR)
-        provision.up(lab)  # step A asks a person to switch the pair on
+        replicas.up(lab)  # step A asks a person to switch the pair on
         run_to_the_end(playbook_command(PLAN[REINSTATE], lab.settings.name))
         assert read_status_of_both_sites(lab.topology)[MAIN]["role"] == Role.STANDBY
         assert_site_serves(lab, DR)

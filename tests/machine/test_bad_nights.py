@@ -7,10 +7,10 @@ from collections.abc import Iterator
 
 import pytest
 
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.cleanup import remove_lab
 from lab.replica.docker.servers import COPIES, EMERGENCY_SETTINGS
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from tests.machine.test_faults_on_containers import SETTINGS, bare_server, lab  # noqa: F401 - a fixture
 
 pytestmark = pytest.mark.machine

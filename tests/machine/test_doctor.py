@@ -13,10 +13,10 @@ from click.testing import CliRunner
 from lab.cli import cli
 from lab.core.capabilities import UNENCRYPTED_DUMPS_WARNING
 from lab.core.settings import make_settings
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.execution import run_in_container
 from lab.replica.images.golden import GoldenImageBuilder
-from lab.replica.site.hospital import SiteReplica
 from tests.oracle_double import EDITIONS, build_double
 
 pytestmark = [pytest.mark.machine, pytest.mark.thorough, pytest.mark.timeout(1800)]
@@ -31,7 +31,7 @@ sed -i 's/in -m -s/in -m/' /usr/local/lib/lab-oracle/instance.sh
 @pytest.fixture(autouse=True)
 def tidy() -> Iterator[None]:
     yield
-    provision.down(SiteReplica(make_settings(LAB)))
+    replicas.down(SiteReplica(make_settings(LAB)))
 
 
 def doctor(engine: str) -> dict[str, Any]:

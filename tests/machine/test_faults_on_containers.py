@@ -18,7 +18,8 @@ from docker.models.containers import Container
 from lab.core.errors import BadInput, MachineNotReady, StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.wait import wait_until
-from lab.replica.database import DatabaseProcessScanner, find_nodes_running_database
+from lab.provision.connections import DatabaseProcessScanner, find_nodes_running_database
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker import execution
 from lab.replica.docker.array import send_disk_request
 from lab.replica.docker.cleanup import remove_lab
@@ -37,7 +38,6 @@ from lab.replica.faults.processes import (
 )
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.payload import pack_code_for_ansible_role
-from lab.replica.site.hospital import SiteReplica
 from lab.services.array.block_store import BLOCK
 from lab.services.array.metadata import DATA_OFFSET
 
@@ -310,7 +310,7 @@ def test_faults_of_a_killed_command_are_found_without_its_record(server: SiteRep
 def test_a_fault_whose_injector_is_killed_at_once_is_on_record(server: SiteReplica, tmp_path: Path) -> None:
     code = (
         "import os, signal\nfrom lab.replica.faults import registry\nfrom lab.replica.faults.freeze import Freeze\n"
-        "from lab.replica.site.hospital import SiteReplica\nfrom lab.core.settings import LabSettings\n"
+        "from lab.provision.hospital import SiteReplica\nfrom lab.core.settings import LabSettings\n"
         "Freeze.inject = lambda *_: os.kill(os.getpid(), signal.SIGKILL)\n"
         f"registry.inject(SiteReplica({SETTINGS!r}), 'freeze', {HOST!r})\n"
     )

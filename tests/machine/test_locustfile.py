@@ -16,14 +16,14 @@ import pytest
 
 from lab.core.errors import BadInput
 from lab.core.wait import deliberate_sleep, wait_until, wait_until_async
+from lab.provision.locustfile import require_locustfile_works
 from lab.replica.docker.engine import connect
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.payload import ensure_python_libraries_folder
-from lab.replica.site.locustfile import require_locustfile_works
-from lab.replica.workload.config import UseProgramMessage
-from lab.replica.workload.ledger import ClientRequestLogWriter
-from lab.replica.workload.locust_users import RUNNER, LocustConfig, LocustUsers
 from lab.results.history import read_ledger
+from lab.workload.config import UseProgramMessage
+from lab.workload.ledger import ClientRequestLogWriter
+from lab.workload.locust_users import RUNNER, LocustConfig, LocustUsers
 
 pytestmark = [pytest.mark.thorough, pytest.mark.timeout(900)]
 HEAD = """

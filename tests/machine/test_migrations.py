@@ -12,12 +12,12 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.core.settings import make_settings
-from lab.replica.database import connect_as_schema_owner
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.cleanup import list_lab_containers, remove_lab
 from lab.replica.docker.networks import ensure_networks
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.left_out import SchemaLoad
-from lab.replica.site.loader import read_site
+from lab.schema.scripts.left_out import SchemaLoad
+from lab.site.loader import read_site
 from lab.verify.change.migrations import Migration, apply_migration
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.deployment import apply_change, roll_back

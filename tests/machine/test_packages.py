@@ -9,11 +9,11 @@ import yaml
 
 from lab.core.errors import StepFailed
 from lab.core.settings import make_settings
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.builder import temporary_booted_container
 from lab.replica.playbook import run_playbook
-from lab.replica.site.hospital import SiteReplica
 from lab.verify.change.packages import copy_repository_into_container, fetch_package_repository, read_package_lists
 from lab.verify.checks.tasks import MISSING_PROGRAMS
 from lab.verify.deployment import usual_ansible_settings
@@ -52,7 +52,7 @@ def test_packages_are_cached_and_their_scripts_run_only_on_the_server(tmp_path: 
     lists = read_package_lists(archive)
     assert {"libjq1", "agent=1:1", "agent=1:2"} <= lists.offered - lists.installed
     assert archive.stat().st_mtime == fetch_package_repository(packages, say).stat().st_mtime
-    provision.prepare_image_store(lab)
+    replicas.prepare_image_store(lab)
     (playbook := tmp_path / "install.yml").write_text(PLAYBOOK)
     image = ensure_base_image(lab.client, say)
     with temporary_booted_container(lab.client, lab.settings, "server", image, networks=(("none", ""),)) as server:

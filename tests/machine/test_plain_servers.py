@@ -141,7 +141,7 @@ def test_pytest_runs_the_same_suite(hospital: Hospital) -> None:
         "-m",
         "pytest",
         "-q",
-        "lab/replica/health/suite",
+        "lab/health/suite",
     ]
     done = subprocess.run([*words, "--inventory", hospital.folder], cwd=PROJECT, capture_output=True, text=True)
     assert done.returncode == 0, done.stdout + done.stderr

@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica.site.hospital import SiteReplica
 from lab.results.run_data import RunData
 from lab.results.timeline import Kind
 from tests.mutants.live_mutant import Harm

@@ -6,9 +6,9 @@ import asyncio
 from collections import Counter as Tally
 from typing import Any
 
-from lab.replica.workload.__main__ import main
-from lab.replica.workload.executor import RequestExecutor
-from lab.replica.workload.outcome import RequestOutcome
+from lab.workload.__main__ import main
+from lab.workload.executor import RequestExecutor
+from lab.workload.outcome import RequestOutcome
 
 tried: Tally[str] = Tally()
 plain = RequestExecutor._post

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.replica.site.hospital import SiteReplica
 
 Harm = Callable[[SiteReplica], None]
 

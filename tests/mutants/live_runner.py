@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from lab.core.text import Say
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.clients import Session
 from lab.rehearsal.runner import rehearse
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.stored_runner import Result
@@ -22,7 +22,7 @@ def rehearse_mutants(lab: SiteReplica, mutants: Sequence[LiveMutant], say: Say) 
         try:
             yield rehearse_mutant(lab, mutant, say)
         finally:
-            provision.reset(lab, say)
+            replicas.reset(lab, say)
 
 
 def rehearse_mutant(lab: SiteReplica, mutant: LiveMutant, say: Say) -> Result:

@@ -5,12 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 
 from lab.core.wait import wait_until
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.run.record import Rows
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.replica.docker.array import HEALTHY, read_controller_status
-from lab.replica.site.hospital import SiteReplica
 from tests.mutants.live_mutant import Harm
 
 MIRROR = "/opt/array/lab/services/array/mirror.py"

@@ -8,12 +8,12 @@ from threading import Event
 
 import pytest
 
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import run_pytest
 from lab.rehearsal.suites.suite import RehearsalSuitePlugin
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
 from tests.conftest import say
 
 collect_ignore = ["marked_site"]  # a site's own tests
@@ -40,8 +40,8 @@ def runs(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
 
 def reset_if_needed(replica: SiteReplica, needs_reset: Event) -> None:
     if needs_reset.is_set():
-        provision.down(replica)  # unlike a reset, this also removes a second site
-        provision.up(replica, say, new_data=True)
+        replicas.down(replica)  # unlike a reset, this also removes a second site
+        replicas.up(replica, say, new_data=True)
         needs_reset.clear()
 
 

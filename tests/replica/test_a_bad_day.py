@@ -10,10 +10,10 @@ from threading import Event
 import pytest
 
 from lab.core.settings import ANSIBLE
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.availability import AvailabilityState, compute_availability
 from lab.results.run_data import load_run_data
 from lab.results.store import stored_runs
@@ -41,7 +41,7 @@ def bad_day(replica: SiteReplica, needs_reset: Event, runs: Path) -> Iterator[li
     reset_if_needed(replica, needs_reset)
     yield perform(replica, *DAY, adjust=adjust_for_gate)
     if replica.settings.standby and not replica.settings.keep_standby:
-        provision.remove_second_site(replica)
+        replicas.remove_second_site(replica)
 
 
 def not_passed(verdict: Verdict) -> list[str]:
@@ -76,7 +76,7 @@ def test_the_figures_agree_with_a_recount_of_the_raw_ledger(bad_day: list[RunRes
 
 @pytest.mark.usefixtures("bad_day")
 def test_a_whole_converge_of_both_sites_changes_nothing(replica: SiteReplica) -> None:
-    result = provision.apply(replica, ANSIBLE / "site.yml")
+    result = replicas.apply(replica, ANSIBLE / "site.yml")
     reached = {task.host for task in result.tasks}
     assert reached == {host.name for host in replica.topology.with_second_site.hosts_without_cold_spares}
     assert [(task.host, task.name) for task in result.tasks if task.status == "changed"] == []

@@ -10,9 +10,9 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.people import ManualStepResponder
 from lab.replica.playbook import run_playbook
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.mutants.copies import wrap
 from tests.replica.conftest import perform

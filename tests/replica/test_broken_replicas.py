@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 
 from lab import Hospital
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import rehearse
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.mutants.catalogue import read_live_mutants
 from tests.mutants.live_mutant import LiveMutant

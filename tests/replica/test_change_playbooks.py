@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import StepFailed
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.deployment import apply_change
 from lab.verify.trace import find_restarts, read_starts

@@ -15,7 +15,7 @@ import httpx
 import pytest
 
 from lab.core.wait import wait_until
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from tests.bench.nightly import LEAST_RATIO
 from tests.unit.results.checkers.recorded import unpack
 

@@ -10,9 +10,9 @@ from starlette.testclient import TestClient
 
 from lab.cli import main
 from lab.core.wait import wait_until
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.site.hospital import SiteReplica
 from lab.training.console.app import ConsoleAccessTokens, make_app
 from lab.training.console.fault_groups import group_faults
 from lab.training.console.view import CachedLabStatusView
@@ -66,7 +66,7 @@ def test_the_screen_agrees_with_lab_status(
 
     if load_fault_definitions()[fault].needs_second_site:
         needs_reset.set()
-        provision.add_second_site(steady_lab)
+        replicas.add_second_site(steady_lab)
     view, seen = CachedLabStatusView(steady_lab), []
     browser = TestClient(make_app(view, ConsoleAccessTokens("look", "break"), ["testserver"]))
     browser.get("/?token=break")

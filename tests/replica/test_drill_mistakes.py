@@ -11,8 +11,8 @@ import pytest
 from lab.core.errors import TimedOut
 from lab.core.text import Language
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.provision.hospital import SiteReplica
 from lab.replica.faults.processes import is_running
-from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.debrief import build_debriefing_text
 from lab.training.drills.drill import TraineeAction, get_drill_by_name, read_drills
 from lab.training.drills.launcher import start_drill_in_background, wait_for_drill_result

@@ -9,7 +9,7 @@ import pytest
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.settings import runs_root_folder
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from lab.training.drills.drill import Drill, TraineeAction, get_drill_by_name, read_drills
 from lab.training.drills.selftest import try_wrong_actions_then_solution
 from tests.conftest import say

@@ -12,8 +12,8 @@ from threading import Event
 import pytest
 
 from lab import Hospital, wait_until
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import rehearse
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from lab.verify.replica import make_scenario_without_fault
 from tests.conftest import say

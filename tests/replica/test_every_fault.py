@@ -14,16 +14,16 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.problems import Problem, format_problem_lines
 from lab.core.topology import LAN
 from lab.core.wait import wait_until
+from lab.health.runner import run_replica_health_checks
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import clear_cluster_failures, wait_for_steady_state
 from lab.rehearsal.systems.emergency.server import UNIT
-from lab.replica import provision
 from lab.replica.docker.array import read_controller_status
 from lab.replica.faults import registry
 from lab.replica.faults.application_programs import ApplicationInstanceFault
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.faults.fault import Fault
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.site.hospital import SiteReplica
 from lab.sample.his.health import LATENCY_SAMPLES
 from lab.sample.operations import PATHS
 
@@ -64,7 +64,7 @@ def test_fault_is_verified_and_heals_without_leftovers(replica: SiteReplica, fau
     if fault.name == "archive-full" and not CAPABILITIES[replica.settings.engine].limits_archive:
         pytest.skip("this engine has no limit for its archive area")
     if fault.needs_second_site:
-        provision.add_second_site(replica)
+        replicas.add_second_site(replica)
     host = victim(replica, fault)
     try:
         proof = registry.inject(replica, fault.name, host)
@@ -88,7 +88,7 @@ def test_fault_is_verified_and_heals_without_leftovers(replica: SiteReplica, fau
 @pytest.mark.parametrize("name", ["standby-apply-stopped", "archive-gap", "cut-site-link"])
 @pytest.mark.catalogue
 def test_fault_that_is_healed_while_the_standby_is_off_is_gone_after_its_start(replica: SiteReplica, name: str) -> None:
-    provision.add_second_site(replica)
+    replicas.add_second_site(replica)
     try:
         registry.inject(replica, name, "standby-server")
         registry.inject(replica, "power-loss", "standby-server")

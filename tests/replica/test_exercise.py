@@ -21,8 +21,8 @@ import yaml
 from lab.cli import main
 from lab.core.errors import LabError
 from lab.core.wait import wait_until
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.site.hospital import SiteReplica
+from lab.health.runner import run_replica_health_checks
+from lab.provision.hospital import SiteReplica
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
 from lab.results.store import read_verdict_checking_signature

@@ -11,11 +11,11 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import PROJECT
+from lab.health.check import CHECKS
+from lab.health.runner import run_replica_health_checks
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.changes import find_files_differing_from_image
 from lab.replica.faults import registry
-from lab.replica.health.check import CHECKS
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.site.hospital import SiteReplica
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 STORY, LOSS, FAULT, HEALTH_CHECK, *_ = re.findall(

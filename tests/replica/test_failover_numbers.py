@@ -2,8 +2,8 @@
 
 import pytest
 
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.conftest import say
 from tests.mutants.copies import UNWRAP, wrap
@@ -16,7 +16,7 @@ pytestmark = pytest.mark.thorough
 @pytest.mark.parametrize("command, number", [("raise-sequences", "id "), ("invoice-numbers", "invoice_no ")])
 @pytest.mark.catalogue
 def test_a_failover_without_a_reset_hands_out_numbers_twice(lab: SiteReplica, command: str, number: str) -> None:
-    provision.add_second_site(lab, say)
+    replicas.add_second_site(lab, say)
     wrap("standby", "lab-failover", f'[ "$1" = {command} ] || exec "$real" "$@"; echo {{}}')(lab)
     try:
         (run,) = perform(lab, "dr-failover: power-loss, main-room")

@@ -8,11 +8,11 @@ import pytest
 
 from lab.core.problems import Problem, Severity
 from lab.core.wait import wait_until
+from lab.health.checks.replica import HAPROXY
+from lab.health.runner import run_checks, run_replica_health_checks
+from lab.health.targets import make_replica_health_check_targets
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import wait_for_steady_state
-from lab.replica.health.checks.replica import HAPROXY
-from lab.replica.health.runner import run_checks, run_replica_health_checks
-from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.site.hospital import SiteReplica
 from tests.mutants.replica import passive
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue]

@@ -7,9 +7,9 @@ from dataclasses import replace
 import pytest
 
 from lab import Hospital
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import rehearse
 from lab.replica.faults.application_programs import HangApplicationFault
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.conftest import say
 from tests.mutants.live.crash import LAZY_COMMIT

@@ -15,10 +15,10 @@ import pytest
 
 from lab.core.settings import PROJECT
 from lab.core.wait import wait_until
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import wait_for_steady_state
-from lab.replica import provision
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from lab.results.store import stored_runs
 from lab.results.verdict import Outcome
 from tests.replica.conftest import perform
@@ -97,7 +97,7 @@ def test_ctrl_c_in_the_middle_of_the_procedure_heals_at_once(lab: SiteReplica, s
     assert registry.describe_detected_faults(lab) == []
     wait_until(all_gone, 60, "every process of the rehearsal to be gone")
     assert [run.finished_or_unfinished for run in stored_runs()] == ["unfinished"]
-    provision.up(lab)
+    replicas.up(lab)
 
 
 def test_a_closed_terminal_heals_the_fault(lab: SiteReplica, start: Start, tmp_path: Path) -> None:
@@ -108,7 +108,7 @@ def test_a_closed_terminal_heals_the_fault(lab: SiteReplica, start: Start, tmp_p
     assert process.wait(120) == 130, (tmp_path / "said").read_text()
     assert registry.describe_detected_faults(lab) == []
     assert 'errors="1"' in Path(os.environ["LAB_RUNS"], "junit.xml").read_text()
-    provision.up(lab)
+    replicas.up(lab)
 
 
 def test_a_rehearsal_passes_after_a_kill_with_a_cut_cable(lab: SiteReplica, start: Start, tmp_path: Path) -> None:
@@ -127,13 +127,13 @@ def test_a_ledger_that_cannot_be_written_gives_unknown(lab: SiteReplica, start: 
     process = start("3.1-one-node", "--trigger", "kill-database", "--target", "active")
     wait_said(tmp_path, process, "kill-database on")
     children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
-    (clients,) = (pid for pid in children if b"lab.replica.workload" in Path(f"/proc/{pid}/cmdline").read_bytes())
+    (clients,) = (pid for pid in children if b"lab.workload" in Path(f"/proc/{pid}/cmdline").read_bytes())
     resource.prlimit(int(clients), resource.RLIMIT_FSIZE, (1, 1))
     assert process.wait(300) == 2, (tmp_path / "said").read_text()
     (run,) = stored_runs()
     (finding,) = run.verdict.findings
     assert "could not write its ledger" in finding.summary
-    provision.up(lab)
+    replicas.up(lab)
 
 
 @pytest.mark.catalogue
@@ -142,7 +142,7 @@ def test_services_that_an_aborted_procedure_stopped_are_started_by_the_next_up(l
     for name in names:
         lab.exec(name, ["systemctl", "stop", "haproxy", "ce@00", "ce@01"])
     assert lab.status().serving == ()
-    provision.up(lab)
+    replicas.up(lab)
     wait_until(
         lambda: sorted(lab.status(ask_servers=False).serving) == sorted(names), 10, "both application servers to serve"
     )

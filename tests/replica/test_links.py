@@ -3,13 +3,13 @@
 import pytest
 
 from lab.core.wait import wait_until
+from lab.health.readiness import RecoveryReadinessReport
+from lab.health.runner import run_replica_health_checks
+from lab.health.targets import make_replica_health_check_targets
+from lab.provision import replicas
 from lab.rehearsal.readings.cluster import store_cluster_state
-from lab.replica import provision
 from lab.replica.faults import registry
 from lab.replica.faults.processes import is_host_powered_off
-from lab.replica.health.readiness import RecoveryReadinessReport
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.health.targets import make_replica_health_check_targets
 from tests.mutants.replica import passive
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.catalogue]
@@ -45,7 +45,7 @@ def plant(steady_lab):
         return answer["state"], {problem["code"] for problem in answer["problems"] + answer["warnings"]}
 
     yield run
-    provision.reset(steady_lab)
+    replicas.reset(steady_lab)
 
 
 def test_what_would_fail_later_is_named_now(plant) -> None:

@@ -9,13 +9,13 @@ from threading import Event
 import pytest
 
 from lab.core.topology import LAN
+from lab.health.check import FAILOVER, ONE_NODE, SWITCHOVER
+from lab.health.readiness import ProcedureReadinessState, RecoveryReadinessReport
+from lab.health.targets import make_replica_health_check_targets
+from lab.provision import replicas
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import wait_for_steady_state
-from lab.replica import provision
-from lab.replica.database import connect_as_schema_owner
-from lab.replica.health.check import FAILOVER, ONE_NODE, SWITCHOVER
-from lab.replica.health.readiness import ProcedureReadinessState, RecoveryReadinessReport
-from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.site.hospital import SiteReplica
 from tests.conftest import say
 from tests.mutants.replica import passive
 
@@ -30,7 +30,7 @@ FILE = "/opt/oracle/standin/etc/standin.toml"
 @pytest.fixture(scope="module")
 def lab(replica: SiteReplica, needs_reset: Event) -> Iterator[SiteReplica]:
     reset_if_needed(replica, needs_reset)
-    provision.add_second_site(replica, say)
+    replicas.add_second_site(replica, say)
     assert wait_for_steady_state(replica, 120) == []
     yield replica
     needs_reset.set()

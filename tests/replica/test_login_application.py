@@ -9,14 +9,14 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import make_settings
+from lab.provision import replicas
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.runner import rehearse
-from lab.replica import provision
-from lab.replica.database import connect_as_schema_owner
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.results.history import first_success_per_keyed_operation, read_ledger
+from lab.site.loader import read_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.replica import make_scenario_without_fault
 from tests.conftest import NAME, say
 
@@ -39,10 +39,10 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SiteReplica]:
     write_site(folder := tmp_path_factory.mktemp("login") / "clinic")
     own = SiteReplica(read_site(folder).apply_to_settings(make_settings(f"{NAME[:16]}-login", size="tiny")))
     try:
-        provision.up(own, say, new_data=True)
+        replicas.up(own, say, new_data=True)
         yield own
     finally:
-        provision.down(own)
+        replicas.down(own)
 
 
 def test_a_planted_loss_is_found(lab: SiteReplica, runs: Path) -> None:

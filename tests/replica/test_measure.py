@@ -13,12 +13,12 @@ import oracledb
 import pytest
 
 from lab.core.wait import deliberate_sleep
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
 from lab.rehearsal.run.targets import Target, resolve_target
-from lab.replica import provision
 from lab.replica.docker.standby import find_primary_site
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from tests.conftest import say
 from tests.integration.measure.harness import (
     LOG_STATEMENTS,
@@ -45,7 +45,7 @@ STANDBY, OPTIONS = "standby-server", (*TABLE, "--rto=120")
 def lab(replica: SiteReplica, needs_reset: Event) -> Iterator[SiteReplica]:
     reset_if_needed(replica, needs_reset)
     needs_reset.set()
-    provision.add_second_site(replica, say)
+    replicas.add_second_site(replica, say)
     run_sql(replica.database.dsn, *read_guides_sql(0), user="system", password=replica.secrets["oracle_password"])
     plant(replica, "active", f'{DBSQL} "{LOG_STATEMENTS}"')
     yield replica

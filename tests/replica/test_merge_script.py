@@ -9,12 +9,12 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import make_settings
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import RunResult
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.results.verdict import Outcome
+from lab.site.loader import read_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from tests.conftest import NAME, say
 
 from .conftest import perform
@@ -69,14 +69,14 @@ def rehearse_with(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Callable
     def rehearse(script: str) -> RunResult:
         write_file(folder / "emergency/merge.sql", script)
         lab = SiteReplica(read_site(folder).apply_to_settings(settings))
-        provision.up(lab, say)
+        replicas.up(lab, say)
         (run,) = perform(lab, "3.2.1-emergency-server: power-loss, everything")
         return run
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("LAB_SITE", str(folder))
         yield rehearse
-        provision.down(SiteReplica(read_site(folder).apply_to_settings(settings)))
+        replicas.down(SiteReplica(read_site(folder).apply_to_settings(settings)))
 
 
 def write_site(folder: Path) -> None:

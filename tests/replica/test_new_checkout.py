@@ -5,10 +5,10 @@ import shutil
 import pytest
 
 from lab.core.settings import make_settings
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import wait_for_steady_state
-from lab.replica import provision
 from lab.replica.docker.cleanup import switch_off_servers
-from lab.replica.site.hospital import SiteReplica
 from tests.conftest import NAME, say
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(3600)]
@@ -18,15 +18,15 @@ def test_a_replica_whose_state_folder_is_gone_starts_healthy_with_new_secrets() 
     settings = make_settings(f"{NAME[:16]}-new", size="tiny")
     old = SiteReplica(settings)
     try:
-        provision.up(old, say)
+        replicas.up(old, say)
         assert wait_for_steady_state(old) == []
         old_key = old.secrets["seal_key"]
         switch_off_servers(old.client, old.topology)
         shutil.rmtree(settings.state)
 
         new = SiteReplica(settings)
-        provision.up(new, say)
+        replicas.up(new, say)
         assert new.secrets["seal_key"] != old_key
         assert wait_for_steady_state(new) == []
     finally:
-        provision.down(old)
+        replicas.down(old)

@@ -18,8 +18,8 @@ import docker
 import pytest
 
 from lab.core.settings import make_settings
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.results.store import read_verdict_checking_signature
 from lab.results.verdict import Outcome, Unchecked
 from tests.oracle_double import EDITIONS, VARIANTS, build_double
@@ -46,7 +46,7 @@ def use_double(engine: str, arguments: dict[str, str]) -> Iterator[SiteReplica]:
         try:
             yield own
         finally:
-            provision.down(own)
+            replicas.down(own)
 
 
 def make_rehearse_oracle(variant: str, selection: str, runs: Path) -> tuple[int, str, dict[str, str]]:
@@ -94,7 +94,7 @@ def test_one_run_names_three_surprises_and_judges_the_independent_rehearsals(tmp
 @pytest.mark.catalogue
 def test_a_dropped_index_fails_despite_noise_and_surprises(runs: Path) -> None:
     with use_double("oracle-xe", VARIANTS["--surprises"]) as own:
-        provision.up(own, print)
+        replicas.up(own, print)
         verdict, finding = rehearse_with(
             own, {"INDEX HIS.CHARGES_INVOICE_IX": ("sql", "DROP INDEX his.charges_invoice_ix")}
         )

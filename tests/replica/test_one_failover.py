@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.replica.conftest import perform
 from tests.replica.recount import agrees_with_verdict

@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import make_settings
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
+from lab.site.loader import read_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from standin.tests.wire.test_java_and_go import class_path
 from tests.conftest import NAME, say
 
@@ -57,9 +57,9 @@ def create_site_with_jar(tmp_path: Path, sections: str) -> Path:
 def lab(tmp_path: Path) -> Iterator[SiteReplica]:
     folder = create_site_with_jar(tmp_path, APPLICATION + WORKLOAD)
     own = SiteReplica(read_site(folder).apply_to_settings(make_settings(f"{NAME[:16]}-jar", size="tiny")))
-    provision.up(own, say, new_data=True)
+    replicas.up(own, say, new_data=True)
     yield own
-    provision.down(own)
+    replicas.down(own)
 
 
 def test_the_jar_reconnects_and_loses_nothing_when_the_database_server_loses_its_power(

@@ -15,14 +15,15 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import make_settings
+from lab.provision import replicas
+from lab.provision.dump import DATA_PUMP_DIR
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import RunResult
-from lab.replica import provision
-from lab.replica.site.dump import CIPHER, DATA_PUMP_DIR
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.results.history import first_success_per_operation, load_write_request_records
 from lab.services.emergency.datapump import SYSDBA
+from lab.site.dump_file import CIPHER
+from lab.site.loader import read_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.training.drills.drill import get_drill_by_name
 from lab.training.drills.selftest import try_wrong_actions_then_solution
 from tests.conftest import NAME, say
@@ -46,9 +47,9 @@ def lab(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SiteReplica]:
     with (folder / "site.yml").open("a", encoding="utf-8") as file:
         file.write("application: {start: python3 server.py, health: /health}\n" + WORKLOAD)
     own = SiteReplica(read_site(folder).apply_to_settings(make_settings(f"{NAME[:16]}-own", size="tiny")))
-    provision.up(own, say, new_data=True)
+    replicas.up(own, say, new_data=True)
     yield own
-    provision.down(own)
+    replicas.down(own)
 
 
 @pytest.fixture(autouse=True)

@@ -12,8 +12,8 @@ import yaml
 from lab.cli import main
 from lab.core.settings import make_settings
 from lab.rehearsal.suites.session import collect_rehearsals
-from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.site.loader import read_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.decision import GO, NO_GO
 from lab.verify.programme import RehearsalPlan

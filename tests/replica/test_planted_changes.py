@@ -11,8 +11,8 @@ import pytest
 
 from lab.cli import main
 from lab.core.settings import PROJECT, make_settings
-from lab.replica.site.loader import read_site
-from lab.replica.site.production import production_timeout_variables
+from lab.site.loader import read_site
+from lab.site.production import production_timeout_variables
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.coverage import NO_TRACE

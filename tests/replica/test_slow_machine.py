@@ -5,12 +5,12 @@ from dataclasses import replace
 import pytest
 
 from lab import Hospital
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.workload.config import MIN_LOAD_SHARE
 from lab.results.verdict import Outcome
+from lab.workload.config import MIN_LOAD_SHARE
 from tests.bench.throttle import slow_processors
 from tests.conftest import say
 

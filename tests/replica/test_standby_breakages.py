@@ -10,15 +10,15 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.core.settings import ANSIBLE
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.health.checks.database import IDLE_ON_REPLICA_S
+from lab.health.runner import run_replica_health_checks
+from lab.provision import replicas
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import wait_for_steady_state
-from lab.replica import provision
-from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.facts import read_settings_of_all_components
 from lab.replica.docker.standby import find_primary_site, make_broker_client
-from lab.replica.health.checks.database import IDLE_ON_REPLICA_S
-from lab.replica.health.runner import run_replica_health_checks
 from lab.replica.playbook import run_playbook
-from lab.replica.site.hospital import SiteReplica
 from tests.conftest import say
 
 from .conftest import reset_if_needed
@@ -82,7 +82,7 @@ def lab(replica: SiteReplica, needs_reset: Event) -> Iterator[SiteReplica]:
     reset_if_needed(replica, needs_reset)
     # Otherwise the first autovacuum may send whole pages, which repair a planted damage.
     plant(replica, "active", f"{DBSQL} 'VACUUM (FREEZE, ANALYZE)'")
-    provision.add_second_site(replica, say)
+    replicas.add_second_site(replica, say)
     yield replica
     needs_reset.set()
 

@@ -9,11 +9,11 @@ import pytest
 from lab import Hospital
 from lab.core.errors import StepFailed
 from lab.core.wait import deliberate_sleep
+from lab.provision import replicas
+from lab.provision.connections import connect_as_system, find_dsn_of_site
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica import provision
-from lab.replica.database import connect_as_system, find_dsn_of_site
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Finding, Outcome, Verdict
 from tests.conftest import say
 from tests.mutants.copies import wrap
@@ -65,7 +65,7 @@ def test_missing_rows_forgotten_wards_and_a_low_sequence_are_named(lab: SiteRepl
         hospital.standby.reinstate()
         hospital.standby.switch_over(to="main")
 
-    provision.add_second_site(lab, say)
+    replicas.add_second_site(lab, say)
     run_sql(lab, "main", *OBJECTS)
     deliberate_sleep(15)  # by then every engine has shipped them
     lab.exec("standby-server", ["touch", "/etc/planted.conf"])
@@ -89,7 +89,7 @@ def test_a_failover_that_fails_half_way_has_a_data_verdict(lab: SiteReplica) -> 
         lose_main_room(hospital)
         hospital.standby.fail_over()
 
-    provision.add_second_site(lab, say)
+    replicas.add_second_site(lab, say)
     wrap("standby", "lab-failover", '[ "$1" = raise-sequences ] || exec "$real" "$@"; exit 2')(lab)
     scenario = replace(first_rehearsal_of_procedure("dr-failover").without_time_limits(), healthy_timeout_s=60.0)
     run = rehearse(Hospital(lab), scenario, body, say)

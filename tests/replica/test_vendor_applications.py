@@ -14,16 +14,16 @@ import yaml
 from lab.cli import main
 from lab.core.errors import TimedOut
 from lab.core.settings import PROJECT, load_lab_settings, make_settings
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import RunResult
-from lab.replica import provision
 from lab.replica.docker.engine import connect
 from lab.replica.faults.application_programs import list_application_pids
 from lab.replica.faults.registry import get_fault_by_name
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.payload import ensure_python_libraries_tarball
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
 from lab.results.verdict import Outcome
+from lab.site.loader import read_site
 from standin.tests.wire.test_java_and_go import fetch
 from tests.conftest import NAME, say
 
@@ -104,10 +104,10 @@ def create_image_site(scratch: Path) -> Path:
 def running_replica(folder: Path) -> Iterator[SiteReplica]:
     lab = SiteReplica(read_site(folder).apply_to_settings(make_settings(f"{NAME[:13]}-vendor", size="tiny")))
     try:
-        provision.up(lab, say, new_data=True)
+        replicas.up(lab, say, new_data=True)
         yield lab
     finally:
-        provision.down(lab)
+        replicas.down(lab)
 
 
 def read_log(run: RunResult, server: str) -> str:
@@ -192,6 +192,6 @@ def test_an_image_fails_with_its_server_has_no_route_out_and_can_be_killed(image
 def test_an_image_that_keeps_exiting_shows_its_last_lines_and_a_reset_repairs_it(image_lab: SiteReplica) -> None:
     image_lab.exec(SERVER, ["sh", "-c", "rm -r /srv/application/*/app/oracledb; systemctl restart ce@00"])
     with pytest.raises(TimedOut, match="exited 3 times") as raised:
-        provision.up(image_lab, say)
+        replicas.up(image_lab, say)
     assert "No module named 'oracledb'" in raised.value.log
-    provision.reset(image_lab, say)
+    replicas.reset(image_lab, say)

@@ -10,13 +10,13 @@ import pytest
 
 from lab import Hospital
 from lab.core.wait import wait_until
+from lab.health.runner import run_replica_health_checks
+from lab.provision import replicas
+from lab.provision.connections import connect_as_schema_owner, connect_as_system
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import rehearse
-from lab.replica import provision
-from lab.replica.database import connect_as_schema_owner, connect_as_system
 from lab.replica.docker.changes import find_files_differing_from_image
 from lab.replica.docker.facts import CIB_FILE
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Finding, Outcome, Verdict
 from lab.sample.operations import PATHS
 from tests.mutants.replica import before_the_reads, one_node, passive
@@ -133,7 +133,7 @@ def test_status_names_failing_operations_and_overwritten_files(lab: SiteReplica)
     path = f"""$({DBSQL} "SELECT pg_relation_filepath('his.patients')")"""
     plant(lab, "active", f"shred --exact --iterations 1 /opt/oracle/oradata/standin/{path}")
     problems = run_replica_health_checks(lab).problems
-    provision.reset(lab)
+    replicas.reset(lab)
     for symptom, code in (("operation-fails:register", 8004), ("sequence-exhausted", 8004), ("data-corrupt", 1578)):
         assert any(problem.matches(symptom) and f"ORA-{code:05}" in problem.text for problem in problems), problems
 
@@ -146,7 +146,7 @@ def test_a_reset_names_the_files_and_cluster_settings_that_it_discards(lab: Site
         lambda: not lab.exec("dbserver-b", ["grep", "block", CIB_FILE], check=False).status, 30, "the CIB's file"
     )
     lab.container("appserver-1").kill()
-    assert provision.reset(lab).discarded == ["cluster: op database-monitor", "appserver-1: /etc/haproxy/haproxy.cfg"]
+    assert replicas.reset(lab).discarded == ["cluster: op database-monitor", "appserver-1: /etc/haproxy/haproxy.cfg"]
 
 
 def test_a_changed_fall_or_rise_is_found_although_the_file_is_as_before(lab: SiteReplica) -> None:

@@ -17,7 +17,8 @@ from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
 from lab.core.settings import make_state_folder
 from lab.core.text import NEWLINE, Say, _
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker import cleanup, preflight
 from lab.replica.docker.bug_report import write_bug_report
 from lab.replica.docker.containers import RUNNING
@@ -32,7 +33,6 @@ from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.host_probe import find_machine_problems
 from lab.replica.images.standby_trial import StandbySmokeTest
 from lab.replica.images.trial import REPORT, EngineSmokeTest
-from lab.replica.site.hospital import SiteReplica
 from lab.results.store import ensure_private_runs_folder, write_atomically
 from lab.services.emergency.datapump import find_error_lines
 
@@ -148,7 +148,7 @@ def _smoke_test_database_engine(replica: SiteReplica, say: Say, report: dict[str
     with lab_lock(replica.settings):
         try:
             with convert_docker_errors():
-                store = provision.prepare_image_store(replica, say)
+                store = replicas.prepare_image_store(replica, say)
                 golden = store.make_db_builder_from_host_image("dbservers")
                 emergency = store.make_db_builder_from_host_image("emergency")
                 with golden.temporary_volume() as volume, golden.temporary_server(volume) as server:

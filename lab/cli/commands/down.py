@@ -13,12 +13,12 @@ from lab.cli.progress import progress
 from lab.core.errors import LabBusy
 from lab.core.terms import translate_status_word
 from lab.core.text import COMMA, _
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.cleanup import require_lab_not_owned_elsewhere
 from lab.replica.docker.engine import DockerNotInstalled
 from lab.replica.docker.lock import lab_lock
 from lab.replica.handle import convert_docker_errors
-from lab.replica.site.hospital import SiteReplica
 
 
 @click.command(
@@ -36,8 +36,8 @@ def command(options: Options, purge: bool) -> None:
             with suppress(LabBusy), lab_lock(comparison):  # a comparison that still runs removes its own replicas
                 for side in ("before", "after"):
                     second = SiteReplica(replica.settings.settings_for_second_lab(side))
-                    removed.update(provision.down(second, purge=purge))
-        removed.update(provision.down(replica, purge=purge, progress=say))
+                    removed.update(replicas.down(second, purge=purge))
+        removed.update(replicas.down(replica, purge=purge, progress=say))
     if not removed["containers"]:
         with suppress(DockerNotInstalled), convert_docker_errors():
             require_lab_not_owned_elsewhere(replica.client, replica.settings)

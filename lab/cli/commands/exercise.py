@@ -20,16 +20,16 @@ from lab.core.errors import BadInput
 from lab.core.installation import require_papers_extra
 from lab.core.settings import selected_site_folder
 from lab.core.text import Text, _, local
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
-from lab.replica.site.sensitive import readable_sensitive_file_warnings
-from lab.replica.site.site import Site
+from lab.provision.hospital import SiteReplica
 from lab.results.checkers.exercise_timeline import ExerciseTimeline
 from lab.results.metadata import ExerciseSetting
 from lab.results.report.table import print_verdicts
 from lab.results.run_data import load_run_data
 from lab.results.store import read_verdict_checking_signature
 from lab.results.verdict import EXIT_STATUS, Outcome
+from lab.site.loader import read_site
+from lab.site.sensitive import readable_sensitive_file_warnings
+from lab.site.site import Site
 from lab.training.dossier import exercise_results
 from lab.training.dossier.form import FormTable, Heading
 from lab.training.dossier.selection import find_previous_exercise

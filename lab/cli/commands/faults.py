@@ -14,10 +14,10 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.text import NEWLINE, SEMICOLON, Language, _, local
 from lab.core.topology import Topology, read_topology
+from lab.provision.hospital import SiteReplica
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.registry import describe_detected_faults, get_fault_by_name
-from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.state import require_no_running_drill
 
 REPAIRER_LABELS = {

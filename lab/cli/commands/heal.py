@@ -9,6 +9,7 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, StepFailed
 from lab.core.text import NEWLINE, SEMICOLON, _
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import SETTLING_SECONDS, clear_cluster_failures, wait_for_steady_state
 from lab.replica.cluster_timing import restore_default_timing
 from lab.replica.docker.cleanup import list_lab_containers
@@ -16,7 +17,6 @@ from lab.replica.docker.containers import SWITCHED_OFF
 from lab.replica.docker.lock import lab_lock
 from lab.replica.docker.standby import complete_standby_setup
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 
 
 @click.command(

@@ -9,10 +9,10 @@ from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.settings import DEFAULT_NAME
 from lab.core.text import Text, _
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.targets import Target, resolve_target
 from lab.replica.docker.lock import lab_lock
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 
 
 @click.command(

@@ -23,17 +23,17 @@ from lab.core.privacy import mask_secrets
 from lab.core.settings import selected_site_folder
 from lab.core.terms import translate_status_word
 from lab.core.text import SEMICOLON, _, escaped, labelled, local
+from lab.health.oracle_client import load_oracle_client
 from lab.measure.lifecycle import Watch, finish, lock_unfinished_run
 from lab.measure.logon import Account
 from lab.measure.probes import DISCOVERY_S
 from lab.measure.recorder import ClientState, Recorder
 from lab.measure.statements import DDL
-from lab.replica.health.oracle_client import load_oracle_client
-from lab.replica.site.outage_limit import read_site_rto
 from lab.results.checkers.measurement import NO_LIMIT
 from lab.results.measurement import KINDS
 from lab.results.store import RunFolderWriter, find_run, read_verdict_checking_signature
 from lab.results.verdict import EXIT_STATUS, Outcome
+from lab.site.outage_limit import read_site_rto
 
 REFRESH_S, MAX_DETAILS = 0.25, 20
 IS_WINDOWS = os.name == "nt"

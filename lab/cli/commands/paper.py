@@ -13,7 +13,7 @@ from lab.core.settings import selected_site_folder
 from lab.core.text import _
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import Language
-from lab.replica.site.loader import read_site
+from lab.site.loader import read_site
 
 
 @click.command(

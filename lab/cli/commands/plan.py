@@ -17,6 +17,7 @@ from lab.cli.output import FORCE, write_new_file
 from lab.core.installation import require_checkout
 from lab.core.settings import selected_site_folder
 from lab.core.text import NEWLINE, Language, _
+from lab.health.check import ONE_NODE
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.production import EXAMPLE, default_production_inventory, list_notes_on_inventory
 from lab.plan.runbook import Runbook
@@ -29,10 +30,9 @@ from lab.rehearsal.suites.coverage import (
     read_runs_until_all_is_proved,
 )
 from lab.replica.faults.catalogue import chinese_fault_titles_by_name
-from lab.replica.health.check import ONE_NODE
-from lab.replica.site.loader import read_site
 from lab.results.report.measurements import format_measured_times
 from lab.results.store import stored_runs
+from lab.site.loader import read_site
 from lab.training.drills.state import DrillState
 
 if TYPE_CHECKING:

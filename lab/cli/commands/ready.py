@@ -12,13 +12,13 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabNotRunning
 from lab.core.text import _
+from lab.health import targets
+from lab.health.oracle_client import load_oracle_client
+from lab.health.readiness import RecoveryReadinessReport
+from lab.health.server import HealthCheckTarget
 from lab.plan.production import default_production_inventory, list_notes_on_inventory
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker import programs
-from lab.replica.health import targets
-from lab.replica.health.oracle_client import load_oracle_client
-from lab.replica.health.readiness import RecoveryReadinessReport
-from lab.replica.health.server import HealthCheckTarget
-from lab.replica.site.hospital import SiteReplica
 
 
 @click.command(

@@ -25,6 +25,7 @@ from lab.core.settings import IS_INSTALLED, select_site_from_stored_settings, se
 from lab.core.text import NEWLINE, SEMICOLON, Text, _, labelled, local
 from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.obstacles import find_obstacles
 from lab.rehearsal.run.targets import Target
 from lab.rehearsal.suites.files import PYTEST_LOG, SuiteFiles
@@ -37,11 +38,10 @@ from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.replica.faults.catalogue import fault_title
 from lab.replica.handle import convert_docker_errors
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
-from lab.replica.workload.config import FULL_RATE, RateAndTimeouts
 from lab.results.store import write_suite_file
 from lab.results.verdict import EXIT_STATUS
+from lab.site.loader import read_site
+from lab.workload.config import FULL_RATE, RateAndTimeouts
 
 
 def _parse_shard_number_and_total(

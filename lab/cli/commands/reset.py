@@ -7,8 +7,8 @@ import click
 from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.text import _
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 
 
 @click.command(
@@ -20,7 +20,7 @@ def command(options: Options) -> None:
     """Restore the replica's servers and initial data."""
     replica = SiteReplica(options.load_saved_lab_settings())
     with progress(quiet=options.json) as say:
-        report = provision.reset(replica, say)
+        report = replicas.reset(replica, say)
     options.print_json_or_text(
         {"lab": replica.settings.name, "seconds": report.seconds},
         _("lab {}: reset in {:.1f} s").format(replica.settings.name, sum(report.seconds.values())),

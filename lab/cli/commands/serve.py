@@ -13,7 +13,7 @@ from lab.cli.options import Options, add_common_options
 from lab.core.errors import MachineNotReady
 from lab.core.settings import listen_address, make_state_folder
 from lab.core.text import _
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from lab.training.console.app import ConsoleAccessTokens, make_app
 from lab.training.console.view import CachedLabStatusView
 from lab.training.tls import ensure_certificate, read_fingerprint

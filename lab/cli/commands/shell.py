@@ -12,8 +12,8 @@ import click
 from lab.cli.options import Options, add_common_options
 from lab.core.errors import BadInput, LabNotRunning
 from lab.core.text import _
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.targets import Target, resolve_target
-from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.shells import HISTORY
 from lab.training.drills.state import DrillState
 

@@ -25,21 +25,21 @@ from lab.plan.commands import list_commands_without_equivalent
 from lab.plan.production import list_notes_on_inventory
 from lab.rehearsal.obstacles import find_obstacles
 from lab.rehearsal.suites.session import collect_rehearsals
-from lab.replica.site.dump import is_data_pump_file_name
-from lab.replica.site.export_reader import PASSED_OVER, PRIVATE_VALUES, format_notes
-from lab.replica.site.job_script import warn_of_outdated_job_script
-from lab.replica.site.left_out import format_warnings
-from lab.replica.site.loader import check_site, reuse_site
-from lab.replica.site.scaffold import (
+from lab.schema.scripts.export_reader import PASSED_OVER, PRIVATE_VALUES, format_notes
+from lab.schema.scripts.left_out import format_warnings
+from lab.site.dump_file import is_data_pump_file_name
+from lab.site.job_script import warn_of_outdated_job_script
+from lab.site.loader import check_site, reuse_site
+from lab.site.scaffold import (
     QUESTIONS,
     create_site_folder_for_application,
     create_site_folder_from_example,
     default_settings_for_new_site,
 )
-from lab.replica.site.sensitive import find_private_files_open_to_git
-from lab.replica.site.site import Site
-from lab.replica.site.unused_files import list_unused_files
-from lab.replica.site.values import validate_site_value
+from lab.site.sensitive import find_private_files_open_to_git
+from lab.site.site import Site
+from lab.site.unused_files import list_unused_files
+from lab.site.values import validate_site_value
 
 
 @click.group(

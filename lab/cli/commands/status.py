@@ -19,11 +19,11 @@ from lab.core.problems import format_problem_lines
 from lab.core.terms import translate_status_word
 from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text, _, labelled, local
 from lab.core.topology import Topology
+from lab.health.runner import check_replica_and_copy
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.standby import choose_site_to_serve_clients, format_role_and_lag
 from lab.replica.docker.status import EmergencyServerStatus, LabStatus
-from lab.replica.health.runner import check_replica_and_copy
-from lab.replica.site.hospital import SiteReplica
 from lab.services.emergency.copies import STALE_MESSAGE
 from lab.services.standby.state import MAIN, Role
 from lab.training.drills.state import DrillState

@@ -8,10 +8,10 @@ from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import LabBusy
 from lab.core.text import _
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.cleanup import switch_off_servers
 from lab.replica.docker.lock import lab_lock
 from lab.replica.handle import convert_docker_errors
-from lab.replica.site.hospital import SiteReplica
 from lab.training.drills.state import DrillState
 
 SWITCHED_OFF = _("The lab {} is switched off, with its data. A rehearsal or `lab up` starts it again.")

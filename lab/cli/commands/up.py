@@ -12,9 +12,9 @@ from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.plan.production import default_production_inventory, describe_replica_shape
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
+from lab.site.loader import read_site
 
 
 @click.command(
@@ -33,9 +33,9 @@ def command(options: Options, standby: bool | None) -> None:
         if inventory := options.inventory or default_production_inventory():
             for sentence in describe_replica_shape(inventory):
                 say(sentence)
-        report = provision.up(replica, say)
+        report = replicas.up(replica, say)
         if standby is False and replica.settings.standby:
-            provision.remove_second_site(replica, say)
+            replicas.remove_second_site(replica, say)
     warnings = replica.topology.warnings
     options.print_json_or_text(
         {"lab": replica.settings.name, "started": report.started, "seconds": report.seconds, "warnings": warnings},

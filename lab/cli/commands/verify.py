@@ -23,9 +23,9 @@ from lab.core.settings import (
     selected_site_folder,
 )
 from lab.core.text import NEWLINE, _, local
-from lab.replica.site.loader import read_site
-from lab.replica.site.production import apply_production_inventory, production_timeout_variables
 from lab.results.store import write_atomically
+from lab.site.loader import read_site
+from lab.site.production import apply_production_inventory, production_timeout_variables
 from lab.verify.against.pull_request import select_for_pull_request
 from lab.verify.against.site_versions import (
     describe_site_difference,

@@ -14,12 +14,12 @@ from lab.core.ownership import replace_file
 from lab.core.privacy import list_secret_values, mask_log
 from lab.core.problems import Code
 from lab.core.text import SEMICOLON, _
+from lab.health.checks.scan import find_wrong_redirects
+from lab.health.needed import describe_resources_apart, find_nodes_running
 from lab.rehearsal.run.record import RunRecord
 from lab.replica.faults.processes import is_host_powered_off, is_running
 from lab.replica.faults.switchover import GROUP
 from lab.replica.handle import Replica
-from lab.replica.health.checks.scan import find_wrong_redirects
-from lab.replica.health.needed import describe_resources_apart, find_nodes_running
 from lab.results.details import HostDetail, NodeFailoverDetail, ResourceDetail
 from lab.results.records import Record
 from lab.results.timeline import NO_DETAIL, EntryKind, Kind

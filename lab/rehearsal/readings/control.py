@@ -16,18 +16,18 @@ from lab.core.errors import LabError, StepFailed
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import COMMA, Say, _, labelled, restored, translations
 from lab.core.wait import wait_until
+from lab.provision.connections import connect_as_system
+from lab.provision.dump import DATA_PUMP_DIR
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.readings.snapshots import (
     list_compared_parts,
     read_servers_and_dictionary,
     without_changes_by_application,
 )
 from lab.rehearsal.run.health import STEADY_SECONDS, wait_for_steady_state
-from lab.replica.database import connect_as_system
 from lab.replica.docker.servers import list_volume_names_for_server_type
 from lab.replica.docker.volume import find_image_that_initialised_disks
 from lab.replica.faults import registry
-from lab.replica.site.dump import DATA_PUMP_DIR
-from lab.replica.site.hospital import SiteReplica
 from lab.results.control import TITLE, ControlResult, can_be_noise, control_result_from_dict
 from lab.results.state_diff import Facts, diff_replica_snapshots
 from lab.results.store import write_atomically

@@ -23,13 +23,13 @@ from lab.plan.limits import Limits
 from lab.plan.procedure import Procedure
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.site.site import Site
 from lab.results.checkers.checker import WITH_PEOPLE, get_run_purpose
 from lab.results.departures import LimitSource
 from lab.results.details import FaultDetail, ReplyCode
 from lab.results.metadata import NOT_COMPARED, Departure, RunMetadata
 from lab.results.run_data import RunData
 from lab.results.timeline import Kind, TimelineEntry
+from lab.site.site import Site
 
 REWORDED = _("Your plan has its own wording, so a difference or a wait in it is not known.")
 OWN_PLAYBOOK = _("Your own playbook ran. The lab does not know where it differs from your plan.")

@@ -12,11 +12,11 @@ from importlib.metadata import PackageNotFoundError, version
 from lab.core.errors import LabError
 from lab.core.settings import DISTRIBUTION, IS_INSTALLED, PROJECT
 from lab.core.text import _
-from lab.replica.site.database import SiteDatabase
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.workload.config import RateAndTimeouts
+from lab.provision.database import SiteDatabase
+from lab.provision.hospital import SiteReplica
 from lab.results.metadata import DatabaseClient
 from lab.services.dbclient.settings import HisSettings
+from lab.workload.config import RateAndTimeouts
 
 PACKAGES = ("lab", "ansible-core", "oracledb", "docker")
 

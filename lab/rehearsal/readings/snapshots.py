@@ -13,21 +13,26 @@ import oracledb
 from lab.core.errors import TimedOut
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
+from lab.provision.connections import (
+    connect_as_schema_owner,
+    connect_as_system,
+    find_primary_database,
+    stop_on_denied_logon,
+)
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.clients import ReplicaState
 from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.record import Rows, RunRecord
-from lab.replica.database import connect_as_schema_owner, connect_as_system, find_primary_database, stop_on_denied_logon
 from lab.replica.docker.dictionary import read_data_dictionary
 from lab.replica.docker.facts import list_replica_components, read_settings_of_all_components
-from lab.replica.site.application import mark_new_tables_harmless
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.table_snapshot import Snapshot
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.control import mark_noise_harmless
 from lab.results.history import LOCUST, ClientRequestState, filter_write_request_records, read_ledger
 from lab.results.records import require
 from lab.results.run_state import RunState, ServerStates
 from lab.results.state_diff import UP, Facts, diff_replica_snapshots, list_unread_views
+from lab.schema.tables.table_snapshot import Snapshot
+from lab.site.application import mark_new_tables_harmless
 
 TIMEOUT_S = 60.0  # seconds for the database to answer, or for a program or a ring that is still coming back
 CLOCK = "SELECT SYSDATE FROM dual"

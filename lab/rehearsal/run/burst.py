@@ -22,17 +22,17 @@ from lab.core.errors import TimedOut
 from lab.core.settings import PROJECT
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.provision.connections import find_dsn_of_site, find_primary_database
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.record import Rows, RunRecord
 from lab.rehearsal.run.sampler import DatabaseNodeSampler
 from lab.replica import burst_table
-from lab.replica.database import find_dsn_of_site, find_primary_database
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.workload.config import RushPhase
-from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.checkers.data.commits import BURSTS, MAX_BURST_S, CommitBurst
 from lab.services.dbclient.loss import describe_error
 from lab.services.standby.state import DR
+from lab.workload.config import RushPhase
+from lab.workload.process import WorkloadProcess
 
 LEAD_S = 0.5  # from the first commit to the fault
 FIRST_COMMIT_TIMEOUT_S = 10.0

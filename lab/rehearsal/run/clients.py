@@ -11,18 +11,13 @@ from dataclasses import dataclass, field, replace
 from lab.core.errors import LabError, TimedOut
 from lab.core.text import COMMA, _
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.provision.desks import route_through_appservers
+from lab.provision.diagnosis import explain_timeout_with_connect_string
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.handle import Replica
-from lab.replica.site.desks import route_through_appservers
-from lab.replica.site.diagnosis import explain_timeout_with_connect_string
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.left_out import list_titles
-from lab.replica.site.site import DATABASE
-from lab.replica.table_snapshot import Snapshot
-from lab.replica.workload.config import RedirectClientsMessage, ResumeClientsMessage, WorkloadConfig
-from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.checkers.outage import MIN_P99_ANSWERS
@@ -33,6 +28,11 @@ from lab.results.metadata import WorkloadParameters
 from lab.results.state_diff import Facts
 from lab.results.summary import describe_rate
 from lab.results.timeline import Kind
+from lab.schema.scripts.left_out import list_titles
+from lab.schema.tables.table_snapshot import Snapshot
+from lab.site.site import DATABASE
+from lab.workload.config import RedirectClientsMessage, ResumeClientsMessage, WorkloadConfig
+from lab.workload.process import WorkloadProcess
 
 MIN_OUTAGE_S = 5.0  # without any answer, before staff make a decision
 MIN_ACKNOWLEDGED = 2  # times for each operation at each server

@@ -8,6 +8,7 @@ from functools import cached_property, wraps
 from pathlib import Path
 from typing import Any, cast
 
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.burst import BurstRecorder
 from lab.rehearsal.run.clients import Clients, Session
 from lab.rehearsal.run.faults import Faults
@@ -17,7 +18,6 @@ from lab.rehearsal.run.record import Rows, RunRecord
 from lab.rehearsal.run.runbook import Runbook
 from lab.rehearsal.run.sampler import DatabaseNodeSampler
 from lab.rehearsal.run.scenario import Scenario
-from lab.replica.site.hospital import SiteReplica
 from lab.results.history import LedgerFileWriter
 
 

@@ -12,6 +12,9 @@ import oracledb
 from lab.core.errors import LabError, TimedOut
 from lab.core.text import Text, _
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.health.checks.database import BLOCKERS, OBJECT
+from lab.provision.connections import connect_as_system
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.burst import BurstRecorder
 from lab.rehearsal.run.clients import Clients
 from lab.rehearsal.run.people import REPAIRED
@@ -19,20 +22,17 @@ from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.sampler import DatabaseNodeSampler
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.targets import IDLE_TARGETS, SWITCHES, Target, resolve_target
-from lab.replica.database import connect_as_system
 from lab.replica.docker.array import PATH_NAME, array_status, read_controller_status
 from lab.replica.faults import registry
 from lab.replica.faults.application_programs import ApplicationInstanceFault, HangApplicationFault
 from lab.replica.faults.cut_networks import UnplugNetworkCablesFault
 from lab.replica.faults.fault import Fault
-from lab.replica.health.checks.database import BLOCKERS, OBJECT
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.workload.config import UseProgramMessage
-from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.details import FaultDetail, SweepDetail
 from lab.results.summary import name_servers
 from lab.results.timeline import EntryKind, Kind
+from lab.workload.config import UseProgramMessage
+from lab.workload.process import WorkloadProcess
 
 IDLE_S = 1  # a working program does not pause so long within a transaction
 LOCKS_TIMEOUT_MS = 3000

@@ -22,18 +22,18 @@ from lab.core.problems import Code, Problem, Severity, format_problem_lines
 from lab.core.terms import translate_status_word
 from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.core.wait import wait_until
+from lab.health.runner import run_checks, run_replica_health_checks
+from lab.health.targets import make_replica_health_check_targets
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.masking import mask_test_message
 from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.cluster_timing import restore_default_timing
-from lab.replica.database import connect_as_schema_owner
 from lab.replica.docker.array import rebuild_failed_disks
 from lab.replica.docker.standby import find_primary_site
 from lab.replica.docker.status import LabStatus
 from lab.replica.faults import registry
-from lab.replica.health.runner import run_checks, run_replica_health_checks
-from lab.replica.health.targets import make_replica_health_check_targets
-from lab.replica.site.hospital import SiteReplica
 from lab.results.details import HealthDetail
 from lab.results.timeline import Kind
 from lab.services.standby.state import DR

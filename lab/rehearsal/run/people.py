@@ -18,10 +18,10 @@ from lab.core.errors import StepFailed
 from lab.core.interruption import cancel_other_threads
 from lab.core.text import Language, Text, _, local
 from lab.core.wait import wait_until
-from lab.replica.workload.outcome import RequestOutcome, post_and_classify
 from lab.results.details import ReplyCode
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
 from lab.results.store import write_atomically
+from lab.workload.outcome import RequestOutcome, post_and_classify
 
 StepHandler = Callable[[dict[str, Any]], str]
 RETRY_TIMEOUT_S = 60.0  # seconds for which one operation is tried with the same key

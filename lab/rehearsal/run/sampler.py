@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from lab.core.errors import LabError
-from lab.replica.database import DatabaseProcessScanner, find_nodes_running_database
+from lab.provision.connections import DatabaseProcessScanner, find_nodes_running_database
 from lab.replica.handle import Replica
 from lab.results.run_data import NodeStateSample
 

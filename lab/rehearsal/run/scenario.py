@@ -14,9 +14,9 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import Limits
 from lab.plan.traits import Traits
 from lab.replica.docker.pressure import measure_capacity
-from lab.replica.workload.config import MIN_LOAD_SHARE, RateAndTimeouts
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.control import ControlResult
+from lab.workload.config import MIN_LOAD_SHARE, RateAndTimeouts
 
 # The least capacity, in reference processors, for each share of the full load. There are only a few steps,
 # so that the runs of one machine can be compared.

@@ -18,12 +18,12 @@ from lab.replica.handle import Replica
 from lab.replica.images.engines.oracle import read_image_digest
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.trial import REPORT
-from lab.replica.queries import REJECTED
 from lab.results.checkers.checker import CheckerCategory
 from lab.results.checkers.judge import CHECKERS, group_findings_by_category
 from lab.results.checkers.overload import OVERLOAD
 from lab.results.control import ControlResult
 from lab.results.verdict import Finding, Outcome
+from lab.schema.tables.queries import REJECTED
 
 FAILED_QUERY = _("not checked, because a query of the lab failed: {}")
 DETAILS_SHOWN = 3  # of each finding; the report has all

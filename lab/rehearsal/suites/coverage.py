@@ -15,13 +15,13 @@ from lab.plan.catalogue import NO_STANDBY, EmergencyPlan
 from lab.plan.clause import Clause, ClauseKind
 from lab.rehearsal.readings.departures import find_unproved_clauses
 from lab.rehearsal.run.scenario import Scenario
-from lab.replica.site.loader import read_site
-from lab.replica.site.site import Site
 from lab.results.checkers.judge import CHECKERS
 from lab.results.run_data import RunData, load_run_outline
 from lab.results.store import FINISHED, StoredRun, list_unverified_runs, read_stored_runs
 from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
+from lab.site.loader import read_site
+from lab.site.site import Site
 
 NEED_KEYS = {"lost-operations", "nothing-doubled", "refused-stayed-out"}
 

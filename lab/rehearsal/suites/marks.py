@@ -21,7 +21,7 @@ from lab.plan.procedure import Procedure
 from lab.plan.site_limits import OUTAGE_LIMITS
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.scenario import Scenario
-from lab.replica.site.site import FEATURES, Site
+from lab.site.site import FEATURES, Site
 
 SUITES = RESOURCES / "tests" / "rehearsals"
 OPTIONS = ("rto", "daily", "label", "needs", "recovers", "idle", "purpose", "timing")

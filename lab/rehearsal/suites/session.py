@@ -14,9 +14,9 @@ import pytest
 from lab.core.errors import BadInput
 from lab.core.settings import IS_INSTALLED, RESOURCES, LabSettings, selected_site_folder, state_root_folder
 from lab.core.text import _, local
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.suites.marks import SUITES, Rehearsal
 from lab.rehearsal.suites.suite import RehearsalSuitePlugin
-from lab.replica.site.hospital import SiteReplica
 
 PLUGINS = ("lab.rehearsal.pytest_plugin", "pytest_split.plugin")
 # of pytest's own, which reach into the whole process

@@ -13,18 +13,18 @@ import pytest
 from lab.core.errors import BadInput, LabError, QueryRejected
 from lab.core.text import Say, _
 from lab.plan.catalogue import read_emergency_plan
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.run.clients import Session
 from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.suites.causes import SNAPSHOT, STANDBY_CREATE, STANDBY_REMOVE, depends_on_step, read_doctor_failures
 from lab.rehearsal.suites.marks import Rehearsal, build_rehearsal_from_test
-from lab.replica import provision
 from lab.replica.docker.lock import lab_lock
-from lab.replica.queries import REJECTED
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
 from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome
+from lab.schema.tables.queries import REJECTED
+from lab.site.loader import read_site
 
 
 @dataclass(eq=False)
@@ -135,20 +135,20 @@ class RehearsalSuitePlugin:
         if settings.standby and not (self._needs_reset or upcoming.standby or settings.keep_standby):
             session.close()
             try:
-                provision.remove_second_site(self.replica, self.say)
+                replicas.remove_second_site(self.replica, self.say)
             except LabError as error:
                 self.failed_steps[STANDBY_REMOVE], self._needs_reset = error.format_one_line(), True
         if self._needs_reset:
             session.close()
             self.say(_("the last rehearsal did not pass, so the replica is reset; any change made by hand is lost"))
-            self.discarded += provision.reset(self.replica, self.say, after_failure=True).discarded
+            self.discarded += replicas.reset(self.replica, self.say, after_failure=True).discarded
 
     def _lock_and_start_replica(self) -> None:
         self._closing.enter_context(lab_lock(self.replica.settings))
         if not self.keep:
-            self._closing.callback(provision.down, self.replica)
+            self._closing.callback(replicas.down, self.replica)
         begin = time.monotonic()
-        provision.up(self.replica, self.say, new_data=True)
+        replicas.up(self.replica, self.say, new_data=True)
         self._start_s = time.monotonic() - begin
         self._session = self._closing.enter_context(closing(Session(reuse_clients=len(self.planned) > 1)))
 

@@ -11,17 +11,17 @@ from typing import Any
 from lab.core.errors import StepFailed
 from lab.core.text import SEMICOLON, _
 from lab.plan.paper.forms import generate_form_serial_numbers
+from lab.provision.binds import make_alias
+from lab.provision.database import SiteDatabase
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import STEADY_SECONDS, wait_for_steady_state
 from lab.rehearsal.run.people import NO_DEPARTMENTS
 from lab.rehearsal.run.runbook import Steps
-from lab.replica.site.binds import make_alias
-from lab.replica.site.database import SiteDatabase
-from lab.replica.workload.outcome import RequestOutcome
 from lab.results.checkers.procedure import OFFLINE_DECISION
 from lab.results.details import DecisionDetail
 from lab.results.history import ClientRequestState
 from lab.results.timeline import Kind
+from lab.workload.outcome import RequestOutcome
 
 PROCEDURE = "3.3.1-desktop"
 ANNOUNCER = "Zhao of the information centre"

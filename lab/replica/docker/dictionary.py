@@ -12,8 +12,8 @@ import oracledb
 from lab.core.errors import QueryRejected
 from lab.replica import burst_table
 from lab.replica.docker.changes import hash_with_salt
-from lab.replica.queries import fetch_dictionary_rows
 from lab.results.state_diff import COUNTER, INVALID, NOTE, UNREAD, WAS_SET
+from lab.schema.tables.queries import fetch_dictionary_rows
 from lab.services.dbclient.script import NAME, REMARK, normalize_name
 
 IGNORED = re.compile(

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from lab.core.digest import short_hash
-from lab.replica.table_snapshot import NO_TABLE, Snapshot, TableSnapshot, Values
+from lab.schema.tables.table_snapshot import NO_TABLE, Snapshot, TableSnapshot, Values
 
 Row = dict[str, Any]
 IDENTITY = ("id", "op_key", "line_no", "source", "kind", "total")

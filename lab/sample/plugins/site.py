@@ -1,6 +1,6 @@
 """The sample hospital as the default site."""
 
-from lab.replica.site.site import SitePlugin
 from lab.sample.site import SAMPLE
+from lab.site.site import SitePlugin
 
 PLUGIN = SitePlugin(SAMPLE)

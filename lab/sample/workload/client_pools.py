@@ -11,15 +11,15 @@ import httpx
 from lab.core.text import _
 from lab.core.wait import wait_until_async
 from lab.plan.areas import HospitalArea
-from lab.replica.workload.client_pool import ClientPool
-from lab.replica.workload.config import WorkloadConfig
-from lab.replica.workload.executor import RequestExecutor
-from lab.replica.workload.ledger import ClientRequestLogWriter
-from lab.replica.workload.transport import ExclusiveConnectionTransport
 from lab.sample.workload.inpatients import InpatientClientPool
 from lab.sample.workload.lookups import LookupClient
 from lab.sample.workload.outpatients import OutpatientClientPool
 from lab.sample.workload.patients import RandomRequestBodyBuilder
+from lab.workload.client_pool import ClientPool
+from lab.workload.config import WorkloadConfig
+from lab.workload.executor import RequestExecutor
+from lab.workload.ledger import ClientRequestLogWriter
+from lab.workload.transport import ExclusiveConnectionTransport
 
 STICKY_COOKIES = ("HIS_CE=ce00", "HIS_CE=ce01")  # as in haproxy.cfg of the role app_server
 REQUIRED_LISTS = {

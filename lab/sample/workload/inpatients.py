@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections import deque
 from dataclasses import dataclass, field
 
-from lab.replica.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
 from lab.sample.workload.patients import RandomRequestBodyBuilder
+from lab.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
 
 
 @dataclass

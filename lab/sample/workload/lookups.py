@@ -16,8 +16,8 @@ from typing import Any
 
 import httpx
 
-from lab.replica.workload.executor import RequestExecutor
 from lab.results.history import READ
+from lab.workload.executor import RequestExecutor
 
 INTERVAL_S, PAGE_INTERVAL_S = 3.0, 10.0  # the least time between two lookups of a kind, however many patients come
 BUSY_S = 0.5  # while a lookup has taken longer, no other starts: the server has enough to do

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from lab.replica.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
 from lab.sample.workload.patients import RandomRequestBodyBuilder
+from lab.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
 
 EXAMINE_EVERY = 3  # every third patient is sent to an examination first
 REFUND_EVERY = 5  # every fifth brings the drugs back and gets the money back

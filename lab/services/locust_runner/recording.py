@@ -1,6 +1,6 @@
 """Changes to Locust's two HTTP clients: each request is announced to the lab, and travels through the lab's relay.
 
-The container has no network. Its only way out is one Unix socket, which `lab/replica/workload/locust_users.py` serves.
+The container has no network. Its only way out is one Unix socket, which `lab/workload/locust_users.py` serves.
 Each connection to it begins with a line of JSON. This module replaces private methods of the libraries, whose
 versions are fixed in `requirements.lock`.
 """

@@ -14,11 +14,11 @@ from pydantic import BaseModel
 from lab.core.errors import BadInput, LabBusy
 from lab.core.settings import selected_site_folder, state_root_folder
 from lab.core.text import Language, Text, _, labelled
+from lab.provision.hospital import SiteReplica
+from lab.provision.replicas import IMAGE_TAGS_FILE
 from lab.replica.faults.catalogue import fault_title, load_fault_definitions
 from lab.replica.faults.registry import read_unhealed_faults_file
-from lab.replica.provision import IMAGE_TAGS_FILE
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import load_saved_lab_settings, read_site
+from lab.site.loader import load_saved_lab_settings, read_site
 from lab.training.console.fault_groups import group_faults
 from lab.training.console.view import CachedLabStatusView
 from lab.training.console.words import WORDS

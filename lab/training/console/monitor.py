@@ -9,9 +9,9 @@ from time import monotonic
 
 from lab.core.errors import LabError
 from lab.core.problems import Problem
+from lab.health.runner import check_replica_and_copy
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import PARALLEL_CHECKS
-from lab.replica.health.runner import check_replica_and_copy
-from lab.replica.site.hospital import SiteReplica
 
 PAUSE_S = 15.0  # between two checks
 PAUSE_FACTOR = 3  # on a slow machine, the pause is this many times as long as the check

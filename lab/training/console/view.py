@@ -14,12 +14,12 @@ from lab.core.errors import BadInput, LabError
 from lab.core.ownership import read_file
 from lab.core.text import COLON
 from lab.plan.catalogue import read_emergency_plan
-from lab.replica.database import find_nodes_running_database
+from lab.provision.connections import find_nodes_running_database
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.lock import find_lock_holder
 from lab.replica.docker.status import LabStatus
 from lab.replica.faults.catalogue import fault_title
 from lab.replica.faults.registry import read_unhealed_faults_file
-from lab.replica.site.hospital import SiteReplica
 from lab.results.details import FaultDetail, StepDetail
 from lab.results.metadata import RunMetadata
 from lab.results.records import require

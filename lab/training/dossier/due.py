@@ -16,15 +16,15 @@ from lab.core.text import local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import Clause
 from lab.plan.limits import limits_from_dict
+from lab.provision.configuration import hash_configuration_parts
 from lab.rehearsal.suites.coverage import ClauseProver, list_claimed_clauses
-from lab.replica.configuration import hash_configuration_parts
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.site.loader import read_site
-from lab.replica.site.site import Site
 from lab.results.records import require
 from lab.results.report.trend import key_for_grouping_runs
 from lab.results.store import FINISHED, StoredRun, list_unverified_runs, read_stored_runs, stored_runs
 from lab.results.verdict import Outcome
+from lab.site.loader import read_site
+from lab.site.site import Site
 from lab.training.dossier.selection import list_runs_usable_as_evidence, start_time
 from lab.training.dossier.words import LINES, format_clause_id, format_message
 

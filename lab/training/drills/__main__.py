@@ -7,7 +7,7 @@ import sys
 
 from lab.core.errors import LabError
 from lab.core.settings import load_lab_settings
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from lab.results.store import ensure_private_runs_folder
 from lab.training.drills import register
 from lab.training.drills.drill import get_drill_by_name

@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 
 from lab.core.text import _
 from lab.plan.catalogue import read_emergency_plan
-from lab.replica.site.site import FEATURES, Site
+from lab.site.site import FEATURES, Site
 from lab.training.drills.drill import Drill, read_drills
 from lab.training.drills.fallback import uses_fallback_system
 

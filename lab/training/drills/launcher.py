@@ -12,8 +12,8 @@ from lab.core.errors import LabBusy
 from lab.core.settings import PROJECT
 from lab.core.text import Language, Say, _
 from lab.core.wait import wait_until
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.training.drills.drill import Drill
 from lab.training.drills.state import MODULE, REPLY, DrillState
 
@@ -40,9 +40,9 @@ def start_drill_in_background(
         todo = _("`lab drill` shows it, and `lab drill stop` ends it")
         raise LabBusy(_("A drill is under way"), where=drill_state.read_drill_json()["who"], todo=todo)
     replica.reload_standby_setting()
-    provision.up(replica, say)
+    replicas.up(replica, say)
     if drill.needs_second_site and not replica.settings.standby:
-        provision.add_second_site(replica, say)  # here, so that the trainee sees the progress
+        replicas.add_second_site(replica, say)  # here, so that the trainee sees the progress
     shutil.rmtree(drill_state.folder, ignore_errors=True)
     drill_state.update_drill_json(
         drill=drill.id, lang=language, zone=server_utc_offset(replica), announced=announced, **trainee

@@ -8,10 +8,10 @@ from typing import Any
 
 from lab.core.errors import BadInput
 from lab.core.text import _
+from lab.provision import replicas
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.systems.standby.losses import get_losses
 from lab.rehearsal.systems.standby.site import StandbySite
-from lab.replica import provision
 from lab.replica.docker.standby import APPSERVER_GROUPS, read_status_of_both_sites
 from lab.services.standby.state import DR, MAIN
 
@@ -70,7 +70,7 @@ def return_database_and_clients_to_main_site(context: RunContext) -> None:
 
     Raises LabError if a step fails.
     """
-    provision.restore_site_roles(context.replica, context.record.say)
+    replicas.restore_site_roles(context.replica, context.record.say)
     second_site = {host.name for host in context.replica.topology.group(APPSERVER_GROUPS[DR])}
     if redirected := [home for home, used in context.clients.process.used.items() if used in second_site]:
         for home in redirected:

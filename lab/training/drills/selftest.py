@@ -15,7 +15,7 @@ from lab.core.settings import WORKING_FOLDER
 from lab.core.text import VARIABLE, Language, Say, _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.plan.catalogue import read_emergency_plan
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from lab.training.drills.drill import Drill, TraineeAction
 from lab.training.drills.launcher import start_drill_in_background, wait_for_drill_result
 from lab.training.drills.score import FULL_SCORE

@@ -17,8 +17,11 @@ from typing import Any
 from lab.core.errors import BadInput, LabError, TimedOut
 from lab.core.text import Say, Text, _
 from lab.core.wait import wait_until
+from lab.health.check import FAILOVER, REINSTATE
+from lab.health.runner import run_replica_health_checks
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import Limits
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import clear_cluster_failures
@@ -27,14 +30,11 @@ from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import rehearse
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.faults import registry
-from lab.replica.health.check import FAILOVER, REINSTATE
-from lab.replica.health.runner import run_replica_health_checks
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.site import Site
 from lab.results.checkers.checker import DRILL
 from lab.results.checkers.overload import OVERLOAD_CPU_PRESSURE
 from lab.results.report.follower import ClientGroupStats, LiveClientRequestStats
 from lab.results.run_data import load_run_data
+from lab.site.site import Site
 from lab.training.drills import steps, words
 from lab.training.drills.course import explain_missing, goes_through_appservers
 from lab.training.drills.drill import Drill, require_known_name

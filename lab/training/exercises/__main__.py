@@ -10,7 +10,7 @@ from pathlib import Path
 from lab.core.errors import LabError
 from lab.core.settings import load_lab_settings
 from lab.core.text import VARIABLE
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from lab.training.drills.state import DrillState
 from lab.training.exercises.folder import ExerciseFolder
 from lab.training.exercises.launcher import exercise_process_state

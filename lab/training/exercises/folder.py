@@ -17,7 +17,7 @@ from lab.core.settings import RESOURCES
 from lab.core.suffixes import find_file
 from lab.core.text import _, local
 from lab.core.yamlfile import read_and_validate_yaml
-from lab.replica.site.site import Site
+from lab.site.site import Site
 from lab.training.exercises.programme import ExerciseConfig, ParticipantPosition
 from lab.training.exercises.words import format_message
 from lab.training.tls import ensure_certificate, ensure_secret_file, read_fingerprint

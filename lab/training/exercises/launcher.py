@@ -12,8 +12,8 @@ from lab.core.errors import LabBusy, LabNotRunning, StepFailed
 from lab.core.settings import LabSettings
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.training.drills.launcher import FINISH_TIMEOUT_S, START_TIMEOUT_S, start_detached_process
 from lab.training.drills.state import EXERCISE_MODULE, REPLY, DrillState
 from lab.training.exercises.folder import ExerciseFolder
@@ -43,7 +43,7 @@ def start_exercise_in_background(
     if not trial:
         bind_web_server_socket(folder).close()
         folder.certificate()
-    provision.up(replica, say)
+    replicas.up(replica, say)
     shutil.rmtree(drill_state.folder, ignore_errors=True)
     drill_state.update_drill_json(folder=str(folder.path), lang=folder.programme.language, trial=trial)
     start_detached_process(drill_state, EXERCISE_MODULE, replica.settings.name)

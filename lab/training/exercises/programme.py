@@ -15,16 +15,16 @@ from lab.core.text import Language, _
 from lab.core.yamlfile import NonBlankText, StrictYamlModel, make_pydantic_validator
 from lab.plan.areas import HospitalArea
 from lab.rehearsal.run.scenario import Scenario
-from lab.replica.site.site import Site
-from lab.replica.workload.config import RateAndTimeouts
 from lab.results.checkers.checker import EXERCISE
 from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER
 from lab.results.metadata import ExerciseSetting
+from lab.site.site import Site
 from lab.training.dossier.words import department_display_name
 from lab.training.drills.drill import Drill, get_drill_by_name, read_drills, require_known_name
 from lab.training.drills.fallback import FALLBACK_PROCEDURES
 from lab.training.drills.session import build_drill_scenario
 from lab.training.exercises.workplace import load_department_app_interfaces
+from lab.workload.config import RateAndTimeouts
 
 CENTRE = "information-centre"
 FALLBACK_DRILL, DEFAULT_REPAIR_DRILL = "not-before-tomorrow", "both-dark"  # drills

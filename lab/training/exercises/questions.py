@@ -11,7 +11,7 @@ from lab.core.errors import BadInput
 from lab.core.text import Language, _, local, reader_language
 from lab.core.yamlfile import validate_as_type
 from lab.plan.letterhead import hospital_name
-from lab.replica.site.site import Site
+from lab.site.site import Site
 from lab.training.dossier.words import department_display_name, join_unique
 from lab.training.exercises.programme import ExerciseConfig
 from lab.training.exercises.words import format_message

@@ -15,14 +15,14 @@ import httpx
 from lab.core.errors import BadInput, StepFailed
 from lab.core.text import _
 from lab.plan.areas import HospitalArea
-from lab.replica.workload.config import RateAndTimeouts
-from lab.replica.workload.executor import RequestExecutor
-from lab.replica.workload.ledger import ClientRequestLogWriter
-from lab.replica.workload.outcome import RequestOutcome, classify_error, classify_response
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.training.exercises.state import SystemInUse
 from lab.training.exercises.words import format_message
 from lab.training.exercises.workplace import Values
+from lab.workload.config import RateAndTimeouts
+from lab.workload.executor import RequestExecutor
+from lab.workload.ledger import ClientRequestLogWriter
+from lab.workload.outcome import RequestOutcome, classify_error, classify_response
 
 COLLEAGUE_PACE = RateAndTimeouts(request_timeout=5.0, retry_after=1.0, patience=3.0)
 

@@ -24,7 +24,6 @@ from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.systems.emergency.server import get_emergency_server
 from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.replica.docker.lock import lab_lock
-from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.checkers.exercise_timeline import TO_PAPER
 from lab.results.details import CommandDetail, PhaseDetail
 from lab.results.report.follower import LiveClientRequestStats
@@ -47,6 +46,7 @@ from lab.training.exercises.server import run_in_background_event_loop, serve_ex
 from lab.training.exercises.state import ExerciseStage, ExerciseState, SystemInUse
 from lab.training.exercises.words import format_message
 from lab.training.exercises.workplace import load_department_app_interfaces
+from lab.workload.ledger import ClientRequestLogWriter
 
 TIMEOUT_S = 12 * 3600.0  # seconds after which a forgotten exercise closes by itself
 BACKBONE_FAULT = FaultAndTarget("cut-lan", Target.EVERYTHING)

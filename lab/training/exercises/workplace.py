@@ -10,7 +10,7 @@ from lab.core.errors import BadInput
 from lab.core.plugins import Plugin
 from lab.core.text import Text, _
 from lab.plan.areas import HospitalArea
-from lab.replica.site.site import Site
+from lab.site.site import Site
 
 Values = dict[str, Any]
 RunOperation = Callable[[str, Values], Awaitable[Values]]  # operation, request -> answer; raises StepFailed

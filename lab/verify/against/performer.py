@@ -17,13 +17,13 @@ from lab.core.errors import LabError
 from lab.core.settings import LabSettings, make_settings
 from lab.core.text import Language, local
 from lab.core.timing import TimingProfile
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.run.clients import Session
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica import provision
-from lab.replica.site.hospital import SiteReplica
 from lab.verify.measurement import WITHOUT_FAULT
 from lab.verify.replica import (
     make_scenario_without_fault,
@@ -71,10 +71,10 @@ def main() -> None:
         settings = replace(settings, variables=options["variables"])
     if options.get("settings"):
         settings = LabSettings(**options["settings"])
-    provision.down(SiteReplica(settings))  # an earlier comparison may have left a changed replica
+    replicas.down(SiteReplica(settings))  # an earlier comparison may have left a changed replica
     replica = SiteReplica(settings)
     try:
-        provision.up(replica, send_progress, new_data=True)
+        replicas.up(replica, send_progress, new_data=True)
         raise_cpu_priority(replica)
         send_to_parent_process(ready=True)
         with closing(Session(reuse_clients=True)) as session:
@@ -87,7 +87,7 @@ def main() -> None:
                 send_to_parent_process(run=str(run.path))
     finally:
         if not options["keep"]:
-            provision.down(replica)
+            replicas.down(replica)
 
 
 if __name__ == "__main__":

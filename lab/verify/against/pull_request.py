@@ -15,8 +15,8 @@ import yaml
 from lab.core.errors import BadInput
 from lab.core.textfile import read_user_file
 from lab.core.yamlsyntax import LOADER, require_limits
-from lab.replica.site.export_order import read_called_name
-from lab.replica.site.export_reader import SCRIPT_SUFFIX, read_export
+from lab.schema.scripts.export_order import read_called_name
+from lab.schema.scripts.export_reader import SCRIPT_SUFFIX, read_export
 from lab.verify.against.git import list_differing_files, resolve_commit, run_git
 from lab.verify.change.planned import ChangeFile
 from lab.verify.change.sql import find_called_script

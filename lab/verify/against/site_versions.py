@@ -12,10 +12,10 @@ from lab.core.settings import LabSettings, state_root_folder
 from lab.core.text import _
 from lab.replica.docker.lock import lab_lock
 from lab.replica.images.application_files import copy_application_entry, list_application_entries
-from lab.replica.site.counters import COUNTERS_SCRIPT
-from lab.replica.site.loader import read_site
-from lab.replica.site.site import Site
 from lab.results.checkers.data.merge import MARKS, MERGE_SCRIPT
+from lab.site.counters import COUNTERS_SCRIPT
+from lab.site.loader import read_site
+from lab.site.site import Site
 from lab.verify.against.git import list_differing_files, run_git, temporary_checkout
 from lab.verify.against.pull_request import CHANGES, WITHOUT_EFFECT
 from lab.verify.change.planned import PlannedProductionChange

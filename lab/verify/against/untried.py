@@ -15,10 +15,10 @@ from dataclasses import replace
 from lab.core.digest import short_hash
 from lab.core.privacy import mask_secrets
 from lab.core.text import _
-from lab.replica.site.export_reader import FLAGS, ExportedStatement
-from lab.replica.site.hospital import HospitalDatabase, SiteReplica
-from lab.replica.site.left_out import list_rejected
-from lab.replica.site.references import OBJECT, SchemaReferences, list_altered_tables, list_words
+from lab.provision.hospital import HospitalDatabase, SiteReplica
+from lab.schema.scripts.export_reader import FLAGS, ExportedStatement
+from lab.schema.scripts.left_out import list_rejected
+from lab.schema.scripts.references import OBJECT, SchemaReferences, list_altered_tables, list_words
 from lab.services.dbclient.script import normalize_name
 from lab.verify.checks.empty_tables import Table, find_untried_alters
 from lab.verify.checks.hidden_effects import open_session

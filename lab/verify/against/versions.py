@@ -14,10 +14,10 @@ from pathlib import Path
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings, state_root_folder
 from lab.core.text import Say, _
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.scenario import choose_load_share
 from lab.replica.docker.lock import lab_lock
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
+from lab.site.loader import read_site
 from lab.verify.against.checkouts import ComparedGitCheckout
 from lab.verify.against.git import resolve_commit, run_git, temporary_checkout
 from lab.verify.against.site_versions import find_weaker_checks

@@ -11,9 +11,9 @@ from typing import NamedTuple
 
 import oracledb
 
-from lab.replica.database import connect_as_system
-from lab.replica.site.export_reader import FLAGS
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.connections import connect_as_system
+from lab.provision.hospital import SiteReplica
+from lab.schema.scripts.export_reader import FLAGS
 from lab.services.dbclient.script import NAME, normalize_name, remove_comments
 
 OBJECT_GRANT = re.compile(

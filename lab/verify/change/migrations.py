@@ -17,13 +17,13 @@ from lab.core.privacy import mask_secrets
 from lab.core.shell import ShellScript
 from lab.core.temporary import temporary_locked_folder
 from lab.core.text import COMMA, _
-from lab.replica.database import connect_as_schema_owner
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.execution import run_in_container
-from lab.replica.site.export_order import parse_version
-from lab.replica.site.export_runner import NO_PRIVILEGES
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.sql_text import decode_sql
-from lab.replica.statements import require_nothing_newly_invalid
+from lab.schema.scripts.export_order import parse_version
+from lab.schema.scripts.export_runner import NO_PRIVILEGES
+from lab.schema.scripts.invalid_objects import require_nothing_newly_invalid
+from lab.schema.scripts.sql_text import decode_sql
 from lab.verify.change.grantees import Privilege, is_granted, list_granted, query_privileges, temporary_grantees
 from lab.verify.change.tool_container import TIMEOUT_S, TOOL_USER, WORK_FOLDER, temporary_tool_container
 from lab.verify.findings import Finding

@@ -27,9 +27,9 @@ from lab.core.yamlfile import (
 )
 from lab.core.yamlvalues import AnsibleValue
 from lab.replica.images.content import list_ansible_roles_for_group
-from lab.replica.site.loader import read_site
-from lab.replica.site.site import Site
-from lab.replica.site.values import ClusterTimings
+from lab.site.loader import read_site
+from lab.site.site import Site
+from lab.site.values import ClusterTimings
 from lab.verify.change.migrations import Migration
 from lab.verify.change.packages import KERNEL, KERNEL_PACKAGE
 from lab.verify.change.sql import SqlScript, read_change_script

@@ -10,12 +10,12 @@ from pathlib import Path
 
 from lab.core.errors import BadInput
 from lab.core.text import _
-from lab.replica.site.export_order import CONNECTED_ACCOUNT, expand_calls, find_script, read_called_name
-from lab.replica.site.export_reader import FLAGS, ExportedStatement, read_export, remap_owner
-from lab.replica.site.operation import refuse_sqlplus_commands
-from lab.replica.site.references import has_dynamic_sql, list_words
-from lab.replica.site.site import Site
+from lab.schema.scripts.export_order import CONNECTED_ACCOUNT, expand_calls, find_script, read_called_name
+from lab.schema.scripts.export_reader import FLAGS, ExportedStatement, read_export, remap_owner
+from lab.schema.scripts.references import has_dynamic_sql, list_words
 from lab.services.dbclient.script import NAME, REMARK, normalize_name
+from lab.site.operation import refuse_sqlplus_commands
+from lab.site.site import Site
 
 USER = re.compile(rf"\w+\s+USER\s+({NAME})", FLAGS)
 DROP_TABLESPACE = re.compile(rf"DROP\s+TABLESPACE\s+({NAME})", FLAGS)

@@ -15,6 +15,8 @@ from docker.models.containers import Container
 
 from lab.core.errors import StepFailed
 from lab.core.text import Say, _
+from lab.provision.hospital import SiteReplica
+from lab.provision.replicas import ignore_progress_message
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.labels import docker_labels_for_lab_object, shared_image_labels
 from lab.replica.docker.lock import lock_image_cache
@@ -22,8 +24,6 @@ from lab.replica.handle import convert_docker_errors
 from lab.replica.images.apt import FORGET_CONFIG, temporary_apt_config
 from lab.replica.images.base import ensure_base_image, run_in_temp_container
 from lab.replica.images.content import hash_values
-from lab.replica.provision import ignore_progress_message
-from lab.replica.site.hospital import SiteReplica
 
 WORK_FOLDER = "/srv"
 TOOL_USER = "65534"  # has no right to change the firewall

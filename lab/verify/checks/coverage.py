@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping
 
 from lab.core.archives import read_text_of_files_and_archives
 from lab.core.text import COMMA, _
-from lab.replica.site.site import Site
 from lab.services.dbclient.script import remove_comments
+from lab.site.site import Site
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.findings import Finding
 from lab.verify.leftovers import GONE, ConfigSnapshot, ItemId, SchemaItem, Setting

@@ -13,7 +13,7 @@ from typing import NamedTuple
 import oracledb
 
 from lab.core.text import COMMA, Text, _
-from lab.replica.site.references import OBJECT
+from lab.schema.scripts.references import OBJECT
 from lab.services.dbclient.script import COMMENT_OR_STRING, NAME, normalize_name, remove_comments
 from lab.verify.change.migrations import CHANGESET
 from lab.verify.findings import Finding

@@ -11,8 +11,8 @@ from collections.abc import Iterable
 from lab.core.archives import read_text_of_files_and_archives
 from lab.core.capabilities import CAPABILITIES
 from lab.core.text import _
-from lab.replica.site.site import Site
 from lab.services.dbclient.script import REMARK
+from lab.site.site import Site
 from lab.verify.change.planned import PlannedProductionChange
 
 ROWID = _("{} uses ROWID, which an UPDATE changes on the stand-in and not on Oracle")

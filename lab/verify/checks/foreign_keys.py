@@ -10,8 +10,8 @@ from collections import defaultdict
 from collections.abc import Iterable, Set
 from dataclasses import dataclass
 
-from lab.replica.database import connect_as_schema_owner
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 
 KEYS = """SELECT c.constraint_name, k.position, c.table_name, k.column_name
           FROM user_constraints c JOIN user_cons_columns k ON k.constraint_name = c.constraint_name

@@ -10,10 +10,10 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import _
-from lab.replica.site.export_reader import FLAGS, ExportedStatement
-from lab.replica.site.hospital import HospitalDatabase
-from lab.replica.site.left_out import LeftOut
-from lab.replica.site.references import OBJECT, ROW_KINDS, find_names, find_references, list_words
+from lab.provision.hospital import HospitalDatabase
+from lab.schema.scripts.export_reader import FLAGS, ExportedStatement
+from lab.schema.scripts.left_out import LeftOut
+from lab.schema.scripts.references import OBJECT, ROW_KINDS, find_names, find_references, list_words
 from lab.services.dbclient.script import remove_comments
 
 Names = Set[tuple[str, str]]  # an object with one of its columns, or with ""

@@ -13,7 +13,7 @@ from dataclasses import replace
 import oracledb
 
 from lab.core.text import _
-from lab.replica.site.export_reader import FLAGS, ExportedStatement
+from lab.schema.scripts.export_reader import FLAGS, ExportedStatement
 from lab.services.dbclient.script import remove_comments_and_strings
 from lab.verify.checks.empty_tables import Index, Table, match_columns
 from lab.verify.checks.schema_versions import COUNT_ROWS

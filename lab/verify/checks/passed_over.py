@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 
 from lab.core.text import _
-from lab.replica.site.export_reader import FLAGS, ExportedStatement, format_notes
-from lab.replica.site.export_runner import COMPILE, ScriptResult
+from lab.schema.scripts.export_reader import FLAGS, ExportedStatement, format_notes
+from lab.schema.scripts.export_runner import COMPILE, ScriptResult
 from lab.services.dbclient.script import NAME, normalize_name, remove_comments_and_strings, split_statements
 from lab.verify.change.grantees import Privilege, is_granted, list_granted, list_privileges
 from lab.verify.change.planned import PlannedProductionChange

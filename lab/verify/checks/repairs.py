@@ -7,10 +7,10 @@ from dataclasses import replace
 
 from lab.core.errors import StepFailed
 from lab.core.text import _
-from lab.replica.site.export_reader import HEAD, ExportedStatement
-from lab.replica.site.hospital import HospitalDatabase
-from lab.replica.site.left_out import LeftOut
-from lab.replica.statements import DOES_NOT_COMPILE, find_invalid_objects
+from lab.provision.hospital import HospitalDatabase
+from lab.schema.scripts.export_reader import HEAD, ExportedStatement
+from lab.schema.scripts.invalid_objects import DOES_NOT_COMPILE, find_invalid_objects
+from lab.schema.scripts.left_out import LeftOut
 from lab.services.dbclient.script import remove_comments
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.hidden_effects import open_session

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass
 
 from lab.core.text import COLON, SEMICOLON, _
-from lab.replica.site.dump import is_data_pump_file_name
-from lab.replica.site.export_reader import PASSED_OVER, ExportedStatement, format_notes
-from lab.replica.site.export_runner import REPLICAS_LIMITS
-from lab.replica.site.hospital import HospitalDatabase
-from lab.replica.site.left_out import LeftOut, SchemaLoad
+from lab.provision.hospital import HospitalDatabase
+from lab.schema.scripts.export_reader import PASSED_OVER, ExportedStatement, format_notes
+from lab.schema.scripts.export_runner import REPLICAS_LIMITS
+from lab.schema.scripts.left_out import LeftOut, SchemaLoad
+from lab.site.dump_file import is_data_pump_file_name
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.empty_tables import Table, read_tables
 from lab.verify.checks.foreign_keys import ForeignKey

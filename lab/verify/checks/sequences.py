@@ -10,8 +10,8 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from lab.core.text import _, labelled
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.sequence_room import Obstacle, find_short_sequences, read_room
+from lab.provision.hospital import SiteReplica
+from lab.provision.sequence_room import Obstacle, find_short_sequences, read_room
 from lab.verify.checks.hidden_effects import open_session
 from lab.verify.findings import Finding
 

@@ -14,10 +14,10 @@ from math import inf
 from lab.core.archives import read_text_of_files_and_archives
 from lab.core.text import _
 from lab.core.timing import TimingProfile
+from lab.health.check import ONE_NODE
 from lab.plan.limits import Limits
-from lab.replica.health.check import ONE_NODE
-from lab.replica.site.site import Site
 from lab.results.diagnosis.settings import PoolSetting, find_pool_settings
+from lab.site.site import Site
 from lab.verify.change.planned import PlannedProductionChange
 
 HANGS = _("a request may hang for {:g} s ({}), the plan allows {:g} s")

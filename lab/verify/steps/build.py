@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from lab.core.text import COMMA, Say, _
-from lab.replica import provision
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.cleanup import OTHER_LAB, list_running_labs
 from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.left_out import SchemaLoad, list_titles
 from lab.results.checkers.judge import LEFT_OUT
+from lab.schema.scripts.left_out import SchemaLoad, list_titles
 from lab.verify.checks.schema_versions import find_unmet_need
 from lab.verify.findings import Finding
 from lab.verify.replica import temporary_replica
@@ -41,7 +41,7 @@ def prepare_machine(report: ChangeVerificationReport, say: Say) -> None:
         if kept.name in others:
             say(_("removing {}, which an earlier comparison left").format(kept.name))
             others.remove(kept.name)
-            provision.down(SiteReplica(kept))
+            replicas.down(SiteReplica(kept))
     for name in sorted(others):
         say(_("warning: {}").format(OTHER_LAB.format(name)))
     say(DURATION_NOTE.format(report.programme.estimated_minutes))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Set
 
 from lab.core.text import COMMA, _
-from lab.replica.database import connect_as_schema_owner
+from lab.provision.connections import connect_as_schema_owner
 from lab.results.checkers.cleanup import join_first
 from lab.verify.changed import describe_difference
 from lab.verify.checks.coverage import describe_untested_parts

@@ -7,9 +7,9 @@ from functools import partial
 
 from lab.core.text import _, labelled
 from lab.plan.catalogue import read_emergency_plan
+from lab.provision.sequence_room import find_short_sequences, predict_room
 from lab.rehearsal.obstacles import find_obstacles
-from lab.replica.site.loader import read_site
-from lab.replica.site.sequence_room import find_short_sequences, predict_room
+from lab.site.loader import read_site
 from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.timeouts import describe_long_timeouts
 from lab.verify.deployment import prepare_change

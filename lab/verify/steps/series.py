@@ -10,7 +10,7 @@ from lab.core.errors import StepFailed, TimedOut
 from lab.core.privacy import mask_secrets
 from lab.core.text import Say, _
 from lab.rehearsal.runner import RunResult
-from lab.replica.site.loader import read_site
+from lab.site.loader import read_site
 from lab.verify.checks.sequences import read_short_sequences, widen_sequences
 from lab.verify.comparison import CAUSE_AND_PLACE, SERIES_NAMES, Series, StepComparison
 from lab.verify.findings import Finding

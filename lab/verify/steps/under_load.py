@@ -11,8 +11,8 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import COLON
+from lab.provision.connections import connect_as_schema_owner, stop_on_denied_logon
 from lab.rehearsal.hospital import Hospital
-from lab.replica.database import connect_as_schema_owner, stop_on_denied_logon
 from lab.replica.docker.pressure import is_machine_busy
 from lab.verify.comparison import CAUSE_AND_PLACE, OVERLOADED
 from lab.verify.findings import Finding

@@ -11,8 +11,8 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.shell import ShellScript
-from lab.replica.database import connect_as_system, find_primary_database
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.connections import connect_as_system, find_primary_database
+from lab.provision.hospital import SiteReplica
 
 JOB_RUNS = ShellScript(__file__, "job_runs.sh")
 CRON_TABLE = re.compile(r"/etc/(ana)?crontab|(/etc/cron\.d|/var/spool/cron(/crontabs)?)/[^/.][^/]*")

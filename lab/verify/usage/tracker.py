@@ -11,10 +11,10 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.text import COMMA, Text, _
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.changes import get_file_version
-from lab.replica.site.application import INSTALL_FOLDER
-from lab.replica.site.hospital import SiteReplica
 from lab.results.state_diff import DELETED, Facts
+from lab.site.application import INSTALL_FOLDER
 from lab.verify.findings import Finding
 from lab.verify.leftovers import GONE, ItemId, Setting
 from lab.verify.usage.access_times import CRON_SCRIPT, NO_FILE

@@ -28,9 +28,9 @@ from lab.core.errors import BadInput, StepFailed
 from lab.core.text import Say
 from lab.core.timing import TimingProfile
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import rehearse
-from lab.replica.site.hospital import SiteReplica
 from lab.results.diagnosis.pools import DEFAULTS, RECOMMENDED, list_recommended_settings, read_recommended_settings
 from tests.replica.drivers.clients import running_in_server_network, temporary_writes_table
 

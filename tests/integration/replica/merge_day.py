@@ -4,15 +4,15 @@ from contextlib import ExitStack
 from dataclasses import replace
 from tempfile import TemporaryFile
 
-from lab.replica.site.database import SiteDatabase
-from lab.replica.site.loader import read_site
-from lab.replica.site.merge_comparison import compare_merge
-from lab.replica.site.merge_readings import TableReader, read_keys
-from lab.replica.site.operation import LEDGER
+from lab.provision.database import SiteDatabase
+from lab.schema.merge.comparison import compare_merge
+from lab.schema.merge.readings import TableReader, read_keys
+from lab.schema.tables.queries import LEDGER
 from lab.services.dbclient.script import split_statements
 from lab.services.emergency import own
 from lab.services.emergency.business import EmergencyDbActivationStep
 from lab.services.emergency.merge_script import run_merge_script
+from lab.site.loader import read_site
 
 OPERATION = "/* every: 1 */\nBEGIN NULL; END;\n/\n"
 

@@ -8,7 +8,7 @@ import pytest
 
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
-from lab.replica.site.database import SiteDatabase
+from lab.provision.database import SiteDatabase
 from lab.verify.change.grantees import temporary_grantees
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.checks.hidden_effects import read_names

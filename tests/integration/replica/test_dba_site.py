@@ -8,13 +8,13 @@ import httpx
 import oracledb
 import pytest
 
-from lab.replica.site.clients import RedirectableSqlTransport
-from lab.replica.site.database import SiteDatabase
-from lab.replica.site.desks import AppserverTransport
-from lab.replica.site.loader import read_site
-from lab.replica.site.sequence_room import find_short_sequences, read_room
-from lab.replica.workload.config import RateAndTimeouts
+from lab.provision.clients import RedirectableSqlTransport
+from lab.provision.database import SiteDatabase
+from lab.provision.desks import AppserverTransport
+from lab.provision.sequence_room import find_short_sequences, read_room
 from lab.services.emergency.own import read_sequence_restart_values
+from lab.site.loader import read_site
+from lab.workload.config import RateAndTimeouts
 from tests.dba_site import write_site
 
 KEY = "NLSSORT({}, 'NLS_SORT=SCHINESE_PINYIN_M')"

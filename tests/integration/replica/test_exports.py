@@ -13,15 +13,16 @@ import oracledb
 import pytest
 
 from lab.core.errors import BadInput, StepFailed
-from lab.replica.site.database import SiteDatabase
-from lab.replica.site.export_runner import run_statements_strictly
-from lab.replica.site.left_out import list_titles
-from lab.replica.site.loader import read_site
-from lab.replica.site.operation import LEDGER, ClientOperation
-from lab.replica.site.scaffold import create_site_folder_from_example
+from lab.provision.database import SiteDatabase
 from lab.results.checkers.data.operations import check_operations_wrote
 from lab.results.verdict import Outcome
+from lab.schema.scripts.export_runner import run_statements_strictly
+from lab.schema.scripts.left_out import list_titles
+from lab.schema.tables.queries import LEDGER
 from lab.services.dbclient.script import split_statements
+from lab.site.loader import read_site
+from lab.site.operation import ClientOperation
+from lab.site.scaffold import create_site_folder_from_example
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.schema_versions import (

@@ -6,7 +6,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from lab.replica.site.export_runner import run_statements_strictly
+from lab.schema.scripts.export_runner import run_statements_strictly
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks import indexes
 from lab.verify.checks.empty_tables import read_tables

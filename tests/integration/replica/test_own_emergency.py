@@ -16,13 +16,9 @@ import pytest
 from lab.core.errors import BadInput
 from lab.core.settings import LabSettings
 from lab.core.wait import wait_until
-from lab.replica.site.database import SiteDatabase
-from lab.replica.site.loader import read_site
-from lab.replica.site.operation import LEDGER
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
-from lab.replica.workload.config import RateAndTimeouts, WorkloadConfig
-from lab.replica.workload.process import WorkloadProcess
+from lab.provision.database import SiteDatabase
 from lab.results.history import LedgerRecord, first_success_per_operation, load_write_request_records
+from lab.schema.tables.queries import LEDGER
 from lab.services.emergency.business import SEQUENCE_GAP, EmergencyDbActivationStep, MergeResult
 from lab.services.emergency.merge_script import run_merge_script
 from lab.services.emergency.own import (
@@ -31,6 +27,10 @@ from lab.services.emergency.own import (
     read_sequence_restart_values,
     replay_operations_in_main_database,
 )
+from lab.site.loader import read_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.workload.config import RateAndTimeouts, WorkloadConfig
+from lab.workload.process import WorkloadProcess
 from standin.tests.wire.server_thread import ServerThread
 
 LONG = 60  # seconds

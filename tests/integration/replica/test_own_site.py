@@ -13,30 +13,30 @@ import pytest
 
 from lab.core.errors import BadInput, StepFailed
 from lab.core.wait import wait_until
+from lab.health.checks.database import _query_db_version_and_problems
 from lab.plan.limits import Limits
-from lab.replica import comparison
-from lab.replica.comparison import (
-    PossibleRowChanges,
-    begin_reading,
-    compare_copy,
-    read_schema_contents,
-)
-from lab.replica.health.checks.database import _query_db_version_and_problems
-from lab.replica.site.database import SiteDatabase
-from lab.replica.site.loader import read_site
-from lab.replica.site.operation import LEDGER
-from lab.replica.site.reach import list_code_with_owner, list_db_objects_sql_may_change
-from lab.replica.site.scaffold import EXAMPLE, create_site_folder_from_example, default_settings_for_new_site
-from lab.replica.site.site import DATABASE
-from lab.replica.site.values import SiteWorkloadSettings
-from lab.replica.workload.config import RateAndTimeouts, WorkloadConfig
-from lab.replica.workload.process import WorkloadProcess
+from lab.provision.database import SiteDatabase
+from lab.provision.reach import list_code_with_owner, list_db_objects_sql_may_change
 from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.checkers.data.operations import check_data_kept
 from lab.results.history import ClientRequestState, first_success_per_operation, load_write_request_records
 from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
+from lab.schema.tables import comparison
+from lab.schema.tables.comparison import (
+    PossibleRowChanges,
+    begin_reading,
+    compare_copy,
+    read_schema_contents,
+)
+from lab.schema.tables.queries import LEDGER
+from lab.site.loader import read_site
+from lab.site.scaffold import EXAMPLE, create_site_folder_from_example, default_settings_for_new_site
+from lab.site.site import DATABASE
+from lab.site.values import SiteWorkloadSettings
 from lab.verify.leftovers import SchemaItem, diff_schemas, snapshot_database_schema
+from lab.workload.config import RateAndTimeouts, WorkloadConfig
+from lab.workload.process import WorkloadProcess
 from standin.tests.wire.server_thread import ServerThread
 from tests.stored_values import make_state
 
@@ -77,7 +77,7 @@ def clients_of(database: SiteDatabase, folder: Path) -> WorkloadProcess:
         RateAndTimeouts(request_timeout=10),
         own=database.make_client_config(),
     )
-    return WorkloadProcess(config, folder / "desks.log", module="lab.replica.site.clients")
+    return WorkloadProcess(config, folder / "desks.log", module="lab.provision.clients")
 
 
 def test_the_schema_is_made_once_and_again_when_it_changes(database: SiteDatabase) -> None:
@@ -112,7 +112,7 @@ def test_generated_rows_fit_narrow_columns_with_chinese_names(database: SiteData
 
 def test_a_schema_that_was_left_half_made_is_made_again(database: SiteDatabase) -> None:
     with (
-        patch("lab.replica.site.database.store_schema_load", side_effect=KeyboardInterrupt),
+        patch("lab.provision.database.store_schema_load", side_effect=KeyboardInterrupt),
         pytest.raises(KeyboardInterrupt),
     ):
         database.ensure_schema(recreate_outdated=False)
@@ -374,7 +374,7 @@ def test_the_holder_of_a_lock_and_an_expiring_password_are_reported(
         _version, found = await _query_db_version_and_problems(server)
         return [f"{problem.code}:{problem.subject}" for problem in found]
 
-    monkeypatch.setattr("lab.replica.health.checks.database.LOCK_HELD_S", 0)
+    monkeypatch.setattr("lab.health.checks.database.LOCK_HELD_S", 0)
     database.ensure_schema(recreate_outdated=False)
     assert asyncio.run(problems()) == []
     with database.connect() as job, database.connect("system") as system:

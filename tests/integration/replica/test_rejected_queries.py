@@ -15,16 +15,16 @@ import pytest
 
 from lab.core.errors import QueryRejected
 from lab.core.wait import wait_until
+from lab.health.checks import capacity, database
 from lab.rehearsal.readings import snapshots as states
 from lab.rehearsal.run import health
 from lab.rehearsal.run.health import Health
 from lab.rehearsal.run.record import RunRecord
 from lab.replica.docker import dictionary
-from lab.replica.health.checks import capacity, database
-from lab.replica.snapshot import read_snapshot
 from lab.results.metadata import RunMetadata
 from lab.results.state_diff import diff_replica_snapshots, list_unread_views
 from lab.results.store import create_run_folder
+from lab.schema.tables.snapshot import read_snapshot
 
 pytestmark = pytest.mark.thorough
 VIEWS = sorted({view.split()[0] for _kind, view, *_columns in dictionary.VIEWS} | {"dba_source"})

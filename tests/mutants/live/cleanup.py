@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import before_the_fault, one_node
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from lab.core.wait import wait_until
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.array import read_controller_status
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import array_part, before_the_fault, passive, unrecoverable_node_failure, without_fencing
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import replace
 
 from lab.core.wait import wait_until
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.workload.config import MIN_LOAD_SHARE
+from lab.workload.config import MIN_LOAD_SHARE
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import before_the_fault, one_node, passive
 

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from unittest.mock import patch
 
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.replica.database import connect_as_schema_owner
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from lab.sample.cashier import export
 from tests.mutants.copies import in_every_copy, nightly_copy, unwrap, with_backup, wrap
 from tests.mutants.live_mutant import LiveMutant

@@ -7,9 +7,9 @@ from contextlib import contextmanager
 from typing import Any
 
 from lab.core.wait import deliberate_sleep
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.replica.faults import registry
-from lab.replica.site.hospital import SiteReplica
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import app_server, passive, unrecoverable_node_failure
 

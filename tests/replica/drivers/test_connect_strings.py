@@ -17,10 +17,10 @@ from lab.core.errors import TimedOut
 from lab.core.timing import TimingProfile
 from lab.core.wait import wait_until
 from lab.plan.limits import Limits
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import RehearsalBody
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import rehearse
-from lab.replica.site.hospital import SiteReplica
 from lab.results.report.table import failure_reasons
 from lab.results.verdict import Outcome
 from tests.conftest import say

@@ -13,8 +13,8 @@ from typing import Any
 
 import pytest
 
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker.execution import CompletedCommand
-from lab.replica.site.hospital import SiteReplica
 from lab.sample import centre, program
 from lab.sample.centre import SimulatedItDepartment
 from lab.sample.pc import SimulatedCashierPc

@@ -14,12 +14,12 @@ import pytest
 
 from lab.core.settings import PROJECT
 from lab.plan.catalogue import read_emergency_plan
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.runbook import Steps
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.systems.copies.backup import prepare_backup_audit
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome
 from tests.replica.conftest import perform
 from tests.replica.printed.desks import give_staff_the_page

@@ -11,9 +11,9 @@ from lab.cli import cli
 from lab.cli.commands import doctor
 from lab.core.errors import MachineNotReady
 from lab.core.settings import LabSettings
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker import preflight
 from lab.replica.docker.preflight import GIB, MachineResources
-from lab.replica.site.hospital import SiteReplica
 
 FREE_RUNNER_GIB = 6.5  # of 7.75 GiB in all, with room for the system and the runner's own programs
 

@@ -36,7 +36,7 @@ def test_stop_switches_off_unless_a_drill_runs(
 ) -> None:
     switch_off = Mock(return_value=containers)
     monkeypatch.setenv("LAB_STATE", str(tmp_path))
-    monkeypatch.setattr("lab.replica.site.hospital.SiteReplica.client", Mock())
+    monkeypatch.setattr("lab.provision.hospital.SiteReplica.client", Mock())
     monkeypatch.setattr("lab.training.drills.state.DrillState.is_process_active", lambda _: in_drill)
     monkeypatch.setattr(stop, "switch_off_servers", switch_off)
     assert main(["stop", "--lab", "second"]) == (2 if in_drill else 0)

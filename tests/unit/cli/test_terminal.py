@@ -18,8 +18,8 @@ from rich.cells import cell_len
 from lab.cli import main
 from lab.cli.output import wrap_prose
 from lab.core.settings import PROJECT
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import RunResult
-from lab.replica.site.hospital import SiteReplica
 from lab.results.verdict import Outcome, Verdict
 
 STEP = "building [timing=rac]"  # rich would take the brackets for markup
@@ -112,7 +112,7 @@ def pass_rehearsal(hospital, rehearsal, *_arguments) -> RunResult:
 
 if __name__ == "__main__":
     with (
-        patch("lab.replica.provision.up", start_replica),
+        patch("lab.provision.replicas.up", start_replica),
         patch.object(SiteReplica, "find_active_node", lambda _lab: "dbserver-a"),
         patch("lab.rehearsal.suites.suite.rehearse", pass_rehearsal),
     ):

@@ -13,10 +13,10 @@ from lab.cli.commands.drill.display import format_table
 from lab.cli.options import Options
 from lab.core.errors import BadInput
 from lab.plan.production import ProductionServerSettings
-from lab.replica.site.dump import require_safe_importable_dump
-from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import EXAMPLE, create_site_folder_from_example
 from lab.results.report.table import print_table, wide_console
+from lab.site.dump_file import require_safe_importable_dump
+from lab.site.loader import read_site
+from lab.site.scaffold import EXAMPLE, create_site_folder_from_example
 
 NAME = "St Mary's (new) $1"
 

@@ -6,7 +6,7 @@ import pytest
 
 from lab.core.privacy import mask_log, mask_patient_data, mask_script, mask_secrets, mask_unknown_words
 from lab.core.text import Text
-from lab.replica.site.export_reader import ExportedStatement
+from lab.schema.scripts.export_reader import ExportedStatement
 
 SPELLINGS = r"""
 ALTER USER his IDENTIFIED BY hush;

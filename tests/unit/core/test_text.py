@@ -29,7 +29,7 @@ EXEMPT = (
     "services/standby/",
     "sample/emergency/",
     "rehearsal/pytest_plugin",
-    "replica/health/suite/conf",
+    "health/suite/conf",
 )
 # Function -> the position of the argument that a user reads.
 READ = dict.fromkeys(("say", "_say", "send_progress", "progress", "echo", "CheckFailed", "assert_none", "LabError"), 0)
@@ -136,8 +136,10 @@ def test_every_message_has_both_languages() -> None:
             name.startswith(
                 (
                     "results/checkers/",
-                    "replica/health/suite/",
-                    "replica/site",
+                    "health/suite/",
+                    "site/",
+                    "provision/",
+                    "schema/",
                     "cli/site_check",
                     "sample/checkers/",
                 )

@@ -78,13 +78,22 @@ def test_a_password_file_must_have_one_line(tmp_path, text):
 def test_the_packages_that_read_users_files_do_not_decode_them():
     """A constant's name in capitals stands for one of the lab's own files."""
     exceptions = {
-        "replica/site/export_reader.py",  # the reader of SQL
-        "replica/site/locust_imports.py",  # the lab's own files, like the next two
-        "replica/site/scaffold.py",
-        "replica/site/trial_load.py",
+        "schema/scripts/export_reader.py",  # the reader of SQL
+        "site/locust_imports.py",  # the lab's own files, like the next two
+        "site/scaffold.py",
+        "provision/trial_load.py",
         "verify/change/inventory_files.py",  # it looks for ASCII names in files of any kind
     }
-    packages = ("measure", "plan", "replica/site", "training/dossier", "training/exercises", "verify/change")
+    packages = (
+        "measure",
+        "plan",
+        "site",
+        "provision",
+        "schema",
+        "training/dossier",
+        "training/exercises",
+        "verify/change",
+    )
     decoding = re.compile(r"(?<![A-Z])\.read_text\(|yaml\.(safe_load|compose)\(")
     paths = [path for package in packages for path in (PROJECT / "lab" / package).rglob("*.py")]
     assert {str(path.relative_to(PROJECT / "lab")) for path in paths if decoding.search(path.read_text())} <= exceptions

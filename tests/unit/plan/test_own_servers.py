@@ -18,8 +18,8 @@ from lab.plan.clause import ManualCommand
 from lab.plan.commands import replica_command_formatters
 from lab.plan.production import list_notes_on_inventory, read_production_inventory
 from lab.plan.runbook import Runbook
-from lab.replica.site.production import apply_production_inventory
-from lab.replica.site.scaffold import EXAMPLE
+from lab.site.production import apply_production_inventory
+from lab.site.scaffold import EXAMPLE
 
 pytestmark = pytest.mark.slow
 PLAN = read_emergency_plan()

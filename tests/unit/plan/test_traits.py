@@ -10,7 +10,7 @@ from lab.core.settings import PROJECT
 from lab.plan.catalogue import read_emergency_plan
 
 PLAN = read_emergency_plan()
-FRAMEWORK = ("cli", "core", "measure", "plan", "rehearsal", "replica/health", "results/report", "training", "verify")
+FRAMEWORK = ("cli", "core", "measure", "plan", "rehearsal", "health", "results/report", "training", "verify")
 NAME_THEIR_PROCEDURES = {
     # the simulated staff
     *(f"rehearsal/systems/{name}.py" for name in ("disk_array", "emergency/day", "offline")),
@@ -19,7 +19,7 @@ NAME_THEIR_PROCEDURES = {
     *("training/drills/emergency_day.py", "training/drills/fallback.py", "training/drills/session.py"),
     *("training/exercises/programme.py", "training/exercises/role_cards.py"),
     "plan/paper/pack.py",  # the forms for the work on paper
-    "replica/health/check.py",  # each check declares the procedures that need it
+    "health/check.py",  # each check declares the procedures that need it
 }
 SECTIONS = "|".join(re.escape(clause.section) for clause in PLAN.clauses.values() if clause.section[0].isdigit())
 PLAN_ID = re.compile(

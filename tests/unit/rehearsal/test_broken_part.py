@@ -13,7 +13,7 @@ from lab.rehearsal.run import faults
 from lab.rehearsal.run.faults import SWITCH_PATH, BrokenPart
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.faults.registry import get_fault_by_name
-from lab.replica.workload.config import UseProgramMessage
+from lab.workload.config import UseProgramMessage
 
 BOTH = ["appserver-1", "appserver-2"]
 

@@ -12,7 +12,12 @@ import pytest
 from lab.plan.limits import Limits
 from lab.rehearsal.systems.copies.audit import CopyAudit, UnreadableDatabaseCopy
 from lab.rehearsal.systems.copies.mirror import compare_blocks
-from lab.replica.comparison import (
+from lab.results.checkers.judge import CHECKERS, run_checker
+from lab.results.metadata import RunMetadata
+from lab.results.run_data import SCHEMA_WITH_COMPARISONS, RunData
+from lab.results.verdict import Outcome, Unchecked
+from lab.sample.writes import SampleRowChangeRules
+from lab.schema.tables.comparison import (
     GROUPED,
     SUMMED,
     Contents,
@@ -22,11 +27,6 @@ from lab.replica.comparison import (
     compare_copy,
     count_unmerged_rows,
 )
-from lab.results.checkers.judge import CHECKERS, run_checker
-from lab.results.metadata import RunMetadata
-from lab.results.run_data import SCHEMA_WITH_COMPARISONS, RunData
-from lab.results.verdict import Outcome, Unchecked
-from lab.sample.writes import SampleRowChangeRules
 from lab.services.array.metadata import DATA_OFFSET
 from tests.mutants.copies import with_difference
 from tests.stored_values import make_entry

@@ -8,9 +8,9 @@ import jinja2
 import yaml
 
 from lab.core.settings import PROJECT
+from lab.provision.database import SiteDatabase
 from lab.rehearsal.readings.environment import read_database_clients
-from lab.replica.site.database import SiteDatabase
-from lab.replica.workload.config import RateAndTimeouts
+from lab.workload.config import RateAndTimeouts
 
 ROLE = PROJECT / "ansible/roles/app_server"
 

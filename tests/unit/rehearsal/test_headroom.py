@@ -9,7 +9,7 @@ import pytest
 from lab.rehearsal.run import scenario
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.docker import pressure
-from lab.replica.workload.config import RateAndTimeouts
+from lab.workload.config import RateAndTimeouts
 
 SCENARIO = Scenario("3.1-one-node", "freeze")
 

@@ -22,8 +22,8 @@ from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.targets import Target, resolve_target
 from lab.replica.faults import registry
-from lab.replica.workload.process import ClientsCrashed
 from lab.results.history import ClientRequestState, LedgerRecord
+from lab.workload.process import ClientsCrashed
 
 READ = ["repaired", "steady after", "rest", "read"]
 NOTHING_LEFT = ["healed", "afterwards"]

@@ -29,7 +29,7 @@ def internal_uses(source: str) -> list[str]:
     return [ast.unparse(node) for node in ast.walk(ast.parse(source)) if is_internal(node)]
 
 
-@pytest.mark.parametrize("folder", ["tests/rehearsals", "lab/replica/site/example/rehearsals"])
+@pytest.mark.parametrize("folder", ["tests/rehearsals", "lab/site/example/rehearsals"])
 @pytest.mark.style
 def test_rehearsals_use_only_the_public_api(folder: str) -> None:
     uses = {path: internal_uses(path.read_text(encoding="utf-8")) for path in (PROJECT / folder).rglob("*.py")}

@@ -11,12 +11,12 @@ import pytest
 from lab.core.errors import StepFailed, TimedOut
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
+from lab.provision import connections as database
 from lab.rehearsal.run.people import RETRY_TIMEOUT_S
 from lab.rehearsal.systems.standby import losses, site
 from lab.rehearsal.systems.standby.readings import NewPrimaryReader
-from lab.replica import database
-from lab.replica.comparison import Contents, KeyedRows, PossibleRowChanges, compare_second_site
 from lab.results.history import ClientRequestState, LedgerRecord
+from lab.schema.tables.comparison import Contents, KeyedRows, PossibleRowChanges, compare_second_site
 
 
 def patients(ids: Iterable[int]) -> Contents:

@@ -10,10 +10,10 @@ import pytest
 
 from lab.rehearsal.readings.snapshots import Snapshots
 from lab.rehearsal.run.clients import ReplicaState
-from lab.replica.table_snapshot import TableSnapshot
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
 from lab.results.metadata import RunMetadata, WorkloadParameters
 from lab.sample.his.audit import rows_for_final_state_file
+from lab.schema.tables.table_snapshot import TableSnapshot
 
 
 def state(*keys: str) -> ReplicaState:

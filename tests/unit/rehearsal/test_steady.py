@@ -9,8 +9,8 @@ from unittest.mock import MagicMock, Mock
 import pytest
 
 from lab.core.problems import Code, Problem, format_problem_lines
+from lab.health.needed import as_warning
 from lab.rehearsal.run import health
-from lab.replica.health.needed import as_warning
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.report.table import list_notes
 from lab.results.run_data import RunData

@@ -19,8 +19,8 @@ from lab.cli import main
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT, LabSettings
 from lab.core.wait import wait_until
+from lab.provision import replicas
 from lab.rehearsal.suites.reporter import ResultTableReporter
-from lab.replica import provision
 from tests.unit.rehearsal.test_suites import TWO, apart, findings, site
 
 __all__ = ["apart", "findings", "site"]
@@ -58,7 +58,7 @@ def rehearse(hospital, scenario, body, say, session):
 
 suite.rehearse = rehearse
 suite.SiteReplica.find_active_node = lambda _: "dbserver-a"
-suite.provision.up = lambda *_, **__: None
+suite.replicas.up = lambda *_, **__: None
 sys.exit(main())
 """
 Start = Callable[..., subprocess.Popen]
@@ -203,7 +203,7 @@ def test_a_command_that_is_no_suite_leaves_the_results(runs: Path, words: str) -
 
 
 def test_after_a_failed_build_each_rehearsal_is_an_error(runs: Path, findings, monkeypatch) -> None:
-    monkeypatch.setattr(provision, "up", Mock(side_effect=StepFailed("No image \x1b<&>")))
+    monkeypatch.setattr(replicas, "up", Mock(side_effect=StepFailed("No image \x1b<&>")))
     assert main(TWO) == 2
     assert_unfinished(runs, "No image", ["error", "error"])
 

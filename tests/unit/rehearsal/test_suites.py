@@ -19,14 +19,14 @@ import pytest
 from lab.cli import main
 from lab.core.settings import PROJECT, LabSettings, save_lab_settings
 from lab.plan.catalogue import read_emergency_plan
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
+from lab.provision.replicas import LabStartReport
 from lab.rehearsal.runner import RunResult, required_runbook_steps
 from lab.rehearsal.suites.session import DURATIONS, collect_rehearsals, first_rehearsal_of_procedure
-from lab.replica import provision
-from lab.replica.provision import LabStartReport
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.results.metadata import RequiredSteps
 from lab.results.verdict import Finding, Outcome, Verdict, worst_outcome
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 
 pytestmark = pytest.mark.slow
 TWO = ["rehearse", "3.1-one-node", "--trigger", "freeze"]
@@ -62,8 +62,8 @@ def findings(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> dict[str, list]
         return LabStartReport([], {}, by_label["changed by hand"])
 
     monkeypatch.setattr("lab.rehearsal.suites.suite.rehearse", judged)
-    monkeypatch.setattr(provision, "up", lambda *_, **__: None)
-    monkeypatch.setattr(provision, "reset", reset)
+    monkeypatch.setattr(replicas, "up", lambda *_, **__: None)
+    monkeypatch.setattr(replicas, "reset", reset)
     monkeypatch.setattr(SiteReplica, "find_active_node", lambda _: "dbserver-a")
     return by_label
 
@@ -208,7 +208,7 @@ def test_the_summary_names_limits_that_the_plan_as_written_would_miss(findings, 
 
 def test_an_interrupted_suite_gets_an_overview(findings, tmp_path, monkeypatch) -> None:
     findings["freeze, active"].append({"assertions": "fail"})
-    monkeypatch.setattr(provision, "reset", Mock(side_effect=KeyboardInterrupt))
+    monkeypatch.setattr(replicas, "reset", Mock(side_effect=KeyboardInterrupt))
     assert main(TWO) != 0
     assert (tmp_path / "runs" / "index.html").read_text().count("Not rehearsed") == 1
 

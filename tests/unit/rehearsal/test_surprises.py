@@ -13,10 +13,10 @@ import pytest
 from lab.cli import main
 from lab.core.errors import StepFailed
 from lab.core.settings import PROJECT, LabSettings, make_state_folder
+from lab.provision import replicas
+from lab.provision.hospital import SiteReplica
+from lab.provision.replicas import LabStartReport
 from lab.rehearsal.runner import RunResult
-from lab.replica import provision
-from lab.replica.provision import LabStartReport
-from lab.replica.site.hospital import SiteReplica
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.report.table import failure_reasons
 from lab.results.run_data import RunData
@@ -50,8 +50,8 @@ def suite(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> SimpleNamespace:
     monkeypatch.setattr("lab.rehearsal.suites.suite.rehearse", rehearse)
     monkeypatch.setattr("lab.rehearsal.suites.causes.read_image_digest", lambda *_: "present")
     monkeypatch.setattr(SiteReplica, "client", None)
-    monkeypatch.setattr(provision, "up", lambda *_, **__: None)
-    monkeypatch.setattr(provision, "reset", lambda *_, **__: state.done.append("reset") or LabStartReport([], {}))
+    monkeypatch.setattr(replicas, "up", lambda *_, **__: None)
+    monkeypatch.setattr(replicas, "reset", lambda *_, **__: state.done.append("reset") or LabStartReport([], {}))
     monkeypatch.setattr(SiteReplica, "find_active_node", lambda _: "dbserver-a")
     return state
 

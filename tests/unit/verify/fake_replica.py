@@ -18,8 +18,8 @@ from lab.core.errors import StepFailed
 from lab.core.settings import make_settings
 from lab.core.topology import read_topology
 from lab.rehearsal.run.scenario import Scenario
-from lab.replica.site.left_out import SchemaLoad
-from lab.replica.site.loader import read_site
+from lab.schema.scripts.left_out import SchemaLoad
+from lab.site.loader import read_site
 from lab.verify import reboots
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.leftovers import ReplicaSnapshot

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.replica.health.checks.system import CHECKSUMS, CHECKSUMS_WITHOUT_TRACE
+from lab.health.checks.system import CHECKSUMS, CHECKSUMS_WITHOUT_TRACE
 from lab.verify.usage import access_times
 from lab.verify.usage.access_times import NO_FILE, read, watch
 

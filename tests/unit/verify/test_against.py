@@ -9,8 +9,8 @@ from unittest.mock import MagicMock
 import pytest
 
 from lab.cli import main
-from lab.replica.site.left_out import SchemaLoad
-from lab.replica.site.loader import read_site
+from lab.schema.scripts.left_out import SchemaLoad
+from lab.site.loader import read_site
 from lab.verify.checks.schema_versions import LoadedSchema
 from lab.verify.measurement import Measurement
 

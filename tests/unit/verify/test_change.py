@@ -9,8 +9,8 @@ from lab.cli import main
 from lab.core.errors import BadInput
 from lab.core.settings import make_settings
 from lab.plan.catalogue import read_emergency_plan
-from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.site.loader import read_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import ChangeFile, PlannedProductionChange, read_planned_change_file
 from lab.verify.impact import (
     describe_untested_settings,

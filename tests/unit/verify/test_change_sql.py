@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from lab.core.errors import BadInput
-from lab.replica.site.site import Site
+from lab.site.site import Site
 from lab.verify.change.sql import read_change_script
 
 SITE = Site(Path(), "clinic", "STAFF", character_set="ZHS16GBK", exported="HIS")

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.replica.site.export_reader import ExportedStatement
+from lab.schema.scripts.export_reader import ExportedStatement
 from lab.verify.change.sql import SqlScript
 from lab.verify.comments import drop_comments
 from lab.verify.page import write_decision_html

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.replica.site.loader import read_site
+from lab.site.loader import read_site
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.engine_differences import (

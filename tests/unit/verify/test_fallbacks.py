@@ -6,8 +6,8 @@ from pathlib import Path
 import pytest
 
 from lab.rehearsal.run.scenario import Scenario
-from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import EXAMPLE
+from lab.site.loader import read_site
+from lab.site.scaffold import EXAMPLE
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import SqlScript
 from lab.verify.decision import GO, NO_GO, UNDECIDED

@@ -34,7 +34,7 @@ def list_reached_hosts(change: Path) -> str:
 
 def test_an_unknown_group_is_refused_before_anything_is_built(tmp_path: Path, monkeypatch, capfd) -> None:
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
-    monkeypatch.setattr("lab.verify.replica.provision", None)
+    monkeypatch.setattr("lab.verify.replica.replicas", None)
     change = write_change(tmp_path, "oracle_rac", earlier_plays="- {hosts: appserver-2, tasks: [ping: {}]}\n")
     assert main(["verify", str(change), "--undecided", "0"]) == 2
     first_line = capfd.readouterr().out.splitlines()[0]

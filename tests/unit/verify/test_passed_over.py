@@ -6,7 +6,7 @@ from unittest.mock import MagicMock
 
 import pytest
 
-from lab.replica.site.export_runner import run_statements_strictly
+from lab.schema.scripts.export_runner import run_statements_strictly
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.checks.passed_over import describe_untried_sql
 

@@ -8,7 +8,7 @@ import pytest
 from lab.cli import main
 from lab.cli.commands import verify
 from lab.core.errors import BadInput
-from lab.replica.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.against.pull_request import select_for_pull_request
 
 BASE = """

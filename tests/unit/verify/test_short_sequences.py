@@ -7,8 +7,8 @@ from unittest.mock import MagicMock
 import pytest
 
 from lab.rehearsal.suites.session import collect_rehearsals
-from lab.replica.site.loader import read_site
-from lab.replica.site.scaffold import create_site_folder_from_example
+from lab.site.loader import read_site
+from lab.site.scaffold import create_site_folder_from_example
 from lab.verify.change.sql import SqlScript
 from lab.verify.measurement import FailureKind, Measurement
 from lab.verify.programme import RehearsalPlan

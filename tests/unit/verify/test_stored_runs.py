@@ -15,10 +15,10 @@ import pytest
 from lab.cli import main
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import RunResult
-from lab.replica.site.loader import read_site
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data
 from lab.results.verdict import Finding, Outcome
+from lab.site.loader import read_site
 from lab.verify import measurement
 from lab.verify import replica as replicas
 from lab.verify.leftovers import ReplicaSnapshot
@@ -51,7 +51,7 @@ def verify(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capfd) -> Callable[.
     monkeypatch.setenv("LAB_STATE", str(tmp_path / "state"))
     hospital = MagicMock(site=read_site(None))
     hospital.read_schema_load.return_value.left_out = []
-    monkeypatch.setattr(replicas, "provision", MagicMock())
+    monkeypatch.setattr(replicas, "replicas", MagicMock())
     monkeypatch.setattr(replicas.TrialReplica, "database", hospital)
     for name in ("client", "topology", "container", "exec", "secrets", "status", "find_active_node"):
         monkeypatch.setattr(replicas.TrialReplica, name, MagicMock())

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from lab.core.archives import read_text_of_files_and_archives
-from lab.replica.site.site import Site
 from lab.sample.site import SAMPLE
+from lab.site.site import Site
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.timeouts import describe_long_timeouts, describe_raised_timeouts, describe_site_timeouts
 

@@ -18,8 +18,8 @@ from lab.core.errors import BadInput
 from lab.core.settings import make_settings
 from lab.core.wait import wait_until
 from lab.plan.limits import FailoverExpectation
-from lab.replica.site.loader import read_site
 from lab.results.store import stored_runs
+from lab.site.loader import read_site
 from lab.verify import replica as replicas
 from lab.verify.against import versions
 from lab.verify.against.git import run_git
@@ -191,7 +191,7 @@ def test_the_page_is_in_the_readers_language(tmp_path: Path, monkeypatch: pytest
 )
 def test_a_mistake_is_found_without_a_replica(tmp_path: Path, monkeypatch, capfd, key, text, first) -> None:
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
-    monkeypatch.setattr(replicas, "provision", None)
+    monkeypatch.setattr(replicas, "replicas", None)
     (tmp_path / "it").write_text(text)
     (tmp_path / "change.yml").write_text(f"\ufeff{key}: it\nback: none")
     assert main(["verify", str(tmp_path / "change.yml"), "--undecided", "0"]) == 2
@@ -228,7 +228,7 @@ def test_a_change_is_made_at_a_low_priority_and_nothing_else_is() -> None:
 def test_other_labs_are_named_and_a_kept_replica_is_removed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(build, "connect", print)
     monkeypatch.setattr(build, "list_running_labs", lambda client: {"drills", "verified-after"})
-    with patch("lab.replica.provision.down") as down:
+    with patch("lab.provision.replicas.down") as down:
         build.prepare_machine(decide(parse(PASSING)), (said := list[str]()).append)
     assert [call.args[0].settings.name for call in down.call_args_list] == ["verified-after"]
     assert "removing verified-after" in said[0]

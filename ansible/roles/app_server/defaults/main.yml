@@ -32,7 +32,7 @@ app_server_reconnect_every: 0.1
 app_server_memory: 512M
 # Milliseconds for the TCP connection of one attempt.
 app_server_transport_timeout: 500
-# The site's application, instead of the sample's. lab/replica/site/application.py makes this from site.yml.
+# The site's application, instead of the sample's. lab/site/application.py makes this from site.yml.
 app_server_own: {}
 # That application's connect string, instead of host, port and service; and the text of its tnsnames.ora.
 app_server_connect_string: ""

@@ -28,7 +28,7 @@ argument_specs:
       app_server_call_timeout: {type: float, default: 1.5, description: Seconds for one call to the database.}
       app_server_request_timeout: {type: float, default: 2.0, description: Seconds for a whole request.}
       app_server_reconnect_every: {type: float, default: 0.1, description: Seconds between attempts to connect while a request waits for the database.}
-      app_server_own: {type: dict, default: {}, description: "The site's application, as lab/replica/site/application.py describes it."}
+      app_server_own: {type: dict, default: {}, description: "The site's application, as lab/site/application.py describes it."}
       app_server_own_packages: {type: list, elements: str, default: [], description: Packages that the site's application needs.}
       app_server_memory: {type: str, default: 512M, description: Maximum memory per program; one that exceeds it is killed and restarted.}
       app_server_check_interval: {type: int, default: 500, description: Milliseconds between checks of a program.}

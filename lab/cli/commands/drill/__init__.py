@@ -8,7 +8,7 @@ from lab.cli.bilingual import echo
 from lab.cli.commands.drill import course, instructor, trainee
 from lab.cli.options import Options, add_common_options
 from lab.core.text import _
-from lab.replica.site.sensitive import readable_sensitive_file_warnings
+from lab.site.sensitive import readable_sensitive_file_warnings
 
 
 @click.group(

@@ -19,8 +19,8 @@ from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder, state_root_folder
 from lab.core.text import _, labelled
 from lab.plan.catalogue import read_emergency_plan
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.loader import read_site
+from lab.provision.hospital import SiteReplica
+from lab.site.loader import read_site
 from lab.training.drills import register, words
 from lab.training.drills.course import explain_missing, first_drill_not_passed, supported_drills
 from lab.training.drills.debrief import (

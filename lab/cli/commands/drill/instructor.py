@@ -14,7 +14,7 @@ from lab.cli.progress import progress
 from lab.core.errors import BadInput
 from lab.core.text import SEMICOLON, _
 from lab.plan.letterhead import hospital_name
-from lab.replica.site.hospital import SiteReplica
+from lab.provision.hospital import SiteReplica
 from lab.results.report.table import print_table, wide_console
 from lab.training.drills import record, register, words
 from lab.training.drills.drill import get_drill_by_name

@@ -14,11 +14,17 @@ from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import LabError, QueryRejected, TimedOut
 from lab.core.text import _
 from lab.core.wait import wait_until
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.hospital import SiteReplica
+from lab.provision.reach import list_code_with_owner
 from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.systems.copies.nightly import connect_to_emergency_schema
 from lab.rehearsal.systems.copies.skipped import add_skipped_tables
-from lab.replica.comparison import (
+from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
+from lab.results.details import ComparisonDetail, CopyDifference
+from lab.results.timeline import Kind
+from lab.schema.tables.comparison import (
     Contents,
     CopyComparison,
     PossibleRowChanges,
@@ -27,12 +33,6 @@ from lab.replica.comparison import (
     count_unmerged_rows,
     read_schema_contents,
 )
-from lab.replica.database import connect_as_schema_owner
-from lab.replica.site.hospital import SiteReplica
-from lab.replica.site.reach import list_code_with_owner
-from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
-from lab.results.details import ComparisonDetail, CopyDifference
-from lab.results.timeline import Kind
 from lab.services.emergency.tables import list_transaction_tables
 
 TIMEOUT_S = 30.0  # for a database that is still starting

@@ -17,6 +17,8 @@ from lab.core.settings import ANSIBLE
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.plan.procedure import Procedure
+from lab.provision.connections import connect_as_system
+from lab.provision.dump import DATA_PUMP_DIR, DUMP_TIMEOUT_S
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.record import Rows
 from lab.rehearsal.run.runbook import BackupHandler
@@ -28,11 +30,9 @@ from lab.rehearsal.systems.copies.audit import (
     read_copied_schema,
 )
 from lab.rehearsal.systems.copies.skipped import add_skipped_tables
-from lab.replica.comparison import Contents, CopyComparison, compare_copy
-from lab.replica.database import connect_as_system
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.site.dump import DATA_PUMP_DIR, DUMP_TIMEOUT_S
 from lab.results.details import BackupFigures
+from lab.schema.tables.comparison import Contents, CopyComparison, compare_copy
 from lab.services.emergency.accounts import drop_account
 from lab.services.emergency.datapump import (
     COMPLETED_STATUSES,

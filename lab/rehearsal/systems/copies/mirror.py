@@ -12,10 +12,10 @@ from lab.core.errors import TimedOut
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.systems.copies.audit import UnreadableDatabaseCopy
-from lab.replica.comparison import CopyComparison
 from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults.processes import PROC, get_container_init_pid
 from lab.replica.handle import Replica
+from lab.schema.tables.comparison import CopyComparison
 from lab.services.array.block_store import BLOCK
 from lab.services.array.metadata import DATA_OFFSET
 

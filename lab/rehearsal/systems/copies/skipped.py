@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from lab.replica.comparison import GROUPED, SUMMED, Contents, CopyComparison
 from lab.results.checkers.data.copies import NOT_COMPARED
+from lab.schema.tables.comparison import GROUPED, SUMMED, Contents, CopyComparison
 
 
 def add_skipped_tables(

@@ -11,6 +11,7 @@ from typing import Any, Self
 from lab.core.errors import BadInput, LabError, StepFailed
 from lab.core.text import _
 from lab.core.wait import wait_until
+from lab.provision.database import read_keys_of_stored_requests
 from lab.rehearsal.readings.snapshots import get_snapshots
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.health import wait_for_database
@@ -26,15 +27,14 @@ from lab.rehearsal.systems.copies.nightly import (
 )
 from lab.rehearsal.systems.emergency.merge import MergeAudit
 from lab.rehearsal.systems.emergency.server import EmergencyServer, get_emergency_server
-from lab.replica.site.database import read_keys_of_stored_requests
-from lab.replica.workload.config import ResumeClientsMessage, WorkloadConfig
-from lab.replica.workload.process import WorkloadProcess
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, NOT_MERGED, list_rows_created_on_main_system
 from lab.results.checkers.procedure import EMERGENCY_DECISION
 from lab.results.details import DecisionDetail
 from lab.results.history import read_ledger
 from lab.results.timeline import Kind
+from lab.workload.config import ResumeClientsMessage, WorkloadConfig
+from lab.workload.process import WorkloadProcess
 
 PROCEDURE = "3.2.1-emergency-server"
 INCLUDED_PROCEDURES = {PROCEDURE: "3.2.1-nightly-copy"}  # its rehearsal begins with a copy

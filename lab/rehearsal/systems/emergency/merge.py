@@ -9,16 +9,16 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import LabError
+from lab.provision.connections import connect_as_schema_owner
+from lab.provision.reach import find_writable_tables_and_columns
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.systems.copies.audit import ERROR_CODE, call_timeout_ms
 from lab.rehearsal.systems.copies.nightly import connect_to_emergency_schema
-from lab.replica.database import connect_as_schema_owner
-from lab.replica.large_tables import choose_summed_tables
-from lab.replica.site.merge_changes import MOMENTS
-from lab.replica.site.merge_comparison import compare_merge
-from lab.replica.site.merge_readings import Reading, TableReader, read_keys
-from lab.replica.site.operation import ClientOperation
-from lab.replica.site.reach import find_writable_tables_and_columns
+from lab.schema.merge.changes import MOMENTS
+from lab.schema.merge.comparison import compare_merge
+from lab.schema.merge.readings import Reading, TableReader, read_keys
+from lab.schema.tables.large_tables import choose_summed_tables
+from lab.site.operation import ClientOperation
 
 
 class MergeAudit:

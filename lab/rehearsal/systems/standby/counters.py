@@ -6,13 +6,13 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from lab.core.text import _
+from lab.provision.binds import convert_database_errors
+from lab.provision.connections import connect_as_schema_owner, find_dsn_of_site
 from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.people import NO_INVOICES
-from lab.replica.database import connect_as_schema_owner, find_dsn_of_site
-from lab.replica.site.binds import convert_database_errors
-from lab.replica.site.counters import COUNTERS_SCRIPT
 from lab.results.checkers.new_primary import COUNTERS
 from lab.services.standby.state import DR, MAIN
+from lab.site.counters import COUNTERS_SCRIPT
 
 
 @dataclass

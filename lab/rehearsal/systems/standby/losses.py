@@ -10,13 +10,12 @@ import httpx
 from lab.core.errors import BadInput, LabError, StepFailed, TimedOut
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep, wait_until
+from lab.provision.binds import make_alias
+from lab.provision.connections import find_dsn_of_site
+from lab.provision.hospital import HospitalDatabase, make_hospital_database
 from lab.rehearsal.run.clients import app_server_url
 from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.people import RETRY_TIMEOUT_S
-from lab.replica.database import find_dsn_of_site
-from lab.replica.site.binds import make_alias
-from lab.replica.site.hospital import HospitalDatabase, make_hospital_database
-from lab.replica.workload.outcome import RepeatedOperation
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.details import OldPrimaryDetail, SiteFailoverDetail
 from lab.results.failovers import REENTRY_CLIENT, idempotency_key_for_reentry
@@ -28,6 +27,7 @@ from lab.results.history import (
     load_write_request_records,
 )
 from lab.results.timeline import Kind, select_entries
+from lab.workload.outcome import RepeatedOperation
 
 READ_TIMEOUT_S = 60.0
 SHORT_RETRY_S = 1.0  # once a second entry has failed, the run cannot pass, and hundreds more may fail

@@ -17,6 +17,7 @@ from lab.core.errors import QueryRejected, TimedOut
 from lab.core.text import _
 from lab.core.topology import LAN
 from lab.core.wait import wait_until
+from lab.provision.connections import LOGON_DENIED, connect_as_schema_owner, connect_as_system, find_dsn_of_site
 from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.systems.copies.audit import (
     TIMEOUT_S,
@@ -26,13 +27,12 @@ from lab.rehearsal.systems.copies.audit import (
     read_copied_schema,
 )
 from lab.rehearsal.systems.copies.skipped import add_skipped_tables
-from lab.replica.comparison import Contents, CopyComparison, compare_second_site
-from lab.replica.database import LOGON_DENIED, connect_as_schema_owner, connect_as_system, find_dsn_of_site
 from lab.replica.docker.dictionary import USERS
-from lab.replica.queries import fetch_dictionary_rows
 from lab.results.details import NewPrimaryDetail, SequencesDetail
 from lab.results.failovers import SECOND_SITE_COPY
 from lab.results.timeline import Kind
+from lab.schema.tables.comparison import Contents, CopyComparison, compare_second_site
+from lab.schema.tables.queries import fetch_dictionary_rows
 from lab.services.standby.state import DR, MAIN
 
 SERVICES = "db_engine_services"

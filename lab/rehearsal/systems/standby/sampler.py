@@ -15,12 +15,12 @@ from lab.core.errors import LabError, TimedOut
 from lab.core.text import _
 from lab.core.topology import Host
 from lab.core.wait import wait_until
+from lab.provision.connections import DatabaseProcessScanner, dsn_on_management_network
+from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.run.record import Rows
-from lab.replica.database import DatabaseProcessScanner, dsn_on_management_network
 from lab.replica.docker.standby import DATABASE_GROUPS, make_broker_client
 from lab.replica.faults.processes import is_running
-from lab.replica.site.hospital import SiteReplica
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
 from lab.results.run_data import Row
 from lab.services.standby.state import DR, MAIN

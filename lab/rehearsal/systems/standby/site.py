@@ -18,11 +18,11 @@ from lab.rehearsal.systems.standby.counters import get_counters
 from lab.rehearsal.systems.standby.losses import get_losses
 from lab.rehearsal.systems.standby.readings import get_new_primary
 from lab.replica.docker.standby import find_primary_site, make_broker_client
-from lab.replica.site.site import DATABASE
 from lab.results.details import DecisionDetail
 from lab.results.history import LedgerRecord
 from lab.results.timeline import Kind
 from lab.services.standby.state import DR, MAIN
+from lab.site.site import DATABASE
 
 FAILOVER_DECISION = "fail over to the standby"
 

@@ -246,7 +246,7 @@ def check_data_kept(run_data: RunData) -> Finding:
     """Check that a user-defined site's tables changed only in ways that its workload's SQL can cause.
 
     The result is "unknown" if the state before and after the run was not recorded. The check is beyond the lab
-    if the lab cannot tell which tables the workload changes. See `lab/replica/site/reach.py`.
+    if the lab cannot tell which tables the workload changes. See `lab/provision/reach.py`.
     """
     tables = run_data.states_before_and_after.tables_as(TableCounts)
     problems = [
@@ -282,7 +282,7 @@ def check_operations_wrote(run_data: RunData) -> Finding:
     """Check that a site's SQL operations had an effect. One that stores nothing cannot show that nothing is lost.
 
     It fails if one changed no row, and is "unknown" if that one ran only a few times or may have used up its work.
-    See `lab/replica/site/effects.py`.
+    See `lab/provision/effects.py`.
     """
     effects = [row for row in run_data.final_rows("effects") if row["wrote"] is not None]
     lookups = [row["operation"] for row in run_data.final_rows("effects") if row["wrote"] is None]

@@ -16,10 +16,6 @@ import pytest
 
 from lab.plan.areas import HospitalArea
 from lab.plan.limits import Limits
-from lab.replica.snapshot import read_snapshot
-from lab.replica.table_snapshot import Snapshot
-from lab.replica.workload.client_pool import ClientPool, PatientVisitStep, Visit
-from lab.replica.workload.config import RateAndTimeouts
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.metadata import parse_metadata
 from lab.results.run_data import RunData
@@ -31,6 +27,10 @@ from lab.sample.operations import PATHS
 from lab.sample.workload.inpatients import InpatientClientPool
 from lab.sample.workload.outpatients import OutpatientClientPool
 from lab.sample.workload.patients import RandomRequestBodyBuilder
+from lab.schema.tables.snapshot import read_snapshot
+from lab.schema.tables.table_snapshot import Snapshot
+from lab.workload.client_pool import ClientPool, PatientVisitStep, Visit
+from lab.workload.config import RateAndTimeouts
 from tests.stored_values import make_state
 
 from .hospital import Hospital, hospital_of_its_own

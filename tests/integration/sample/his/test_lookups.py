@@ -18,11 +18,6 @@ import pytest
 from jinja2 import DictLoader
 
 from lab.plan.limits import Limits
-from lab.replica.snapshot import read_snapshot
-from lab.replica.workload.client_pool import ClientPool
-from lab.replica.workload.config import RateAndTimeouts
-from lab.replica.workload.executor import RequestExecutor
-from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import READ, filter_write_request_records, read_ledger
 from lab.results.metadata import RunMetadata
@@ -37,7 +32,12 @@ from lab.sample.workload import lookups
 from lab.sample.workload.inpatients import InpatientClientPool
 from lab.sample.workload.outpatients import OutpatientClientPool
 from lab.sample.workload.patients import RandomRequestBodyBuilder
+from lab.schema.tables.snapshot import read_snapshot
 from lab.services.dbclient.refusals import RetryableNotExecutedError
+from lab.workload.client_pool import ClientPool
+from lab.workload.config import RateAndTimeouts
+from lab.workload.executor import RequestExecutor
+from lab.workload.ledger import ClientRequestLogWriter
 from tests.stored_values import make_state
 
 from .hospital import Hospital, hospital_of_its_own

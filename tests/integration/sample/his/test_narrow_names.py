@@ -10,7 +10,7 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.core.privacy import mask_data_in_error
 from lab.core.settings import PROJECT
-from lab.replica.site.export_runner import run_statements_strictly
+from lab.schema.scripts.export_runner import run_statements_strictly
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.findings import Kind
 from lab.verify.steps.apply import judge_error

@@ -9,7 +9,6 @@ from decimal import Decimal
 import oracledb
 import pytest
 
-from lab.replica.snapshot import read_snapshot
 from lab.sample.his.schema.seed import insert_initial_sample_data
 from lab.sample.his.schema.versions import (
     SchemaMigrationFile,
@@ -17,6 +16,7 @@ from lab.sample.his.schema.versions import (
     apply_missing_schema_files,
     read_schema_files,
 )
+from lab.schema.tables.snapshot import read_snapshot
 
 from .hospital import Hospital, hospital_of_its_own
 

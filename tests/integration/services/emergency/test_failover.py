@@ -12,9 +12,9 @@ import oracledb
 import pytest
 
 from lab.core.errors import BadInput
+from lab.provision.connections import connect_as_system
 from lab.rehearsal.systems.copies.audit import CopyAudit
 from lab.rehearsal.systems.standby import readings
-from lab.replica.database import connect_as_system
 from lab.sample.database import SampleDatabase
 from lab.services.emergency import failover
 from lab.services.emergency.failover import (

@@ -9,7 +9,6 @@ from typing import Any
 import pytest
 
 from lab.plan.limits import Limits
-from lab.replica.snapshot import read_snapshot
 from lab.results.checkers.data.operations import (
     MAIN_BEFORE_MERGE,
     check_lost_operations,
@@ -28,6 +27,7 @@ from lab.sample.emergency import activation, merge
 from lab.sample.emergency.activation import activate_emergency_system
 from lab.sample.emergency.merge_undo import undo_merge
 from lab.sample.his.audit import rows_for_final_state_file
+from lab.schema.tables.snapshot import read_snapshot
 from lab.services.emergency.business import SEQUENCE_GAP
 from tests.integration.sample.his.hospital import Hospital, hospital_of_its_own
 from tests.integration.services.emergency.test_bad_merges import asked, changed, merged

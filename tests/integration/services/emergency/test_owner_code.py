@@ -15,7 +15,7 @@ import oracledb
 import pytest
 
 from lab.core.settings import ANSIBLE
-from lab.replica.comparison import PossibleRowChanges, compare_copy, read_schema_contents
+from lab.schema.tables.comparison import PossibleRowChanges, compare_copy, read_schema_contents
 from lab.services.dbclient.script import split_statements
 from lab.services.emergency import backup_proof, nightly
 from lab.services.emergency.checksums import describe_checksum_mismatch

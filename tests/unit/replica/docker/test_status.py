@@ -74,8 +74,8 @@ def test_the_status_of_an_unhealthy_lab_with_a_standby_fits_80_columns(language:
     monkeypatch.setattr(
         "lab.cli.commands.status.SiteReplica", lambda _: SimpleNamespace(settings=settings, topology=topology)
     )
-    monkeypatch.setattr("lab.replica.health.runner.run_replica_health_checks", lambda *_, **__: status)
-    monkeypatch.setattr("lab.replica.health.runner.read_emergency_server_status", lambda *_, verify: None)
+    monkeypatch.setattr("lab.health.runner.run_replica_health_checks", lambda *_, **__: status)
+    monkeypatch.setattr("lab.health.runner.read_emergency_server_status", lambda *_, verify: None)
     assert main(["status", "--lang", language]) == 1
     output = capsys.readouterr().out
     assert max(map(cell_len, output.splitlines())) <= 80

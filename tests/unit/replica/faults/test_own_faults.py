@@ -20,7 +20,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.replica.docker.execution import CompletedCommand
 from lab.replica.faults import processes, registry, shell
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.replica.site.loader import check_site
+from lab.site.loader import check_site
 
 A, B, NAME = "dbserver-a", "dbserver-b", "only-in-this-test"
 FAULT = {

@@ -12,12 +12,12 @@ from click.testing import CliRunner
 from lab.cli import cli
 from lab.cli.commands import doctor
 from lab.core.errors import BadInput, StepFailed
+from lab.provision.hospital import SiteReplica
 from lab.replica.docker import cleanup
 from lab.replica.docker.execution import CompletedCommand
 from lab.replica.images import backup_trial
 from lab.replica.images.standby_trial import StandbySmokeTest
 from lab.replica.images.trial import EngineSmokeTest, find_crash_recovery_problems, find_dump_import_problems
-from lab.replica.site.hospital import SiteReplica
 
 
 @pytest.mark.parametrize(

@@ -7,11 +7,11 @@ from dataclasses import replace
 from datetime import datetime
 from functools import cache
 
-from lab.replica.site.site import DATABASE
 from lab.results.history import first_success_per_operation
 from lab.results.run_data import Row, RunData
 from lab.results.run_state import RunState
 from lab.results.verdict import Outcome
+from lab.site.site import DATABASE
 from tests.mutants.mutations import with_state
 from tests.unit.results.checkers.sound_run import END, RUN, sound_run
 

@@ -129,7 +129,7 @@ def test_the_judge_names_no_checker():
 
 
 def test_site_check_refuses_a_misspelt_checker(tmp_path, capsys):
-    folder = copytree(PROJECT / "lab/replica/site/example", tmp_path / "site")
+    folder = copytree(PROJECT / "lab/site/example", tmp_path / "site")
     with (folder / "site.yml").open("a") as file:
         file.write("accept_unchecked: [data-kept, emergency-merge]\n")
     assert main(["site", "check", str(folder)]) == 2

@@ -2,10 +2,10 @@
 
 import pytest
 
-from lab.replica.site.operation import list_bind_names
 from lab.sample.his.schema.versions import SchemaSetupError, read_schema_files
 from lab.services.dbclient.script import remove_comments_and_strings, split_statements
 from lab.services.emergency.merge_script import replace_links_with_staging_tables
+from lab.site.operation import list_bind_names
 
 
 @pytest.mark.parametrize(

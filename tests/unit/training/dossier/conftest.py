@@ -7,7 +7,7 @@ import pytest
 
 from lab.core.settings import make_settings, runs_root_folder
 from lab.plan.catalogue import read_emergency_plan
-from lab.replica.configuration import hash_configuration_parts
+from lab.provision.configuration import hash_configuration_parts
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import LedgerFileWriter, read_ledger
 from lab.results.metadata import parse_metadata

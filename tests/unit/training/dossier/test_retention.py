@@ -35,7 +35,7 @@ def prune(*options: str) -> None:
 
 def clean(folder: Path, **variables: str) -> int:
     """Run a site's `.ci/job clean`, with a `sudo` that changes no user."""
-    script = f"""mkdir -p .ci; cp {PROJECT}/lab/replica/site/example/.ci/* .ci
+    script = f"""mkdir -p .ci; cp {PROJECT}/lab/site/example/.ci/* .ci
     echo 'shift; exec "$@"' >sudo; chmod +x sudo; PATH=$PWD:$PATH .ci/job clean"""
     environment = {**os.environ, "LAB_PROGRAM": str(Path(sys.executable).with_name("lab")), **variables}
     return subprocess.run(["bash", "-ec", script], cwd=folder, env=environment).returncode

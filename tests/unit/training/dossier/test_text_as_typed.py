@@ -9,7 +9,7 @@ import yaml
 from icalendar import Calendar
 
 from lab.cli import main
-from lab.replica.site.scaffold import create_site_folder_from_example
+from lab.site.scaffold import create_site_folder_from_example
 from lab.training.dossier.writer import _write_csv
 from tests.unit.training.dossier.conftest import ended, recording
 from tests.unit.training.dossier.test_dossier import form, printed, written

@@ -33,7 +33,7 @@ ARRAY = ArrayStatus("healthy", {"array-controller-1": "owner", "array-controller
 
 @pytest.fixture(autouse=True)
 def _no_servers_to_check(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("lab.replica.health.runner.make_replica_health_check_targets", lambda *_: [])
+    monkeypatch.setattr("lab.health.runner.make_replica_health_check_targets", lambda *_: [])
 
 
 class FakeLab:
@@ -90,9 +90,7 @@ def fake(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> FakeLab:
 @pytest.fixture
 def view(fake: FakeLab, monkeypatch: pytest.MonkeyPatch) -> CachedLabStatusView:
     monkeypatch.setattr("lab.training.console.view.find_nodes_running_database", lambda _: {"dbserver-a"} - fake.off)
-    monkeypatch.setattr(
-        "lab.replica.health.runner.read_emergency_server_status", lambda *_, verify: fake.emergency_status()
-    )
+    monkeypatch.setattr("lab.health.runner.read_emergency_server_status", lambda *_, verify: fake.emergency_status())
     monkeypatch.setattr("lab.results.report.follower.STALE_AFTER_S", 3600)
     return CachedLabStatusView(fake)
 

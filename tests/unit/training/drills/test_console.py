@@ -11,7 +11,7 @@ from starlette.testclient import TestClient
 
 from lab.core.errors import LabError
 from lab.core.settings import LabSettings, save_lab_settings
-from lab.replica.provision import IMAGE_TAGS_FILE
+from lab.provision.replicas import IMAGE_TAGS_FILE
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.report import follower as ledger
 from lab.results.report.follower import LiveClientRequestStats, find_folder_of_run_in_progress

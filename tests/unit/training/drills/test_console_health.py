@@ -33,7 +33,7 @@ def checks(view, monkeypatch):
         checks.saved_times.add(save_times)
         return replace(replica.status(), checked=tuple(checks.found))
 
-    monkeypatch.setattr("lab.replica.health.runner.run_replica_health_checks", run)
+    monkeypatch.setattr("lab.health.runner.run_replica_health_checks", run)
     monkeypatch.setattr(monitor, "monotonic", lambda: checks.now)
     view.look.seconds = view._status.seconds = -1
     return checks
@@ -95,7 +95,7 @@ def test_a_problem_of_lab_status_marks_its_server(view, checks, monkeypatch, pro
     "copy", [None, EmergencyServerStatus(1, (Code.NIGHTLY_COPY("stored", "damaged", host="emergency-server"),), False)]
 )
 def test_a_bad_or_silent_copy_marks_the_emergency_server(view, checks, monkeypatch, copy) -> None:
-    monkeypatch.setattr("lab.replica.health.runner.read_emergency_server_status", lambda *_, verify: verify and copy)
+    monkeypatch.setattr("lab.health.runner.read_emergency_server_status", lambda *_, verify: verify and copy)
     assert marked(look_after_checks(view)) == {"emergency-server"}
 
 
@@ -115,7 +115,7 @@ def test_failed_checks_are_not_green(view, checks, monkeypatch) -> None:
     def fail(*_, **__):
         raise LabError("Docker refused")
 
-    monkeypatch.setattr("lab.replica.health.runner.run_replica_health_checks", fail)
+    monkeypatch.setattr("lab.health.runner.run_replica_health_checks", fail)
     assert_claims_nothing(look_after_checks(view), "no_status")
 
 

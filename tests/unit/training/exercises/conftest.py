@@ -12,8 +12,6 @@ import pytest
 from fastapi.testclient import TestClient
 
 from lab.core.wait import wait_until
-from lab.replica.workload.config import RateAndTimeouts
-from lab.replica.workload.ledger import ClientRequestLogWriter
 from lab.results.history import LedgerRecord, load_write_request_records
 from lab.sample.site import SAMPLE
 from lab.sample.workplaces import WORKPLACES
@@ -23,7 +21,9 @@ from lab.training.exercises.folder import FILE, ExerciseFolder
 from lab.training.exercises.gateway import ExerciseWebGateway
 from lab.training.exercises.relay import ParticipantRequestProxy
 from lab.training.exercises.state import ExerciseState, SystemInUse
-from tests.unit.replica.workload.fake_his import LISTS, FakeHis, fake_his
+from lab.workload.config import RateAndTimeouts
+from lab.workload.ledger import ClientRequestLogWriter
+from tests.unit.workload.fake_his import LISTS, FakeHis, fake_his
 
 RUN = "0a1b2c3d-4e5f"
 

@@ -1,0 +1,1 @@
+"""Put a site on a replica: build its servers, load its schema, and start its application and clients."""

@@ -1,0 +1,74 @@
+"""Loading a site's `schema/` into an empty account, and the record of that load in the lab's table there."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable
+from dataclasses import asdict
+from itertools import groupby
+from pathlib import Path
+
+import oracledb
+
+from lab.core.text import _
+from lab.schema.scripts.export_runner import run_exported_statements
+from lab.schema.scripts.invalid_objects import find_invalid_objects
+from lab.schema.scripts.left_out import LeftOut, SchemaLoad, format_warnings
+from lab.schema.scripts.rows import fill_empty_tables
+from lab.schema.tables.queries import LEDGER
+from lab.site.dump_file import is_data_pump_file_name
+from lab.site.site import Site
+
+DumpImporter = Callable[[Path], tuple[list[str], list[LeftOut]]]
+LOAD_RULES = 2  # part of the schema's hash, so that a load by older rules is repeated
+SCHEMA = "(schema)"  # the kind of the rows that a finished load writes: the schema's hash, and the parts of its record
+WRITE_PART = f"INSERT INTO {LEDGER} (op_key, kind, answer) VALUES (:1, '{SCHEMA}', :2)"
+READ_PARTS = f"SELECT answer FROM {LEDGER} WHERE kind = '{SCHEMA}' AND op_key LIKE 'load-%' ORDER BY op_key"
+PART_BYTES = 4000  # the size of the column
+COUNT_TABLES = "SELECT COUNT(*) FROM user_tables"
+
+
+def load_schema(connection: oracledb.Connection, site: Site, import_dump: DumpImporter) -> tuple[SchemaLoad, list[str]]:
+    """Load the scripts and Data Pump files, and generate rows. Return the record and messages. Raises LabError."""
+    load = SchemaLoad()
+    messages: list[str] = []
+    for are_dumps, group in groupby(site.schema, is_data_pump_file_name):
+        if are_dumps:
+            for notes, left_out in map(import_dump, group):
+                messages += notes
+                load.left_out += left_out
+        else:
+            paths = set(group)
+            statements = [statement for statement in site.schema_statements if statement.path in paths]
+            notes, left_out, rejected = run_exported_statements(connection, statements)
+            messages += notes
+            load.left_out += left_out
+            load.rejected += rejected
+    known = load.missing_objects
+    for (kind, name), error in find_invalid_objects(connection).items():  # of a Data Pump file, or of dynamic SQL
+        if (kind, name) not in known:
+            load.left_out.append(LeftOut(kind, name, "schema/", error))
+    if site.rows:
+        inserted, still_empty = fill_empty_tables(connection, site.rows)
+        messages.append(_("{} rows made for its empty tables").format(inserted))
+        load.left_out += still_empty
+    ((load.tables,),) = connection.cursor().execute(COUNT_TABLES)
+    return load, [load.describe_tables(), *messages, *format_warnings(load.left_out)]
+
+
+def store_schema_load(cursor: oracledb.Cursor, load: SchemaLoad) -> None:
+    """Write the record beside the data that it describes, without a commit. Raises oracledb.Error."""
+    text = json.dumps(asdict(load))
+    for start in range(0, len(text), PART_BYTES):
+        cursor.execute(WRITE_PART, [f"load-{start:012}", text[start : start + PART_BYTES]])
+
+
+def read_schema_load(cursor: oracledb.Cursor) -> SchemaLoad | None:
+    """Read the record, or return None if an earlier release has loaded the schema. Raises oracledb.Error."""
+    text = "".join(part for (part,) in cursor.execute(READ_PARTS))
+    if not text:
+        return None
+    values = json.loads(text)
+    for name in ("left_out", "rejected"):
+        values[name] = [LeftOut(**item) for item in values[name]]
+    return SchemaLoad(**values)

@@ -1,1 +1,0 @@
-"""The health checks as a testinfra suite: `pytest lab/replica/health/suite --inventory FOLDER`."""

@@ -1,0 +1,1 @@
+"""SQL scripts, and the comparison of tables."""

@@ -1,0 +1,1 @@
+"""The comparison by which a site's `merge.sql` is judged."""

@@ -1,0 +1,1 @@
+"""Read and run SQL scripts as the usual tools write them."""

@@ -1,0 +1,1 @@
+"""Snapshots of tables, and the comparison of a copy with its source."""
