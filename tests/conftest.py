@@ -4,8 +4,6 @@ LAB_TEST_NAME names the lab to use; the default is one of this checkout's own, s
 machine does not interfere. One that is up already is used as it is, and stays up.
 """
 
-from __future__ import annotations
-
 import os
 import zlib
 from collections.abc import Generator, Iterator

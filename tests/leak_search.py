@@ -1,7 +1,5 @@
 """A search of files for an invented patient's data, also inside archives and in encoded forms."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import html

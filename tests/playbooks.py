@@ -1,7 +1,5 @@
 """Ansible for tests that have no replica."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

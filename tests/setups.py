@@ -5,8 +5,6 @@ When all have passed, the next call begins anew, and so does a new version. Name
 With `--resume`, which `make test-all` gives, a complete pass still counts where `tests/tiers.py` would count it.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

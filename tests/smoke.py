@@ -1,7 +1,5 @@
 """The program behind `make test`: it runs what can run on this machine, shows progress, and ends with one total."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

@@ -3,8 +3,6 @@
 Each raises RunDataIncomplete for an invalid value. Otherwise a test could get "unknown" for the wrong reason.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

@@ -4,8 +4,6 @@ It fails a skip that is not listed here, takes one case of each long table, and 
 `CASES=all` takes every case. With `KEEP_PASSES=yes`, passes on earlier commits of this version count too.
 """
 
-from __future__ import annotations
-
 import os
 from collections import defaultdict
 from collections.abc import Generator, Iterable

@@ -1,7 +1,5 @@
 """The installer's last step: `python -m lab.bundle.loader ARCHIVE TAG...` loads the bundle's images."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

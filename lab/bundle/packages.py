@@ -1,7 +1,5 @@
 """The Python and Debian packages that go into a bundle."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The search for secrets and database files in what goes into a bundle."""
 
-from __future__ import annotations
-
 import json
 import re
 import tarfile

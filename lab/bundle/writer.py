@@ -1,7 +1,5 @@
 """The creation of a bundle, which is a zip file that Python can run."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import json

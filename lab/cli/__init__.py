@@ -1,7 +1,5 @@
 """The `lab` command: a group of thin commands, one module each under lab/cli/commands."""
 
-from __future__ import annotations
-
 import gc
 import importlib
 import io

@@ -1,7 +1,5 @@
 """click in the reader's language: `--lang` on every command, help texts, and click's own messages."""
 
-from __future__ import annotations
-
 import functools
 import os
 import re

@@ -1,7 +1,5 @@
 """The options that choose a lab and the form of the answer."""
 
-from __future__ import annotations
-
 import functools
 import json
 import os

@@ -1,7 +1,5 @@
 """A command's output: the file that `--out` names, and text that fits the terminal."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import sys

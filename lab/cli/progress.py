@@ -1,7 +1,5 @@
 """Showing what a long command is doing: one moving line on a terminal, plain lines elsewhere."""
 
-from __future__ import annotations
-
 import logging
 import os
 import sys

@@ -1,7 +1,5 @@
 """Validate what a site says about the plan, drills and checkers."""
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """What `lab site check` says about a site's limits: which judge each procedure, and which judge nothing."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """`lab -v`: the log of what the lab is doing, without secrets."""
 
-from __future__ import annotations
-
 import logging
 import os
 import re

@@ -1,7 +1,5 @@
 """How a health check declares where it runs and which procedures depend on it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 

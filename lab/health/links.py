@@ -3,8 +3,6 @@
 A link is a health check. docs/reference/readiness.md lists them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from lab.core.problems import Code, Problem, Severity

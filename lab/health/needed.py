@@ -1,7 +1,5 @@
 """Which of Pacemaker's resources the service needs. A problem of any other resource is only a warning."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What `lab ready` and `lab measure` need beyond python-oracledb's thin mode, such as an installed Oracle client."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

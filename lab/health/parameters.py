@@ -1,7 +1,5 @@
 """Those settings of Pacemaker's resources that say where something is. The others may be passwords."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from lab.health.server import HealthCheckTarget

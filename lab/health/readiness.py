@@ -1,7 +1,5 @@
 """The health checks' results by procedure: as text, as JSON, and as metrics."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Passwords that a real BMC or database has refused. Trying one again every morning would lock the account."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from lab.core.digest import short_hash

@@ -1,7 +1,5 @@
 """Running the health checks on all servers at once."""
 
-from __future__ import annotations
-
 import importlib
 import inspect
 import pkgutil

@@ -1,7 +1,5 @@
 """A server under check: testinfra's host, its description, and the answers that several checks share."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

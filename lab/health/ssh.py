@@ -1,7 +1,5 @@
 """Reaching a real server: one SSH connection, a known host key, and a time limit for every command."""
 
-from __future__ import annotations
-
 import logging
 import tempfile
 from collections.abc import Iterator

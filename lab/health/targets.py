@@ -1,7 +1,5 @@
 """The servers to check: the real ones over SSH, or a replica's."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager
 from pathlib import Path

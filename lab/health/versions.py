@@ -1,7 +1,5 @@
 """The versions and time-outs on which a verdict rests, measured in the same way on a replica and on a real server."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """A measurement from its first logon to its seal."""
 
-from __future__ import annotations
-
 import gc
 import secrets
 import socket

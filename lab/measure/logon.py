@@ -5,8 +5,6 @@ then says nothing. Python's audit event `socket.connect` shows the socket, so th
 An Oracle client has its own sockets, so only its own time-outs end a logon.
 """
 
-from __future__ import annotations
-
 import ctypes
 import re
 import select

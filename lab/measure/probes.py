@@ -4,8 +4,6 @@ Only a target's logon client logs on. Its connection becomes an open session if 
 failed. Otherwise the reader of GV$SESSION gets it, if that needs one.
 """
 
-from __future__ import annotations
-
 import itertools
 import logging
 import ssl

@@ -1,7 +1,5 @@
 """The clock and the ledger of a measurement. In memory, it keeps only each client's present state."""
 
-from __future__ import annotations
-
 import itertools
 import threading
 import time

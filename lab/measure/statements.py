@@ -1,7 +1,5 @@
 """Every statement that `lab measure` sends. The guide lists them for the DBA."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Any

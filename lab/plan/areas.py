@@ -1,7 +1,5 @@
 """The plan's two areas, each with its application server, and the requests that their clients send."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum

@@ -4,8 +4,6 @@ A site overrides the plan in a folder with the same layout, and excludes clauses
 disaster-recovery centre are excluded unless its `site.yml` has `standby: true`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """A clause of the emergency plan, the unit in which the plan is performed and checked."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import asdict, dataclass
 from enum import StrEnum

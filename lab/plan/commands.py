@@ -1,7 +1,5 @@
 """The commands that a runbook shows for each step: the playbook call, and the manual commands."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from abc import ABC, abstractmethod

@@ -1,7 +1,5 @@
 """The model of departures.yml: where a rehearsal does not follow the plan's text."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What a verdict on each database engine proves about the hospital's Oracle, and what it does not."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.core.timing import TimingProfile
 

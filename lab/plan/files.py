@@ -1,7 +1,5 @@
 """The pydantic models of the plan's YAML files."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import fields
 from typing import Annotated, Any, Literal, Self

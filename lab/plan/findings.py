@@ -1,7 +1,5 @@
 """The findings about the plan, from findings.yml."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What a hospital's own command must guarantee, where it takes the place of one of the replica's."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 

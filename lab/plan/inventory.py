@@ -1,7 +1,5 @@
 """A hospital's own Ansible inventory, as Ansible reads it. No server is contacted."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The header of the printed plan: its version, who approved it, whom to call."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from lab.core.dates import Date

@@ -1,7 +1,5 @@
 """The limits (such as the RTO) that a rehearsal must meet. Each run stores the limits that apply to it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, fields, replace
 from enum import StrEnum
@@ -145,9 +143,13 @@ def limits_from_dict(values: Mapping[str, Any], where: str = "") -> Limits:
     return Limits().with_overrides(values, where)
 
 
-_VALIDATED_TYPES = {"float": Annotated[Seconds, Field(gt=0, lt=1_000_000)], "int": Count, "int | None": Count | None}
+_VALIDATED_TYPES: dict[Any, Any] = {
+    float: Annotated[Seconds, Field(gt=0, lt=1_000_000)],
+    int: Count,
+    int | None: Count | None,
+}
 FIELDS: dict[str, Any] = {
-    limit.name: (_VALIDATED_TYPES.get(str(limit.type), limit.type), limit.default) for limit in fields(Limits)
+    limit.name: (_VALIDATED_TYPES.get(limit.type, limit.type), limit.default) for limit in fields(Limits)
 }
 FIELDS["rpo_s"] = (Annotated[Seconds, Field(ge=0, lt=1_000_000)], Limits.rpo_s)
 LimitValues: Any = create_model("LimitValues", __base__=StrictYamlModel, **FIELDS)

@@ -3,8 +3,6 @@ r"""The plan's texts as Markdown that shows them as they were typed.
 People also read a runbook unrendered, so `C:\backup`, `HIS_PROOF` and `[lab]`, which mean nothing, get no backslash.
 """
 
-from __future__ import annotations
-
 import re
 import string
 from collections.abc import Callable

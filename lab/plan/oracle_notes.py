@@ -1,7 +1,5 @@
 """The notes "On RAC / Data Guard", which the drills' debriefings, the runbooks and the reference share."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 

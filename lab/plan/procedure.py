@@ -1,7 +1,5 @@
 """A procedure of the plan: its clauses, its limits, and the checkers that check them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property

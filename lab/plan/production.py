@@ -1,7 +1,5 @@
 """The description of a hospital's real servers; ansible/inventory/production.example explains every value."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections import Counter

@@ -1,7 +1,5 @@
 """Runbooks in Markdown, generated from the plan."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """The commands and instructions of one step of a runbook, as blocks of Markdown in both languages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby

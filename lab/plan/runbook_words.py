@@ -1,7 +1,5 @@
 """The fixed texts of a runbook, in both languages."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.plan.clause import Condition, Language
 from lab.plan.engine_note import CLIENT_PHRASES, NO_RAC, NOTES, SIMULATED

@@ -1,7 +1,5 @@
 """The servers that a runbook's command is for, in the replica and in production."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from functools import cache

@@ -1,7 +1,5 @@
 """Which of the limits in a site's `site.yml` apply to a rehearsal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 

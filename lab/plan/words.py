@@ -1,7 +1,5 @@
 """Formatting of the plan for a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from lab.core.text import Language, _

@@ -1,7 +1,5 @@
 """Starting and stopping a site's application on the application servers, and reading its log."""
 
-from __future__ import annotations
-
 import io
 import re
 import tarfile

@@ -4,8 +4,6 @@ The values may be real patients' data. They and the key of their aliases are onl
 is left of them when it ends or is killed.
 """
 
-from __future__ import annotations
-
 import hmac
 import secrets
 from collections.abc import Collection, Iterator, Mapping

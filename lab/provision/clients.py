@@ -3,8 +3,6 @@
 SQL operations go to the database. The users of a locustfile send their requests to the application servers.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import logging

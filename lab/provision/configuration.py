@@ -1,7 +1,5 @@
 """Digests of the configuration that a run is valid for."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from lab.core.settings import ANSIBLE, LabSettings

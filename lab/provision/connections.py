@@ -1,7 +1,5 @@
 """Where the replica's database runs now, and connections to it with Oracle's driver."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

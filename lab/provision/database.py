@@ -4,8 +4,6 @@ Each operation's transaction also writes its key into the ledger: this is how lo
 without knowing anything of the schema.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext

@@ -4,8 +4,6 @@ A desk first asks its application server's health page, and runs the operation o
 So it stands still when that server fails, and can be sent to another one, or to the second site.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """The reason why a site's connect string does not reach a database that is running."""
 
-from __future__ import annotations
-
 import re
 import socket
 import struct

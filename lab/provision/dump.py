@@ -1,7 +1,5 @@
 """A Data Pump file of the real schema, read by the replica's own impdp. It stays encrypted, and no copy is kept."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Whether each of a site's SQL operations has changed a row. A commit alone does not show that."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping, Sequence

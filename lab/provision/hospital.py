@@ -1,7 +1,5 @@
 """The interface to a hospital's database and clients, for the sample and for your site."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property, partial

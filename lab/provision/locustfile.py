@@ -1,7 +1,5 @@
 """A site's locustfile: its settings, and a short trial that finds mistakes before the first fault."""
 
-from __future__ import annotations
-
 import asyncio
 import tempfile
 import time

@@ -1,7 +1,5 @@
 """How the simulated SQL clients, which run outside the replica's servers, log on with a site's connect string."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import Awaitable, Callable, Mapping, Sequence

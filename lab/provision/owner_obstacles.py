@@ -1,7 +1,5 @@
 """The places where a site's files name the schema's owner, and where the emergency server's copy cannot follow."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lab.core.text import _, labelled

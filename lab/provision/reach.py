@@ -1,7 +1,5 @@
 """What a site's operations can change, read from their statements and the schema's stored code. All else must stay."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Sequence

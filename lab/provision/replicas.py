@@ -1,7 +1,5 @@
 """Building a replica, resetting it, and removing it without a trace."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import time

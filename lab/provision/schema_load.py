@@ -1,7 +1,5 @@
 """Loading a site's `schema/` into an empty account, and the record of that load in the lab's table there."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import asdict

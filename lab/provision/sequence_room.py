@@ -1,7 +1,5 @@
 """Sequences that are too near their end to be raised for the emergency server or after a failover."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 It shows early what does not load, and measures the data. The LUN and the time-outs then follow their size.
 """
 
-from __future__ import annotations
-
 import math
 from functools import partial
 from ipaddress import IPv4Network

@@ -1,7 +1,5 @@
 """The API for rehearsal tests: the hospital and its servers. See docs/how-to/extending.md for examples."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 Healing happens however the run ends. A run that was killed is healed when the next one begins.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress

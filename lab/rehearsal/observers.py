@@ -4,8 +4,6 @@ An observer is a function that takes the run's context, and returns a context ma
 runs. It stores what it saw on the timeline or in `context.record.folder`, or in final.json through `context.reads`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext

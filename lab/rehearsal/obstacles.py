@@ -1,7 +1,5 @@
 """What a site's files show to be missing for its procedures, before any replica is built."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from typing import Any

@@ -3,8 +3,6 @@
 Every pytest of this environment loads it, so it imports the lab only once it meets such a test.
 """
 
-from __future__ import annotations
-
 import inspect
 import os
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The runner that performs one rehearsal, checks it and stores the result."""
 
-from __future__ import annotations
-
 import re
 import traceback
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The lab's own account and table, and the program with which `lab.rehearsal.run.burst` commits rows at each fault."""
 
-from __future__ import annotations
-
 import json
 import os
 import select

@@ -4,8 +4,6 @@ A profile is a block at the end of corosync.conf, so a node that reboots keeps i
 records that the block may be there, so that the next command can remove it if this one is killed.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

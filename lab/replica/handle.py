@@ -1,7 +1,5 @@
 """`Replica`: the handle through which the lab reaches its servers. `lab.provision` builds and removes them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace

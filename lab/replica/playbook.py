@@ -1,7 +1,5 @@
 """Running a playbook: the one place that calls ansible-runner."""
 
-from __future__ import annotations
-
 import json
 import linecache
 import logging

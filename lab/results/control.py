@@ -3,8 +3,6 @@
 `lab.rehearsal.readings.control` performs the experiment.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterator, Mapping, Sequence

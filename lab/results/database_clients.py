@@ -1,7 +1,5 @@
 """The note on the database client of a run. An outage depends on that client as much as on the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 
 from lab.core.text import COMMA

@@ -1,7 +1,5 @@
 """A stored run compared with the plan's text, for its report, the index and the dossier. No verdict depends on it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

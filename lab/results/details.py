@@ -3,8 +3,6 @@
 None means that a value was not recorded. Do not give a field a default with which a checker would pass.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum

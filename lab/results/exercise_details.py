@@ -1,7 +1,5 @@
 """The types of `detail` for the timeline entries of an exercise. A participant's entry has the seat as its `name`."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from lab.results.records import Record

@@ -5,8 +5,6 @@ The reference model gets the run without it, and is as strict as in any other ru
 ledger, because the clients were really served. An operation that staff enter again is a new one, with a new key.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from math import inf

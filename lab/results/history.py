@@ -5,8 +5,6 @@ faults and steps. Each writer's last line is `{"end": N}`, its record count, whi
 with `"chain": "WRITER:HASH"`, a hash of the record and of the same writer's previous link.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

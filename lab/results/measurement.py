@@ -5,8 +5,6 @@ An attempt is one record, written at its end. `server` is the target, such as `#
 A target has an open session on each instance. `request` then has the number `session`, and `last` if it logs off.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

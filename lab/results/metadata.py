@@ -1,7 +1,5 @@
 """The types of run.json: what was rehearsed or measured, and under which conditions."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """An outage that `lab measure` has seen, and how several combine. Times are seconds since the run began."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from itertools import product

@@ -3,8 +3,6 @@
 A database is known by its DB_UNIQUE_NAME. A RAC's instances share it, and so does a copy of the storage.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Sequence
 from dataclasses import dataclass, field
 

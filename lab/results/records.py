@@ -6,8 +6,6 @@ not written while the field equals the default. An empty list differs from the d
 Values are checked but never converted, so a `Text` keeps its Chinese, and a number keeps its digest.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import MISSING, Field, dataclass, field, fields

@@ -1,7 +1,5 @@
 """A stored run as one value: everything that the checkers and the report may look at, and nothing else."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Mapping, Sequence

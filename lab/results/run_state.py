@@ -1,7 +1,5 @@
 """The types of state.json: the tables and the servers, before and after a run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, TypeVar

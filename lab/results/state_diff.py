@@ -1,7 +1,5 @@
 """Comparing two states of a replica. A state maps each server, `cluster`, `array` and `database` to named facts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from difflib import SequenceMatcher
 from typing import NamedTuple

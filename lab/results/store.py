@@ -1,7 +1,5 @@
 """Stored runs: `runs/<procedure>/<UTC time>/`, written so that a killed run leaves a readable, unfinished folder."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

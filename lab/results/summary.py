@@ -1,7 +1,5 @@
 """A run in plain sentences: what broke, what the users noticed, and what was lost. Each rests on the run's records."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The types of timeline.json: its entries, and their kinds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Generic, Self, TypeVar, cast

@@ -1,7 +1,5 @@
 """Judging: every checker gives a finding, the worst finding is the verdict."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import asdict, dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """The difference between a run's stored verdict and the one that today's checkers give it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The information centre in a rehearsal: it exports, sets PCs up, approves, collects and imports."""
 
-from __future__ import annotations
-
 import secrets
 import shutil
 from collections.abc import Sequence

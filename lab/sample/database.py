@@ -1,7 +1,5 @@
 """The sample's implementation of `lab.provision.hospital.HospitalDatabase`."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any

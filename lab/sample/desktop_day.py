@@ -1,7 +1,5 @@
 """Plan 3.3.1: no server is reachable, so the hospital uses the cashiers' PCs and paper, and enters the data later."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import asdict, dataclass, field
 from functools import partial

@@ -1,7 +1,5 @@
 """The sample's departments in drills in which the main system is lost for today (`lab.training.drills.fallback`)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The sample's outpatient departments on the emergency server (plan 3.2.1)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

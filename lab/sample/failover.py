@@ -1,7 +1,5 @@
 """The sample hospital's cashiers after a failover to the standby."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.rehearsal.run.context import RunContext
 from lab.results.details import SpoiledInvoicesDetail

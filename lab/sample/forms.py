@@ -1,7 +1,5 @@
 """The paper forms of the sample hospital's departments."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.plan.paper.forms import Forms, PaperForm, PaperFormTable
 

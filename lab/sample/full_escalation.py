@@ -5,8 +5,6 @@ the emergency server (3.2.1) until the backbone network is lost too, and then wi
 The network comes back, then the main database, restored from the backup of step 3.1.1-C; both days are merged into it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import Future
 from contextlib import closing, contextmanager

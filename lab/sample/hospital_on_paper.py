@@ -1,7 +1,5 @@
 """Simulated staff who work on paper during a total outage, and enter the data afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from itertools import cycle

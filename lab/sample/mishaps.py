@@ -1,7 +1,5 @@
 """Plan 3.2.1 with forbidden commands, a killed activation and merge, and a database failure during the merge."""
 
-from __future__ import annotations
-
 import json
 import signal
 import uuid

@@ -1,7 +1,5 @@
 """Patients and doctors' orders, as written on paper."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Simulated staff and patients whose visits the outage interrupts, and who continue on the emergency system."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from dataclasses import asdict, dataclass, field

@@ -1,7 +1,5 @@
 """Checks of the plan's rules for work on paper. Each yields violations that begin with the clause number."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 

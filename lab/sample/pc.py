@@ -1,7 +1,5 @@
 """One cashier's PC in a rehearsal: its program, its cashier, and what is done at it."""
 
-from __future__ import annotations
-
 import secrets
 import uuid
 from dataclasses import dataclass, field

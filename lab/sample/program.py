@@ -1,7 +1,5 @@
 """The cashier's program as a process of its own, as on a PC: started by one command, used through its page."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """Compare the reference data on a cashier's PC with the main database, without the export's own queries."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 
 import oracledb

@@ -1,7 +1,5 @@
 """Records of the work on paper, for checking its rules. Times are seconds since the rehearsal began."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any

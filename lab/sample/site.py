@@ -1,7 +1,5 @@
 """The sample hospital as a site: the one that the plan's files speak of."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The pages and patients of the sample's ten departments in an exercise (`lab.training.exercises.workplace`)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass

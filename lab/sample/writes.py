@@ -1,7 +1,5 @@
 """How the sample's application changes existing rows, for the comparison of copies (`lab.schema.tables`)."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The `application` section of site.yml, and the Ansible variables that install that application."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -1,7 +1,5 @@
 """A site's own connect string, and how its hosts lead to the replica (docs/how-to/connect-strings.md)."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """A site's script that sets the counters in its tables after a failover (step dr-failover-E)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Finding what is outdated in a site's own copy of the pipelines' script."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Loading and validation of a site folder."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Iterator, Sequence

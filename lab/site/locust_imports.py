@@ -1,7 +1,5 @@
 """Finding the imports of a locustfile that cannot work, without running it."""
 
-from __future__ import annotations
-
 import ast
 import re
 import sys

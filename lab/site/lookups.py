@@ -1,7 +1,5 @@
 """Which of a site's operations only read. Such a lookup has no row in the ledger's table, and cannot be lost."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cache
 

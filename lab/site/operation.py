@@ -1,7 +1,5 @@
 """A site's operations: SQL files whose first comment gives their interval and binds in YAML."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A site's limit of an outage, for `lab measure`. The rest of the site is not read, because that needs Linux."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from pydantic import BaseModel

@@ -1,7 +1,5 @@
 """What a replica takes from the description of the real servers: time-outs, host numbers and the engine."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Making your hospital's folder: a copy of the example, with your answers in `site.yml`."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

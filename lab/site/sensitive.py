@@ -1,7 +1,5 @@
 """Private files. They must not be in Git, or on a training machine, where a trainee's shell is as good as root."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

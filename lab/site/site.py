@@ -1,7 +1,5 @@
 """The description of a site: its schema, operations, features and limits."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finding the files of a site that the lab does not read."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from pathlib import Path

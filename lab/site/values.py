@@ -1,7 +1,5 @@
 """The shape of a site's `site.yml`."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Annotated, Any, Literal

@@ -1,7 +1,5 @@
 """The TLS certificate of the exercise's and the console's web server: one PEM file with the key and the certificate."""
 
-from __future__ import annotations
-
 import ssl
 from pathlib import Path
 

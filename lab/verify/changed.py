@@ -1,7 +1,5 @@
 """What a change alters, in plain words. It never shows rows, hashes or secrets."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

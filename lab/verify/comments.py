@@ -4,8 +4,6 @@ What decides how a statement runs stays: Oracle's hints, and Liquibase's directi
 `SELECT /*+ FULL(t) for Li */ '--' FROM t -- bed 7` becomes `SELECT /*+ FULL(t) */ '--' FROM t`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from contextlib import suppress

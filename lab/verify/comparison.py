@@ -3,8 +3,6 @@
 docs/reference/decision.md states it for users. Argo Rollouts decides in the same way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from itertools import product

@@ -3,8 +3,6 @@
 A key can be the first word of any line, so it may be secret: show or store only those that match READABLE_KEY.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """The rule that makes GO, NO-GO or CANNOT TELL from the findings."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 

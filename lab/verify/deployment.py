@@ -1,7 +1,5 @@
 """Static checks, deployment and rollback of a change on a running replica."""
 
-from __future__ import annotations
-
 import errno
 import json
 import re

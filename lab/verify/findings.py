@@ -1,7 +1,5 @@
 """What a step of `lab verify` reports. `decision.py` makes the answer from these."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -3,8 +3,6 @@
 Only the first one is certain to run. `steps/choose.py` replaces the others when it is known what has changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The table in `impact.yml`, and what it says about the difference between two snapshots."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

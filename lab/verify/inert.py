@@ -1,7 +1,5 @@
 """Inert things: they may stay after a rollback, and they never count as a change's work."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from fnmatch import translate

@@ -1,7 +1,5 @@
 """The answer as JSON: `lab verify --json`, and decision.json."""
 
-from __future__ import annotations
-
 import json
 
 from lab.verify.report import ChangeVerificationReport

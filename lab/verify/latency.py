@@ -1,7 +1,5 @@
 """Client response times, which reveal a lost index or a locked table that causes no outage."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cache, cached_property

@@ -1,7 +1,5 @@
 """What a change may leave behind: settings of every server, and the database's structure and reference data."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping

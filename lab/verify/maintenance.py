@@ -1,7 +1,5 @@
 """What accompanies a change under load: staff who move the clients, and a measurement of the redundancy."""
 
-from __future__ import annotations
-
 import re
 import threading
 import time

@@ -1,7 +1,5 @@
 """What one run shows, and whether the machine's load spoiled it. Every decision is made from these values."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections import Counter

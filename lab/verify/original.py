@@ -1,7 +1,5 @@
 """The replica before the change, and how a later snapshot differs from it."""
 
-from __future__ import annotations
-
 import logging
 import time
 from dataclasses import dataclass, field

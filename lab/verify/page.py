@@ -1,7 +1,5 @@
 """The page for the change board."""
 
-from __future__ import annotations
-
 import math
 from bisect import bisect
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The rehearsals that `lab verify` is to run for a change."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

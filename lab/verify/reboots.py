@@ -3,8 +3,6 @@
 Nothing here starts a unit or repairs a server, because that would hide what the reboot is meant to find.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The replica on which `lab verify` measures, and the workload of its runs."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """What one `lab verify` has planned, measured and found."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime

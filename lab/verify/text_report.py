@@ -1,7 +1,5 @@
 """The comparison for people: lines for the terminal, and the tables and notes that the page shows too."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 import rich.text

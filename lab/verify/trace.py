@@ -3,8 +3,6 @@
 Ansible's "changed" does not tell: a script reports it whatever it did.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path

@@ -3,8 +3,6 @@
 These findings are worked out anew each time, because a repetition or a control changes what an earlier run means.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 To add one, write a module in steps/ as `steps/trial.py` describes, and put its `STEP` into `STEPS`.
 """
 
-from __future__ import annotations
-
 from lab.core.settings import LabSettings
 from lab.core.text import Say
 from lab.verify.change.planned import PlannedProductionChange

@@ -4,8 +4,6 @@ A new application is slow at first, as Java is. Without the change, that would h
 With a change that restarts it, that would look like one. So every such measurement begins with a warm-up.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The sentences of the answer, which the terminal, the page and the JSON share. Passwords are masked."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Sequence

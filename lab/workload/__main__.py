@@ -3,8 +3,6 @@
 Standard input carries the configuration, then one control message per line. The process exits when the input ends.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from collections.abc import Sequence

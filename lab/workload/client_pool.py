@@ -1,7 +1,5 @@
 """The simulated clients of one application server, which pass patient visits through queues."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Sequence

@@ -1,7 +1,5 @@
 """The workload's configuration and control messages."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field, fields, replace

@@ -1,7 +1,5 @@
 """Execution of client requests, with retries under the same key and a ledger record of every attempt."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Awaitable, Callable, Mapping

@@ -1,7 +1,5 @@
 """The ledger shared by all clients of a workload process."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable, Iterator

@@ -4,8 +4,6 @@ The locustfile runs in a container without any network (`lab/services/locust_run
 requests to the user's application server, whatever address the request names. So nothing else can be reached.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

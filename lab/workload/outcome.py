@@ -1,7 +1,5 @@
 """Classification of a request's outcome: done, not done or unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Control of the workload process from a rehearsal."""
 
-from __future__ import annotations
-
 import os
 import select
 import signal

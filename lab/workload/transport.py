@@ -1,7 +1,5 @@
 """The HTTP connections of the simulated clients."""
 
-from __future__ import annotations
-
 import ssl
 
 import httpx

@@ -1,7 +1,5 @@
 """Benchmark of false alarms: a healthy cluster under load on a busy machine must take no action."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import time

@@ -1,7 +1,5 @@
 """`lab bench`."""
 
-from __future__ import annotations
-
 import json
 import random
 import tempfile

@@ -1,7 +1,5 @@
 """The sections of `lab bench mutants` and `lab bench changes`: how many defects the checkers found."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """From the declaration to the first registration on the emergency server (RTO), and how old its copy is then (RPO)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from statistics import median

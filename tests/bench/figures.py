@@ -1,7 +1,5 @@
 """Formatting and storage of benchmark results."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable, Mapping, Sequence

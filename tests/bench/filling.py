@@ -1,7 +1,5 @@
 """Tables of charges, as large as a measurement wants them."""
 
-from __future__ import annotations
-
 import oracledb
 
 TABLES = ("BENCH_NIGHT1", "BENCH_NIGHT2", "BENCH_NIGHT3", "BENCH_NIGHT4")

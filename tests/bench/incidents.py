@@ -4,8 +4,6 @@ No data may be lost, and only one server may have the database open. The service
 must say what to do.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """A generated site of a hospital's size: python -m tests.bench.large_site FOLDER [TABLES [GIGABYTES]]"""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What `lab measure` costs: `python -m tests.bench.measure`. It needs no replica."""
 
-from __future__ import annotations
-
 import os
 import time
 from pathlib import Path

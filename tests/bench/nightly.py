@@ -1,8 +1,6 @@
 """The nightly copy as the data grow: seconds of each stage, against PostgreSQL's own tools by hand, memory, and what it
 would be with the hospital's 40 GB."""
 
-from __future__ import annotations
-
 import math
 import subprocess
 import threading

@@ -1,7 +1,5 @@
 """`lab bench NAME --record` replaces the section NAME of docs/measurements.md."""
 
-from __future__ import annotations
-
 import os
 import platform
 import re

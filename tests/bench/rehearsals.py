@@ -1,7 +1,5 @@
 """The figures of stored rehearsals as Markdown, for `lab bench rehearsals`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Random faults one after the other on a replica at work: nothing that was acknowledged may be lost by any of them."""
 
-from __future__ import annotations
-
 import random
 
 from lab.core.text import Say

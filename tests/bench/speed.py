@@ -1,7 +1,5 @@
 """`lab bench commands`: the time and the memory of each command, as a user calls it."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -1,7 +1,5 @@
 """The inputs of `lab bench commands`, generated from a seed."""
 
-from __future__ import annotations
-
 import os
 import random
 import shutil

@@ -1,7 +1,5 @@
 """How long a failover takes: fault to the first commit through an application server, and where the time goes."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ Timer interrupts take a share of each processor. Unlike busy programs or a quota
 as its own time, as on slow hardware. They belong to open files, so they end with this process, even after kill -9.
 """
 
-from __future__ import annotations
-
 import ctypes
 import fcntl
 import os

@@ -1,7 +1,5 @@
 """Extract the messages from the source and check their translations. Run as a program, update the catalogue."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

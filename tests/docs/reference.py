@@ -4,6 +4,7 @@ import inspect
 import json
 import re
 import textwrap
+from annotationlib import Format
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property
 from pkgutil import resolve_name
@@ -232,7 +233,8 @@ def format_docstring(subject: object) -> Blocks:
 def format_signature(name: str, subject: Any) -> str:
     """Return how a function is called, or a property with its type."""
     is_property = isinstance(subject, property | cached_property)
-    signature = inspect.signature((getattr(subject, "fget", None) or subject.func) if is_property else subject)
+    function = (getattr(subject, "fget", None) or subject.func) if is_property else subject
+    signature = inspect.signature(function, annotation_format=Format.STRING)
     if is_property:
         return f"{name}: {signature.return_annotation}"
     parameters = [parameter for parameter in signature.parameters.values() if parameter.name != "self"]

@@ -1,7 +1,5 @@
 """The catalogue translates exactly the messages of the source, and the lab reads it as Babel does."""
 
-from __future__ import annotations
-
 import io
 import shutil
 import tarfile

@@ -1,7 +1,5 @@
 """The sample reports in docs/samples. After a whole suite, `python -m tests.docs.test_samples` renews them."""
 
-from __future__ import annotations
-
 import os
 import re
 

@@ -1,7 +1,5 @@
 """Chinese messages are in the catalogue only, and no variable hides the function that looks them up."""
 
-from __future__ import annotations
-
 import ast
 import re
 import symtable

@@ -3,8 +3,6 @@
 A module's `testinfra_hosts = ["lab://dbservers"]` gives each of its tests `host`, once for every server of that group.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from threading import Event
 from typing import Any

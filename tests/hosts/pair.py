@@ -1,7 +1,5 @@
 """The database pair as it is now: which node is active, what its configuration says."""
 
-from __future__ import annotations
-
 import xml.etree.ElementTree as ET
 from dataclasses import dataclass
 

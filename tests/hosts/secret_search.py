@@ -1,7 +1,5 @@
 """Search for secrets in a server's world-readable files."""
 
-from __future__ import annotations
-
 from lab.provision.hospital import SiteReplica
 
 PLACES = "/etc /opt /usr/local /var/lib /var/log"

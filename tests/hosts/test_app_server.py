@@ -1,7 +1,5 @@
 """The application servers: one program may stop unnoticed, both may not."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

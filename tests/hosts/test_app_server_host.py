@@ -1,7 +1,5 @@
 """What the role app_server promises of its servers: what runs, what listens, whose files, how much may be written."""
 
-from __future__ import annotations
-
 import time
 
 import pytest

@@ -1,7 +1,5 @@
 """A server's BMC: Redfish on its management address, for those who know the password."""
 
-from __future__ import annotations
-
 import ssl
 from pathlib import Path
 

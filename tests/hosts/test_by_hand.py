@@ -1,7 +1,5 @@
 """Commands typed by hand with the replica's inventory: procedures, site.yml and logins."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

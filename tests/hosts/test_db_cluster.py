@@ -1,7 +1,5 @@
 """The cluster of the pair: two links, fencing, and the group in its order."""
 
-from __future__ import annotations
-
 import pytest
 
 from lab.core.settings import ANSIBLE

@@ -1,7 +1,5 @@
 """The database instance: open on the active node alone, and startable only by who owns the storage."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

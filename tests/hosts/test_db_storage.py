@@ -1,7 +1,5 @@
 """The pair's shared storage has one owner."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """A server without power is silent, and one that cannot start says why."""
 
-from __future__ import annotations
-
 import select
 import socket
 

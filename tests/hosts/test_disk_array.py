@@ -1,7 +1,5 @@
 """The disk array's own servers, and what its console says of the whole."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """`lab status` warns of latent faults."""
 
-from __future__ import annotations
-
 import pytest
 
 from lab.core.wait import wait_until

@@ -1,7 +1,5 @@
 """The idle emergency server: its own database, no application, and restricted access to the main database."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from functools import partial

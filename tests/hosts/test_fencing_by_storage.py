@@ -1,7 +1,5 @@
 """A server froze while its BMC was dead: the array keeps it out, and when it thaws it leaves the other one alone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

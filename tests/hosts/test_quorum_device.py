@@ -1,7 +1,5 @@
 """The quorum device votes, refuses outsiders, and is reported when unreachable."""
 
-from __future__ import annotations
-
 import pytest
 
 from lab.core.wait import wait_until

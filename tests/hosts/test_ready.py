@@ -1,7 +1,5 @@
 """The health checks that no fault of the catalogue triggers: each reports a fault planted on the replica."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from pathlib import Path
 

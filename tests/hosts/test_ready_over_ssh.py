@@ -1,7 +1,5 @@
 """`lab ready` finds the latent faults over SSH, with the restricted account of docs/how-to/real-servers.md."""
 
-from __future__ import annotations
-
 import json
 import re
 import secrets

@@ -1,7 +1,5 @@
 """Servers reboot and power off by their own commands, and the reboot of `lab verify` finds planted mistakes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

@@ -1,7 +1,5 @@
 """What the emergency server keeps is encrypted at rest: the copies, the database's log, and what is known of them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 import pytest

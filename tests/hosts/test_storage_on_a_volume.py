@@ -1,7 +1,5 @@
 """A server's own volume has one owner too: the emergency server's."""
 
-from __future__ import annotations
-
 import pytest
 
 pytestmark = pytest.mark.lab

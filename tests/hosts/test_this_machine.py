@@ -1,7 +1,5 @@
 """What a running lab opens on the machine that it runs on: nothing beyond loopback and the lab's own networks."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 import socket

@@ -1,7 +1,5 @@
 """Every procedure as a person runs it: the command of its playbook's header, at a terminal, to its last step."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

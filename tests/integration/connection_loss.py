@@ -1,7 +1,5 @@
 """A program that is killed in the middle of its work on a database, as far as the database sees it."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import oracledb

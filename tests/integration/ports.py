@@ -1,7 +1,5 @@
 """A port for a server that starts later, or is killed and started again."""
 
-from __future__ import annotations
-
 import socket
 import weakref
 

@@ -1,7 +1,5 @@
 """The better connect string on six real drivers, against loopback addresses. `pytest -s` shows the figures."""
 
-from __future__ import annotations
-
 import os
 import socket
 import struct

@@ -1,7 +1,5 @@
 """What the Vagrantfile copies in each direction. Two folders stand for the host and the virtual machine."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

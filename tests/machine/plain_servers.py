@@ -1,8 +1,6 @@
 """A small hospital that no role has touched: three servers with Debian's own packages, set up as an administrator
 would, and a Redfish service on the loopback interface. The cluster's resources and fence device are dummies."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import threading

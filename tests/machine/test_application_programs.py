@@ -1,7 +1,5 @@
 """CE00 or CE01 is hit alone: two stand-ins for the programs in a process namespace of their own, as in a server."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from typing import Any

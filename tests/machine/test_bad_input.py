@@ -1,7 +1,5 @@
 """The real command, called wrongly or interrupted: one clear line, exit status 2, nothing left behind."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import signal

@@ -1,7 +1,5 @@
 """Nightly copy faults on plain containers: each takes effect, is detected and heals idempotently."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

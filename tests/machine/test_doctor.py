@@ -1,7 +1,5 @@
 """`lab doctor` on the doubles of Oracle's images: yes for both, and one report for several planted breakages."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Faults on plain containers: each takes effect, is detected and heals idempotently."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """A file system that is filled, until the fault is healed."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Iterator

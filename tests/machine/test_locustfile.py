@@ -1,7 +1,5 @@
 """Locustfiles in their container, against a small web application on this machine."""
 
-from __future__ import annotations
-
 import asyncio
 import threading
 import time

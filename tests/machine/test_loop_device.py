@@ -1,7 +1,5 @@
 """The block device under which a server mounts the LUN belongs to the machine, and must not outlive its server."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import shutil

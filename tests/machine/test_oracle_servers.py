@@ -1,7 +1,5 @@
 """A database server with the files of Oracle's published image, as far as a double of that image can tell."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager

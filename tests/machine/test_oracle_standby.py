@@ -1,7 +1,5 @@
 """The verbs of Oracle's `dbstandby` on two servers with a double of the published image, without a broker."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Iterator

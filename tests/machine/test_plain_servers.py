@@ -1,7 +1,5 @@
 """`lab ready` and the guard against servers that this project has not built."""
 
-from __future__ import annotations
-
 import fnmatch
 import json
 import re

@@ -1,7 +1,5 @@
 """Kill -9 at any moment under load, of a container and of what runs in it: every acknowledged commit is there."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import docker

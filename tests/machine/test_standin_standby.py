@@ -1,7 +1,5 @@
 """The stand-in's `dbstandby` on two plain containers. Shared folders take the place of the broker's tunnel."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import time

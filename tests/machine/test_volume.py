@@ -1,7 +1,5 @@
 """A volume becomes a golden image, and that the array's disks; nothing else is left behind."""
 
-from __future__ import annotations
-
 import io
 import tarfile
 from collections.abc import Iterator

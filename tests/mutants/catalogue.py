@@ -1,7 +1,5 @@
 """Discovery of the mutants in `stored/` and `live/`. An id is the Python name in lower case, with `-` for `_`."""
 
-from __future__ import annotations
-
 import pkgutil
 from collections.abc import Iterator
 from dataclasses import replace

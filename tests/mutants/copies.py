@@ -1,7 +1,5 @@
 """Ways to damage a second copy of the data while the copying program goes on reporting success."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

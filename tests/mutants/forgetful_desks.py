@@ -1,7 +1,5 @@
 """Faulty clients that retry with a new idempotency key, so that the operation is executed twice."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import Counter as Tally
 from typing import Any

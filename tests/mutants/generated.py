@@ -3,8 +3,6 @@
 They are applied after loading, because the digests would detect any change of a file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, is_dataclass, replace

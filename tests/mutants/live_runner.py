@@ -1,7 +1,5 @@
 """The runner for live mutants, with one rehearsal each."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from lab.core.text import Say

@@ -1,7 +1,5 @@
 """The definition of a mutant of a stored run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

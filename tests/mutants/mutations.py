@@ -1,7 +1,5 @@
 """Helpers that return a copy of a run with one change: in a row, a ledger record, a timeline mark or a sample."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from typing import Any

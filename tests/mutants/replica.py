@@ -1,7 +1,5 @@
 """Helpers for live mutants: short rehearsals, and ways to damage the replica."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.core.wait import wait_until

@@ -1,7 +1,5 @@
 """The runner that applies each mutant to a passed run and judges it again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import cached_property

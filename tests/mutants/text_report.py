@@ -1,7 +1,5 @@
 """The text output of `lab bench mutants`."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """The shared replica, reset after each test that breaks it, and a way to rehearse on it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from threading import Event

@@ -1,7 +1,5 @@
 """The people who lead an exercise, each on a page of their own: instructor, command group, centre and observers."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import subprocess

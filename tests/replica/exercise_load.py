@@ -1,7 +1,5 @@
 """Many desks of an open exercise at once, with the requests that their pages would make."""
 
-from __future__ import annotations
-
 import asyncio
 import html
 import re

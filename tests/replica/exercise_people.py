@@ -3,8 +3,6 @@
 They know their card's address and what their page says, in Chinese, and nothing else.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

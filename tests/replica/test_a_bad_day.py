@@ -1,7 +1,5 @@
 """The rehearsals of `make check`, one after the other on a sound replica, and a whole converge afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A backup that is incomplete fails the rehearsal. One that cannot be proved does not stop the repair of a node."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from pathlib import Path

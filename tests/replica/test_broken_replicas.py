@@ -1,7 +1,5 @@
 """A replica that is broken on purpose must turn the rehearsal red, and for the right reason (`tests/mutants/live/`)."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

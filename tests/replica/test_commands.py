@@ -1,7 +1,5 @@
 """Every command runs once as a program. tests/unit/cli/test_cli.py fails if one is missing here."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """The console's screen marks the servers that `lab status` reports, for a fault of each group."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -1,7 +1,5 @@
 """Drills as trainees really do them: "off and on", stopping working desks, and the whole printed runbook."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from typing import Any

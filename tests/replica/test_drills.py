@@ -1,7 +1,5 @@
 """Every drill can be solved as its file says, and its wrong way does not count."""
 
-from __future__ import annotations
-
 import re
 import shlex
 

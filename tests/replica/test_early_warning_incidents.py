@@ -1,7 +1,5 @@
 """Incidents that the lab must name. They share one replica, and each test undoes its own."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,8 +1,6 @@
 """Every fault of the catalogue is injected, proved, named by `lab status` and healed on a replica without desks; a
 new one joins by itself."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from threading import Event
 from uuid import uuid4

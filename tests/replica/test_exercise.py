@@ -1,7 +1,5 @@
 """`lab exercise` on a replica: a whole afternoon in real browsers, sixty desks at once, a stranger, and a kill."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

@@ -1,7 +1,5 @@
 """The examples of docs/how-to/extending.md pass as written, and fail for the right reason when broken."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """`lab status` reports what would stop a failover, or keep HAProxy from a program, while clients are still served."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 import pytest

@@ -1,7 +1,5 @@
 """Broken replicas that once passed, and the reasons that a red run gives."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """A rehearsal that is ended in the middle leaves no fault and no process behind, and the next one starts."""
 
-from __future__ import annotations
-
 import os
 import resource
 import signal

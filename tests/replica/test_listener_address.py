@@ -1,7 +1,5 @@
 """A listener that is to listen on another server's address is not ready, and a switchover to it closes nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from threading import Event

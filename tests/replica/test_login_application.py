@@ -1,7 +1,5 @@
 """A site whose only workload is a locustfile, for an application with a login and with errors inside HTTP 200."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from pathlib import Path

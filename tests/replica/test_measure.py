@@ -3,8 +3,6 @@
 Run it with -s to see the figures. tests/integration/measure/harness.py says how to use a wheel and another user.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from threading import Event

@@ -1,7 +1,5 @@
 """A site whose operation calls a procedure, with a merge script that overwrites a total and with a right one."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable, Iterator
 from pathlib import Path

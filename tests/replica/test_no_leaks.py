@@ -3,8 +3,6 @@
 Pipelines upload runs/ and the commands' output. A dossier and a bug report are passed on by hand.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -4,8 +4,6 @@ Whatever the roles, the cluster and the emergency server ask of an engine is ask
 twice: its restored database is restored once more, on servers that have had one. The time limits are in force.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

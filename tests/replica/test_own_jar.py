@@ -1,7 +1,5 @@
 """A hospital whose application is a jar, with Oracle's JDBC driver and HikariCP."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Iterator

@@ -1,8 +1,6 @@
 """The example of your hospital, which shares nothing with the sample, with an application of its own: from the
 folder to the verdict."""
 
-from __future__ import annotations
-
 import io
 import re
 import shutil

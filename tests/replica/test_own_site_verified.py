@@ -1,7 +1,5 @@
 """`lab verify` with a custom site: a replica with its schema and clients gets a migration."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

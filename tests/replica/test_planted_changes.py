@@ -1,7 +1,5 @@
 """`lab verify` refuses harmful changes with the reason in its first line, and not a harmless one."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """HikariCP without a read time-out fails a power loss, the report names the setting, and `lab verify` accepts it."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """`lab status` names what is broken in the second site, and a switchover then closes nothing, or can be taken back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from threading import Event
 

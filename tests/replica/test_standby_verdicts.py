@@ -1,7 +1,5 @@
 """A failover's verdict names what was wrong at the second site, and judges the data even if the playbook fails."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

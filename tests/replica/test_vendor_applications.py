@@ -1,7 +1,5 @@
 """Applications as vendors deliver them, from `lab site new` to a verdict: a whole server, a war and a Docker image."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """A rehearsal names every breakage of files, running settings and the data dictionary, and passes harmless changes."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from uuid import uuid4
 

@@ -1,7 +1,5 @@
 """`make test-setups` repeats only what has not passed, and never takes a missing run for a pass."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

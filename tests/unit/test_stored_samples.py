@@ -1,7 +1,5 @@
 """What earlier versions stored opens through the users' commands, and an edit is refused. See tests/stored/."""
 
-from __future__ import annotations
-
 import json
 import re
 import tarfile

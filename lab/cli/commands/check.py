@@ -1,7 +1,5 @@
 """`lab report --check`, and the option `--trust`."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """`lab down`."""
 
-from __future__ import annotations
-
 from collections import Counter
 from contextlib import suppress
 

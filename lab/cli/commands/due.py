@@ -1,7 +1,5 @@
 """`lab due`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 

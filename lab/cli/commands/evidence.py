@@ -1,7 +1,5 @@
 """`lab evidence`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from datetime import datetime

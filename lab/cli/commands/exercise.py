@@ -1,7 +1,5 @@
 """`lab exercise`."""
 
-from __future__ import annotations
-
 import shlex
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """`lab faults`."""
 
-from __future__ import annotations
-
 from dataclasses import fields
 from difflib import get_close_matches
 from typing import Any

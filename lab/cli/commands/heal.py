@@ -1,7 +1,5 @@
 """`lab faults heal`."""
 
-from __future__ import annotations
-
 import click
 
 from lab.cli.bilingual import option

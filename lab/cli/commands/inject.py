@@ -1,7 +1,5 @@
 """`lab faults inject`."""
 
-from __future__ import annotations
-
 import click
 
 from lab.cli.options import Options, add_common_options

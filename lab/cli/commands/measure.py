@@ -1,7 +1,5 @@
 """`lab measure`."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -1,7 +1,5 @@
 """`lab plan paper`: the departments' paper packs, made from the plan."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """`lab plan`: the emergency plan as data."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import asdict, replace

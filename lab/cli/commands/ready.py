@@ -1,7 +1,5 @@
 """`lab ready`."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 
 import click

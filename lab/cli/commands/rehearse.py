@@ -1,7 +1,5 @@
 """`lab rehearse`."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """`lab serve`."""
 
-from __future__ import annotations
-
 import ipaddress
 import socket
 

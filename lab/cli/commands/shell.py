@@ -1,7 +1,5 @@
 """`lab shell`."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """`lab site`: your hospital as a folder."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path

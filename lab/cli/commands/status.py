@@ -1,7 +1,5 @@
 """`lab status`."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 
 import click

@@ -1,7 +1,5 @@
 """`lab up`."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import click

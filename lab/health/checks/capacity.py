@@ -1,7 +1,5 @@
 """Checks of the database's own limits, which `df` does not show: tablespaces, recovery area, ASM and processes."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator
 from dataclasses import dataclass, replace

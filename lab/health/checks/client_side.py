@@ -1,7 +1,5 @@
 """Checks from a replica's application servers: could they reach the database of their site, on any node?"""
 
-from __future__ import annotations
-
 import re
 
 from lab.core.connect_review import Weakness, review_connect_string

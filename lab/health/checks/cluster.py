@@ -1,7 +1,5 @@
 """Checks of Pacemaker and Corosync: is the service up, and could the other node take it over?"""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from xml.etree.ElementTree import Element

@@ -1,7 +1,5 @@
 """A check of Corosync's next start: would a rebooted node join the cluster again?"""
 
-from __future__ import annotations
-
 import re
 
 from lab.core.problems import Code

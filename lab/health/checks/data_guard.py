@@ -1,7 +1,5 @@
 """The check of a real Data Guard standby, by SQL alone. It follows Oracle's manuals, and has not been tried on one."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Checks inside the database: accounts, sequences, locks and long-running sessions."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable, Sequence
 from contextlib import asynccontextmanager

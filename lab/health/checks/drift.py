@@ -1,7 +1,5 @@
 """Checks of drift: does the last verdict still apply to these servers?"""
 
-from __future__ import annotations
-
 from lab.core.problems import Code
 from lab.core.text import _
 from lab.health.check import Check, Problems

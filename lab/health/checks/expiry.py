@@ -1,7 +1,5 @@
 """Checks of certificates, accounts and the BMC: do they work now, and for another month?"""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

@@ -3,8 +3,6 @@
 The scheduler's simulation assumes that fencing succeeds and that the quorum stays, so these are asked separately.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from xml.etree.ElementTree import Element

@@ -1,7 +1,5 @@
 """Checks of fencing: could each node switch off the other one, and no other server?"""
 
-from __future__ import annotations
-
 import re
 from urllib.parse import urlsplit
 from xml.etree.ElementTree import Element

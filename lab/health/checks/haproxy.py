@@ -1,7 +1,5 @@
 """A check that asks the running HAProxy to which programs it would send requests."""
 
-from __future__ import annotations
-
 import csv
 from collections import Counter
 from collections.abc import Collection

@@ -1,7 +1,5 @@
 """Checks of a replica with two sites: has a change in the primary's site also reached the other one?"""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.core.problems import Code

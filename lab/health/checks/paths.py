@@ -1,7 +1,5 @@
 """Checks of the nodes' paths to the disk array: would the loss of one switch or one controller leave a path?"""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import dataclass

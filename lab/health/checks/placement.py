@@ -1,7 +1,5 @@
 """Checks of where Pacemaker puts the service: would it stay there, and could its address start on each node?"""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

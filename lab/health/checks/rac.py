@@ -1,7 +1,5 @@
 """The check of a real RAC, by SQL and its SCAN name. It follows Oracle's manuals, and has not been tried on one."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Checks that need the lab's own programs or networks, and so run only on a replica."""
 
-from __future__ import annotations
-
 import json
 import re
 import socket

@@ -1,7 +1,5 @@
 """Checks of a replica's SCAN: does it send clients to the node with the database, now and after a failover?"""
 
-from __future__ import annotations
-
 import re
 import socket
 import struct

@@ -1,7 +1,5 @@
 """Checks of the operating system: logon, clock, disks, units, and equal files within a group."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from fnmatch import fnmatchcase

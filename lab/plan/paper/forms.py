@@ -1,7 +1,5 @@
 """Which paper forms a department needs, and their numbers."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Lines of a runbook's PDF. They are broken here, because ReportLab's paragraphs would break inside a command."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from itertools import groupby

@@ -1,7 +1,5 @@
 """A department's paper pack as one PDF: its role card, then its numbered forms with barcodes."""
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Mapping, Sequence

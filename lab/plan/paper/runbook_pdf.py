@@ -1,7 +1,5 @@
 """A runbook on paper: numbered commands, boxes to tick, and the guarantees on a last page."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field, replace
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """A document of paragraphs and tables as an A4 PDF with numbered pages."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 A line ends with a backslash, and the next is not indented: inside quotes, an indent would be part of the argument.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass, field

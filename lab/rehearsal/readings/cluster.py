@@ -1,7 +1,5 @@
 """What the cluster tells: the times of a failover from its log, and its state and reasons if a run does not pass."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from contextlib import suppress

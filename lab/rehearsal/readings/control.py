@@ -1,7 +1,5 @@
 """The control experiment: export, import and restart without a fault or a client, and compare the replica."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -3,8 +3,6 @@
 All of it is sealed with the run, so a later change of the plan or of a playbook does not change its report.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

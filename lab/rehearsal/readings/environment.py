@@ -1,7 +1,5 @@
 """The environment of a run: package versions, the machine, this checkout, and the workload's database clients."""
 
-from __future__ import annotations
-
 import os
 import platform
 import re

@@ -1,7 +1,5 @@
 """The data and the servers before a rehearsal and after it: `state.json`."""
 
-from __future__ import annotations
-
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress

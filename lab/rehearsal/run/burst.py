@@ -4,8 +4,6 @@ The clients' last commit may be seconds older than a crash, and even a broken da
 The checker `lost-commits` judges the result; docs/design/verdicts.md has the rules.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """The simulated clients: those of one run, and the session that keeps them running for the next."""
 
-from __future__ import annotations
-
 import uuid
 from collections import Counter
 from collections.abc import Iterable, Iterator

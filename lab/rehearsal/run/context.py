@@ -1,7 +1,5 @@
 """The objects of one run. Tests use them through `hospital.py`, and `lifecycle.py` leads them through the phases."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import ExitStack
 from functools import cached_property, wraps

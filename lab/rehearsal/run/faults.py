@@ -1,7 +1,5 @@
 """The faults of one run: injecting and healing them, with their entries on the timeline."""
 
-from __future__ import annotations
-
 import csv
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress

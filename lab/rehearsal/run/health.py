@@ -1,7 +1,5 @@
 """The steady state, in which all servers, units and cluster resources are healthy, and a run's waits for it."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The errors of a site's rehearsals without patients' data. A failed assertion quotes whatever the test has read."""
 
-from __future__ import annotations
-
 import linecache
 import traceback
 from collections.abc import Iterable

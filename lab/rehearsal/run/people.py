@@ -1,7 +1,5 @@
 """Simulated staff, who perform a playbook's manual steps, and write their operations to the ledger."""
 
-from __future__ import annotations
-
 import json
 import threading
 from collections.abc import Callable

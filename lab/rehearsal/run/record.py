@@ -1,7 +1,5 @@
 """The record of a run while it goes on: one clock, one folder, written by several threads."""
 
-from __future__ import annotations
-
 import threading
 import time
 import uuid

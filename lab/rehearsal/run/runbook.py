@@ -1,7 +1,5 @@
 """The procedures' playbooks in a run, and their steps on the timeline: one play is one lettered step."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing

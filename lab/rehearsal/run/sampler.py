@@ -1,7 +1,5 @@
 """Continuous checks of the pair: where the database runs, and that the storage refuses a second owner."""
 
-from __future__ import annotations
-
 import gc
 import threading
 from collections.abc import Callable, Iterator

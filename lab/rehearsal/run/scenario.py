@@ -1,7 +1,5 @@
 """The settings of a rehearsal, fixed before it begins, with a load that leaves this machine room for a failover."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from functools import cache

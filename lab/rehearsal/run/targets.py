@@ -1,7 +1,5 @@
 """Fault targets, such as `active`, and the servers that they refer to."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import NamedTuple, Self
 

@@ -1,7 +1,5 @@
 """What went wrong in a suite, by cause, and which rehearsals depend on a step of the engine that has failed."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Which clauses are performed by a rehearsal and checked by a checker: by definition, and by stored runs."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The files of `lab rehearse` that a pipeline reads. They are red from its start until all of it has passed."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import socket

@@ -1,7 +1,5 @@
 """The `@rehearses` mark, and the scenario that is built from it."""
 
-from __future__ import annotations
-
 import inspect
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence

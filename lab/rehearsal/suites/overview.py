@@ -1,7 +1,5 @@
 """The overview of a suite: `runs/index.html`, a single HTML file with one row for each rehearsal."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

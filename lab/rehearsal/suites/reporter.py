@@ -1,7 +1,5 @@
 """pytest's results as the growing table of `lab rehearse`."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Iterator

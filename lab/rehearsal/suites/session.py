@@ -1,7 +1,5 @@
 """pytest, called as a library: to perform the rehearsals, or to find them for comparisons, benches and coverage."""
 
-from __future__ import annotations
-
 import io
 import os
 import sys

@@ -1,7 +1,5 @@
 """A pytest session's rehearsals as one suite, which shares the replica and the clients between tests."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextlib import ExitStack, closing

@@ -1,7 +1,5 @@
 """The evidence for the diagnosis: when the database was back, and which connections a site's application had then."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

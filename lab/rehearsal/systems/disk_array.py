@@ -1,7 +1,5 @@
 """Faults and repairs of the disk array in a rehearsal of plan 3.1.1."""
 
-from __future__ import annotations
-
 import io
 import json
 import secrets

@@ -1,7 +1,5 @@
 """Work without any server (plan 3.3.1): the steps that all of it shares, and a site's fallback to paper."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import partial

@@ -1,7 +1,5 @@
 """The disk array's console: controllers, disks, and each server's paths."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 from collections.abc import Collection

@@ -1,7 +1,5 @@
 """A testinfra backend for the lab's servers."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterator
 from contextlib import closing, contextmanager

@@ -1,7 +1,5 @@
 """Waiting for systemd to finish a server's boot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
 

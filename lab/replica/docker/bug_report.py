@@ -1,7 +1,5 @@
 """An archive of a lab's logs for a bug report, without the lab's secrets and without patients' data."""
 
-from __future__ import annotations
-
 import io
 import json
 import platform

@@ -1,7 +1,5 @@
 """The files in which a server differs from its image, whether it runs or not."""
 
-from __future__ import annotations
-
 import hashlib
 import io
 import os

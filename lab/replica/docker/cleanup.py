@@ -1,7 +1,5 @@
 """Removal of everything that a lab created, found by its Docker labels."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The servers' containers: describing, creating and starting them, and keeping them as described."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import logging

@@ -1,7 +1,5 @@
 """The data dictionary, as facts that `lab.results.state_diff` compares before and after a rehearsal."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from functools import partial

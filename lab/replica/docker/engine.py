@@ -1,7 +1,5 @@
 """Finding the Docker engine, or installing and starting it."""
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import os

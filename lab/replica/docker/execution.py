@@ -1,7 +1,5 @@
 """Running a command in a container."""
 
-from __future__ import annotations
-
 import logging
 import os
 import re

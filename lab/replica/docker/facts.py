@@ -1,7 +1,5 @@
 """The servers' files and running settings, for comparison before and after a rehearsal."""
 
-from __future__ import annotations
-
 import re
 import xml.etree.ElementTree as ET
 from collections.abc import Callable, Collection

@@ -1,7 +1,5 @@
 """Generation of a lab's SSH keys and TLS certificates."""
 
-from __future__ import annotations
-
 import datetime
 import ipaddress
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The labels by which the lab knows its own containers, networks, volumes and images."""
 
-from __future__ import annotations
-
 import socket
 
 from lab.core.settings import WORKING_FOLDER, LabSettings

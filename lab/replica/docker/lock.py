@@ -1,7 +1,5 @@
 """One command at a time per lab: a lock that the kernel releases when its holder dies."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

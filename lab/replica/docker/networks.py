@@ -1,7 +1,5 @@
 """The lab's bridge networks, and whether their addresses are free on this machine."""
 
-from __future__ import annotations
-
 import ipaddress
 import json
 import subprocess

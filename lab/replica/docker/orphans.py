@@ -1,7 +1,5 @@
 """Leftovers of deleted checkouts, which nothing else will ever remove."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Mapping
 from pathlib import Path

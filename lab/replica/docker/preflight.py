@@ -1,7 +1,5 @@
 """Checks of the machine before anything is created on it."""
 
-from __future__ import annotations
-
 import shutil
 import tomllib
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Measurements of this machine's processors: their speed, their capacity, and who uses or waits for them."""
 
-from __future__ import annotations
-
 import os
 import re
 import threading

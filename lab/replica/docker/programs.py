@@ -1,7 +1,5 @@
 """The programs that the lab calls on this machine, and their installation."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

@@ -1,7 +1,5 @@
 """The secrets of one lab: made once, kept in one file that only its owner may read."""
 
-from __future__ import annotations
-
 import base64
 import os
 import secrets

@@ -1,7 +1,5 @@
 """How each class of server is run: privileges, mounts and network connections of its container."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 
 import docker

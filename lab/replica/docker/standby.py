@@ -1,7 +1,5 @@
 """The standby database as the lab's machine sees it, through the brokers of both sites."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Why a replica does not start: failed cluster resources and systemd units, with their last log lines."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress

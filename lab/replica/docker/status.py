@@ -1,7 +1,5 @@
 """The state of a lab: its hosts, the active node, and whether it serves."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """The servers' Docker volumes, including the array's disks, which are filled from the golden image."""
 
-from __future__ import annotations
-
 import json
 import uuid
 from collections.abc import Iterator, Sequence

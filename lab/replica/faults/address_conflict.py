@@ -3,8 +3,6 @@
 As after a laptop with a typed-in address, or a server restored from a backup: RFC 5227 describes what follows.
 """
 
-from __future__ import annotations
-
 from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.faults.shell import ShellFault

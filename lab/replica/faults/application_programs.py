@@ -1,7 +1,5 @@
 """A program of an application server crashes or hangs: CE00, CE01, or the HttpServer in front of them."""
 
-from __future__ import annotations
-
 import signal
 from contextlib import suppress
 from dataclasses import dataclass

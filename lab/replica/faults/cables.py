@@ -1,7 +1,5 @@
 """A server's network cables: the machine's end of each veth pair, found by the server's address, never by name."""
 
-from __future__ import annotations
-
 import json
 import socket
 import subprocess

@@ -1,7 +1,5 @@
 """Finds the faults: a file here, of a plug-in or in a site's `faults/` defines one as FAULT, or several as FAULTS."""
 
-from __future__ import annotations
-
 import re
 import sys
 import traceback

@@ -1,7 +1,5 @@
 """Faults in which a Pacemaker setting was changed for maintenance and never restored."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from lab.core.text import _

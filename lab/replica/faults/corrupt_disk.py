@@ -1,7 +1,5 @@
 """Blocks of a disk are silently corrupted: they return wrong data, and no error."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.replica.docker.servers import DISK_DIRECTORY
 from lab.replica.faults.fault import Fault, RepairerRole

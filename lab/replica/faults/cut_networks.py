@@ -1,7 +1,5 @@
 """Cables pulled: all of a server's, or the one to a single network."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from lab.core.text import _

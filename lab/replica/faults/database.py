@@ -1,7 +1,5 @@
 """Faults in which the database instance crashes or hangs on a healthy server."""
 
-from __future__ import annotations
-
 import signal
 
 from lab.core.text import _

@@ -1,7 +1,5 @@
 """Both copies of the array's data are lost: every disk comes back blank, as after a fire or a wrong command."""
 
-from __future__ import annotations
-
 from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.docker.boot import wait_booted

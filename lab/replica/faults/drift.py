@@ -1,7 +1,5 @@
 """Configuration drift: a file differs between two servers of a pair, and the next start fails."""
 
-from __future__ import annotations
-
 from zlib import crc32
 
 from lab.core.shell import ShellScript

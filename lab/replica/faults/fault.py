@@ -1,7 +1,5 @@
 """What a fault is, and what it needs of the replica."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from dataclasses import dataclass
 from enum import StrEnum

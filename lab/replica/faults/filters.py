@@ -1,7 +1,5 @@
 """Faults that drop packets while the link is up: firewalls and faulty switch ports."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from lab.core.text import _

@@ -1,7 +1,5 @@
 """A blue screen: the server is powered on and answers nothing, but keeps everything that it holds."""
 
-from __future__ import annotations
-
 from docker.errors import APIError
 from docker.models.containers import Container
 

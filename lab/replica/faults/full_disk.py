@@ -1,7 +1,5 @@
 """The file systems of an application server's logs and temporary files are full to the last byte."""
 
-from __future__ import annotations
-
 import shlex
 
 from lab.core.shell import ShellScript

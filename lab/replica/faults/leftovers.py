@@ -1,7 +1,5 @@
 """Faults left behind by maintenance: stopped services, a blocked port, a full disk."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.replica.docker.servers import ORADATA
 from lab.replica.faults.shell import ShellFault

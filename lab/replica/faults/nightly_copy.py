@@ -4,8 +4,6 @@ No fault tells the nightly copy to fail. Each spoils something that the copy rel
 clock does the rest. So their proof is that the trap is set; the checker `nightly-copy` judges what it does to a night.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Faults in which a node loses Corosync, multipath or the service address."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from lab.core.text import _

@@ -1,7 +1,5 @@
 """The server loses power: everything on it ends at once, and it sends no further packet."""
 
-from __future__ import annotations
-
 from docker.errors import APIError
 
 from lab.core.text import _

@@ -3,8 +3,6 @@
 The classic weakness of fencing by a BMC that has the server's own power supply: Pacemaker Explained, "Fencing".
 """
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.core.topology import Host
 from lab.replica.faults.fault import Fault, RepairerRole

@@ -1,7 +1,5 @@
 """A server's processes and files, seen from the machine. This works even if the server is frozen or disconnected."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """Faults on the clients' way to the database: connect string, SCAN, VIPs and open sessions (docs/design/rac.md)."""
 
-from __future__ import annotations
-
 import signal
 from typing import Any
 

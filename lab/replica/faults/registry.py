@@ -1,7 +1,5 @@
 """Injecting, proving and healing faults by name, with a record that outlives the process that injected them."""
 
-from __future__ import annotations
-
 import json
 import logging
 from collections.abc import Callable, Sequence

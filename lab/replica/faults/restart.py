@@ -1,7 +1,5 @@
 """An operator restarts a server that is in use."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.replica.faults.fault import Fault, RepairerRole
 from lab.replica.faults.processes import get_container_init_pid, has_process_exited

@@ -1,7 +1,5 @@
 """A fault made of three shell scripts: the easy way to write one."""
 
-from __future__ import annotations
-
 import shlex
 import zlib
 from typing import Any

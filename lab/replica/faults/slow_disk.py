@@ -1,7 +1,5 @@
 """A disk of the array wears out: it still works, but slowly."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from lab.core.errors import StepFailed

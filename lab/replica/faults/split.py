@@ -1,7 +1,5 @@
 """A network partition: the database servers lose each other, or the two halves of the disk array do."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Faults of the standby database: its redo does not arrive or is not applied, or a switchover stops half-way."""
 
-from __future__ import annotations
-
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput
 from lab.core.shell import ShellScript

@@ -1,7 +1,5 @@
 """The shared storage is lost for good: both nodes lose their database, and neither can take the storage again."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.replica.faults.cables import (
     VirtualNetworkCable,

@@ -1,7 +1,5 @@
 """Nothing fails: the administrator moves the database to the other node, as for a failback or for maintenance."""
 
-from __future__ import annotations
-
 import re
 
 from lab.core.errors import LabError

@@ -1,7 +1,5 @@
 """Faults in which a systemd unit is stopped, disabled or hung."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from lab.core.text import _

@@ -1,7 +1,5 @@
 """Apply the rules to a playbook without running it. What depends on variables is left to `runtime`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What a playbook may do. Each `require_…` function raises AnsibleError, naming what it refuses."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

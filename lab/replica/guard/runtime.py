@@ -1,7 +1,5 @@
 """Enforce the rules inside Ansible, in the methods that every task, lookup and plugin passes through."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """List the tasks that a playbook may run on the replica, with their arguments, without running it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress

@@ -4,8 +4,6 @@ The image never runs as a container of its own. Its files are unpacked on the ap
 shares their power, their network and their faults.
 """
 
-from __future__ import annotations
-
 import fcntl
 from contextlib import closing, suppress
 from pathlib import Path

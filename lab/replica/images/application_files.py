@@ -1,7 +1,5 @@
 """The files in an application's folder: all of them, and nothing from outside it."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

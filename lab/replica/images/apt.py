@@ -1,7 +1,5 @@
 """This machine's apt mirror, proxy, credentials and certificate authorities, for apt inside an image build."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

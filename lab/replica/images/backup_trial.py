@@ -1,7 +1,5 @@
 """A smoke test of a procedure's backup and its proof: the role logical_backup on two temporary servers."""
 
-from __future__ import annotations
-
 import copy
 from pathlib import Path
 from typing import Any

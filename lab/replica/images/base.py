@@ -1,7 +1,5 @@
 """The base image: Debian with systemd and the packages that the roles need."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

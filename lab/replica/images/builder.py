@@ -1,7 +1,5 @@
 """Building images: start a container, let Ansible install and configure, keep it as an image."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Removal of superseded images, to save disk space."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection
 from dataclasses import dataclass

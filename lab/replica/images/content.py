@@ -1,7 +1,5 @@
 """Content hashes that decide when an image is rebuilt, and helpers for build contexts."""
 
-from __future__ import annotations
-
 import hashlib
 import importlib.metadata
 import io

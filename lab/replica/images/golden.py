@@ -1,7 +1,5 @@
 """The golden data: a database with the hospital's schema and data in it, made once and copied into each new lab."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Try on one throwaway server what a replica needs of this machine."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Callable, Iterator

@@ -3,8 +3,6 @@
 `python -m lab.replica.images.payload` builds them all, and prints their variables for `ansible/site.yml`.
 """
 
-from __future__ import annotations
-
 import gzip
 import io
 import json

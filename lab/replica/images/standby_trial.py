@@ -1,7 +1,5 @@
 """A smoke test of the engine's standby on two temporary servers, with the replica's brokers but no cluster."""
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The stand-in's image: the base, PostgreSQL, the locked libraries and lab/standin, made once per content."""
 
-from __future__ import annotations
-
 import tarfile
 import tempfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Which images a lab needs, and building those that are missing."""
 
-from __future__ import annotations
-
 import copy
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext

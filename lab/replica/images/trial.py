@@ -1,7 +1,5 @@
 """A smoke test of the database engine on one temporary server, with a replica's programs and settings."""
 
-from __future__ import annotations
-
 import json
 import math
 import secrets

@@ -1,7 +1,5 @@
 """Attempts: an invoke record of the ledger joined with its outcome."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 

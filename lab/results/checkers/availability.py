@@ -3,8 +3,6 @@
 Every outage figure of a rehearsal comes from `compute_availability`. docs/design/verdicts.md explains the rules.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The definition of a checker, and the predicates that decide which runs it applies to."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto

@@ -1,7 +1,5 @@
 """Clean-up: checkers that the replica ends as healthy and fast as it began, with the same configuration."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Cluster safety: checkers for split brain, failover and the redundancy of the storage."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import pairwise
 from statistics import median

@@ -3,8 +3,6 @@
 The checkers, the dossier and the exercise's big screen all use them. `lab.results.timeline` lists the marks.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass

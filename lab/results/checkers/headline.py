@@ -1,7 +1,5 @@
 """A run's headline figures, the outage (RTO) and the loss (RPO): what each finding adds, and how they combine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The judge, which runs the checkers and combines their findings into a verdict."""
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ A program that hangs in a transaction keeps its locks, so the retry at the other
 No balancer can prevent that. The wait is named, and the limits judge all other operations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 

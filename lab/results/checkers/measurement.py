@@ -1,7 +1,5 @@
 """The verdict of a run of `lab measure`. The other checkers need a replica's faults, steps and samples."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

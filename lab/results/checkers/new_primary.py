@@ -1,7 +1,5 @@
 """Procedure: the checker for the effects of a switchover or a failover to the other site."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from math import inf

@@ -1,7 +1,5 @@
 """Outage (RTO): checkers for how long clients had no service, errors or slow answers."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from math import inf

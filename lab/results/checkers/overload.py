@@ -4,8 +4,6 @@ Rehearsals and `lab verify` share it; docs/design/verdicts.md explains it. It lo
 A checker of data or of split brain reports none, so its failure is never excused.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace

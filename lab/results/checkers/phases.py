@@ -1,7 +1,5 @@
 """The phases of a failover, from the fault to the first answer after it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from math import inf
 from typing import Any

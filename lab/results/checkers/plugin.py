@@ -1,7 +1,5 @@
 """The plug-in through which the default site adds its checkers."""
 
-from __future__ import annotations
-
 import pkgutil
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

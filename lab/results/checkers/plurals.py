@@ -1,7 +1,5 @@
 """The singular for a count of one. The checkers' messages are written in the plural, which Chinese does not have."""
 
-from __future__ import annotations
-
 import re
 
 from lab.core.text import Text

@@ -1,7 +1,5 @@
 """Procedure: checkers for the plan's steps, decisions and safeguards."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
 from itertools import groupby, pairwise

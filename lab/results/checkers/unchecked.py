@@ -1,7 +1,5 @@
 """The findings of a checker that did not compare: it does not apply, it is beyond the lab, or it could not."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 from enum import Enum

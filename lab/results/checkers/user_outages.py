@@ -5,8 +5,6 @@ others may be served. Some pages are also answered without the database. For bot
 are shorter than the outage. This module follows each user instead.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby

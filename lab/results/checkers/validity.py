@@ -1,7 +1,5 @@
 """Validity of the run: checkers that the faults took effect, the workload ran and the records are complete."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from datetime import datetime

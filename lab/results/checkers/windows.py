@@ -1,7 +1,5 @@
 """The period after each fault, in which the service must come back by itself."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from lab.results.details import FaultDetail

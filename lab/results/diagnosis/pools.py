@@ -1,7 +1,5 @@
 """The table of connection pools: their recommended settings, and what `lab bench pools` measured."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 The diagnosis never changes a verdict. docs/how-to/pools.md explains its sentences.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from math import inf

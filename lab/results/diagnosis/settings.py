@@ -4,8 +4,6 @@ Only known names with a number, a truth value or a variable's name are kept,
 so no password can get into a stored run.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The bands at the top of the timeline chart: when each group of clients had service, and when it had none."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

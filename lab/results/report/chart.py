@@ -1,7 +1,5 @@
 """The timeline chart: each group's service, the requests of each server, the active database node, and events."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

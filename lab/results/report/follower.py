@@ -1,7 +1,5 @@
 """Live client statistics of a running rehearsal or drill, read from its growing ledger."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import Counter, defaultdict

@@ -1,7 +1,5 @@
 """Labels of the chart's events, placed so that no two overlap."""
 
-from __future__ import annotations
-
 import unicodedata
 from dataclasses import dataclass
 

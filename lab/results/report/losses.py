@@ -1,7 +1,5 @@
 """The report's list of the operations that a failover to the other site lost."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from decimal import Decimal
 

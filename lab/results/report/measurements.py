@@ -1,7 +1,5 @@
 """What stored runs of a procedure measured, as the "Measured times" of its runbook."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterable, Sequence
 from statistics import median

@@ -1,7 +1,5 @@
 """The merge of runs from several machines into one `runs/` folder."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

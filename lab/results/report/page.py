@@ -1,7 +1,5 @@
 """The report of one run: a single HTML file that needs no network."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

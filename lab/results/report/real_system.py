@@ -1,7 +1,5 @@
 """The parts of a report that differ for a run of `lab measure`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lab.core.text import _, local

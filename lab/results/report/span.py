@@ -1,7 +1,5 @@
 """A time span of a run, drawn on a horizontal axis."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 WIDTH = 1120

@@ -1,7 +1,5 @@
 """The procedure's steps as they were performed, with the plan's words."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from lab.core.terms import translate_status_word

@@ -1,7 +1,5 @@
 """The verdict table that ends every rehearsal."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import chain

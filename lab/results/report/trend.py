@@ -1,7 +1,5 @@
 """How a rehearsal's outage has developed from run to run."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ A run is known by the inode, size and change time of each sealed file. No ordina
 The file is signed with the key that seals the runs, so only who could seal a run again can add to it.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import stat

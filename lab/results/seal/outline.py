@@ -3,8 +3,6 @@
 It holds no personal data, so a pseudonymised copy has the same outline as its original.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Iterable, Iterator, Mapping

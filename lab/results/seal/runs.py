@@ -1,7 +1,5 @@
 """Sealing a run's folder and inspecting its seal. No checker looks at the seal: each judges the evidence as it is."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -1,7 +1,5 @@
 """Files signed as `ssh-keygen -Y sign` signs them (OpenSSH's PROTOCOL.sshsig, Ed25519), but without needing it."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import os

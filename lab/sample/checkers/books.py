@@ -1,7 +1,5 @@
 """The reference model's tables, the operations that its rules perform on them, and exact amounts of money."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The executed operations of a run, as input for the reference model."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from functools import partial

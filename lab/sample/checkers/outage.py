@@ -1,7 +1,5 @@
 """Outage (RTO): the checker that patients completed their visits. A refused request is not service."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterator

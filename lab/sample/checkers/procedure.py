@@ -1,7 +1,5 @@
 """Procedure: checkers for the departments' rules on the emergency system and on paper."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from decimal import Decimal

@@ -4,8 +4,6 @@ A rule applies its operation to the model's tables and returns the expected answ
 ids, card, queue and invoice numbers, and any moment between request and answer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from decimal import Decimal
 from typing import Any

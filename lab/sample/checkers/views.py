@@ -1,7 +1,5 @@
 """Compute what each lookup must show from the reference model's tables, without the application's code."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """A broken release of the application is deployed on a server, with the server's own command."""
 
-from __future__ import annotations
-
 from lab.core.shell import ShellScript
 from lab.core.text import _
 from lab.replica.faults.fault import Fault

@@ -1,7 +1,5 @@
 """An application program (CE00, CE01) that runs but misbehaves: it answers with errors, is slow, or leaks memory."""
 
-from __future__ import annotations
-
 import zlib
 from dataclasses import dataclass
 from pathlib import Path

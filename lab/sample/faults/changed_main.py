@@ -1,7 +1,5 @@
 """Faults inside the sample's main database. They survive a failover, and are healed on the active node."""
 
-from __future__ import annotations
-
 from shlex import quote
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The sample hospital's client pools."""
 
-from __future__ import annotations
-
 from contextlib import AsyncExitStack
 from random import Random
 from typing import Any

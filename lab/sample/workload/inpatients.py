@@ -1,7 +1,5 @@
 """The inpatient workload: admission, deposit, orders, the day's charges, settlement."""
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import dataclass, field
 

@@ -4,8 +4,6 @@ A lookup follows an acknowledged operation, so none begins during an outage. Wit
 kind is repeated: that shows what became of the earlier patient, and after a failover what was written before it.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """The outpatient workload: registration, triage, doctor, laboratory, cashier, pharmacy, and some refunds."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from lab.sample.workload.patients import RandomRequestBodyBuilder

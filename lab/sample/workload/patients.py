@@ -1,7 +1,5 @@
 """Random request bodies for the simulated clients, reproducible from a seed."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

@@ -3,8 +3,6 @@
 Source: Liquibase's manual, "SQL changelogs".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

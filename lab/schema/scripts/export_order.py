@@ -1,7 +1,5 @@
 """The order of the statements in `schema/`, where one script of an export may call the others with `@file`."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Reading the SQL scripts of a site and of a change, as the usual tools write them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Running the statements of a site's `schema/`, where a failure is left out and named, and those of a change."""
 
-from __future__ import annotations
-
 import logging
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The programs and views that do not compile."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
 

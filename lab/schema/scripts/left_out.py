@@ -1,7 +1,5 @@
 """What the engine could not create of a site's `schema/`, and whether other SQL needs it."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The objects that SQL refers to, found by their position in the text. It also reads SQL that the engine rejects."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable

@@ -3,8 +3,6 @@
 Values respect types and keys. For CHECK constraints, their literals are tried until the database accepts a row.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """From the bytes of an SQL file to its text and its statements, as Oracle's tools and editors write them."""
 
-from __future__ import annotations
-
 import codecs
 import io
 import re

@@ -4,8 +4,6 @@ The source is read before and after. Each row of the copy must be the row from b
 that the clients' writes can have passed through. Results hold names and counts, never values.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Checksums in place of rows, for the tables of a schema that is too large to compare in memory."""
 
-from __future__ import annotations
-
 import zlib
 from array import array
 from collections.abc import Collection, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The lab's own queries of dictionary views, which an engine may reject."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

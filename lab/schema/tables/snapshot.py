@@ -1,7 +1,5 @@
 """All tables of a schema at one moment, read with Oracle's own driver, to be compared with another moment."""
 
-from __future__ import annotations
-
 import hashlib
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The contents of tables at one moment. The checkers use these types, and need no database driver."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import dataclass

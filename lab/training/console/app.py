@@ -1,7 +1,5 @@
 """The console's web server: status screen, instructor's page, trends and reports."""
 
-from __future__ import annotations
-
 import secrets
 import time
 import zlib

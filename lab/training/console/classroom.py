@@ -1,7 +1,5 @@
 """The instructor's view of all labs on this machine, and the actions on them."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import threading

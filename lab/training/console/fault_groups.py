@@ -1,7 +1,5 @@
 """The groups in which the instructor's page offers the faults."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from lab.core.text import Text, _

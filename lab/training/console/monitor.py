@@ -1,7 +1,5 @@
 """Run the checks of `lab status` in the background, at a slow pace, and know how long their result holds."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Hashable
 from dataclasses import dataclass

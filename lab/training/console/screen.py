@@ -1,7 +1,5 @@
 """The status screen's data model: headline, departments and server tiers."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """Collect the status screen's data, without revealing a drill's fault."""
 
-from __future__ import annotations
-
 import json
 import threading
 import time

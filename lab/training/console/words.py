@@ -1,7 +1,5 @@
 """The console's words, in both languages."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 
 WORDS = {

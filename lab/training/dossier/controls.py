@@ -3,8 +3,6 @@
 The mapping is our own reading. The dossier's cover says what was read of each standard.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from lab.core.text import _

@@ -1,7 +1,5 @@
 """The parts of the forms that say where the runs left the plan, and which findings about the plan apply."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

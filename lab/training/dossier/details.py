@@ -1,7 +1,5 @@
 """What only the hospital knows, from its `forms/details.yml`. All of it may be left out, and then stays blank."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Find overdue clauses: those without a recent, sealed, passed rehearsal of this plan and configuration."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import UTC, date, datetime, timedelta

@@ -1,7 +1,5 @@
 """Forms 09 to 12: marks, conclusion, corrective actions and revisions (GB/T 38645-2020, tables A.9 and A.10)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from itertools import pairwise
 from typing import Any

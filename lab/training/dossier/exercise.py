@@ -1,7 +1,5 @@
 """All that the forms are filled from: the runs, the hospital's details, and the runs before and after."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The results of an exercise with people as tables: for the dossier, the big screen and the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

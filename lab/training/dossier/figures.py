@@ -1,7 +1,5 @@
 """figures.csv: recovery time (RTO) wanted and reached by phase, and the loss (RPO) in operations, money and age."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from typing import NamedTuple

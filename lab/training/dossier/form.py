@@ -1,7 +1,5 @@
 """A form as plain content, which is laid out both as a Word file and as pages of the PDF."""
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """The signed list of a dossier's files, each with its SHA-256 and its SM3 (GB/T 32905)."""
 
-from __future__ import annotations
-
 import json
 import re
 import textwrap

@@ -1,7 +1,5 @@
 """The dossier of runs of `lab measure`. The exercise's forms do not fit: they speak of a replica and of clauses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Lay out all forms as one PDF."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Forms 00 to 05: the cover, and what an exercise is planned by (GB/T 38645-2020, tables A.1 to A.6)."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import groupby

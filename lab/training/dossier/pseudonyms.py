@@ -3,8 +3,6 @@
 Equal values get equal pseudonyms, so every comparison still holds. The secret behind them is thrown away.
 """
 
-from __future__ import annotations
-
 import hmac
 import json
 import re

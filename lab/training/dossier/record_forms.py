@@ -1,7 +1,5 @@
 """Forms 06 to 08: who was there and what happened (GB/T 38645-2020, tables A.7 and A.8)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 

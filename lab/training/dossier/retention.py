@@ -1,7 +1,5 @@
 """Which stored runs may be deleted: only old runs of rehearsals that `lab due` no longer counts."""
 
-from __future__ import annotations
-
 import shutil
 from datetime import timedelta
 

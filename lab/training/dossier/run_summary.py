@@ -1,7 +1,5 @@
 """The summary of one run for the dossier's forms."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta, tzinfo

@@ -1,7 +1,5 @@
 """Which stored runs go into a dossier."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta, timezone

@@ -1,7 +1,5 @@
 """Verifying a dossier from its files alone: no replica, no network, no key. It writes nothing."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Forms as Word files: docxtpl fills the hospital's letterhead, and the form goes where that says `{{ form }}`."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Mapping, Sequence
 from functools import cache

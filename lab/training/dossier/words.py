@@ -1,7 +1,5 @@
 """The lab's names, numbers and dates as a hospital would write them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from datetime import date, datetime

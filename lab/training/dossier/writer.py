@@ -1,7 +1,5 @@
 """Write a dossier atomically, without overwriting another."""
 
-from __future__ import annotations
-
 import csv
 import re
 import tempfile

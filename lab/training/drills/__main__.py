@@ -1,7 +1,5 @@
 """A drill's background process: `python -m lab.training.drills LAB`. Its arguments must not reveal the fault."""
 
-from __future__ import annotations
-
 import os
 import sys
 

@@ -1,7 +1,5 @@
 """Which drills a hospital can have, and which one a trainee takes next."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from lab.core.text import _

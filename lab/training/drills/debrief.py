@@ -1,7 +1,5 @@
 """The debriefing after a drill: score, explanation, quiz and next drill."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence

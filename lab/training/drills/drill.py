@@ -1,7 +1,5 @@
 """The model and loader of a drill's YAML file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import cache
 from pathlib import Path

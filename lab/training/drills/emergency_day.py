@@ -1,7 +1,5 @@
 """The drill in which the trainee opens the emergency server (plan 3.2.1)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The hardware in a drill: what is broken, the power buttons, and the vendor's engineer."""
 
-from __future__ import annotations
-
 import threading
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 The trainee does the IT department's part. Recovery and merge are simulated, as in a rehearsal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass

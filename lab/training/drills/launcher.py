@@ -1,7 +1,5 @@
 """Start a drill's background process, and wait for its result."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """What a drill teaches, and the questions that are asked afterwards."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 from random import Random

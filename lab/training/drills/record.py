@@ -1,7 +1,5 @@
 """The training record that an inspector is shown: a line for each person and drill, and room for signatures."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

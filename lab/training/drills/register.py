@@ -1,7 +1,5 @@
 """The training register: the results of finished drills. Each is signed, and kept in the drill's sealed run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """A drill's score: half for the length of the outage, half for the handling."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace

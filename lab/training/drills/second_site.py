@@ -1,7 +1,5 @@
 """The simulated staff's part in the drills of the disaster-recovery centre."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from typing import Any

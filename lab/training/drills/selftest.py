@@ -1,7 +1,5 @@
 """A drill's self-test: its solution must get the full score, and its wrong actions must not solve it."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

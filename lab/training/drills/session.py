@@ -3,8 +3,6 @@
 It is a rehearsal that waits for a person instead of a runbook, so the same ledger and checkers judge it.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Mapping

@@ -1,7 +1,5 @@
 """What the trainee types in `lab shell`, for the instructor and the debriefing."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

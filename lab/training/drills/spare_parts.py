@@ -1,7 +1,5 @@
 """The spare parts that the vendor's engineer can bring."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from lab.core.text import Text, _

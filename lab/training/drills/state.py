@@ -4,8 +4,6 @@ Requests are files that `lab.rehearsal.run.people.ManualStepResponder` answers. 
 progress.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import threading

@@ -1,7 +1,5 @@
 """The servers' status lights, which show where a problem is but not its cause."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import TypedDict
 

@@ -1,7 +1,5 @@
 """Whether and when the plan's steps were done, from the traces that they leave, whichever command did them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from datetime import datetime

@@ -4,8 +4,6 @@ A trainee can act in ways that leave no record, such as a playbook or a BMC. So 
 unless a fault, a planned stop of the runbook or the machine's load explains it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """What the trainee reads while a drill runs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import datetime
 from typing import Any

@@ -1,7 +1,5 @@
 """An exercise's background process: `python -m lab.training.exercises LAB`. SIGTERM closes it cleanly."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

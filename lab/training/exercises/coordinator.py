@@ -1,7 +1,5 @@
 """The coordinator of a running exercise, and the actions that each role may post."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """One person's desk: the patient in front of it, on the system or on paper, and the forms that are entered later."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import re

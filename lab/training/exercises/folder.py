@@ -1,7 +1,5 @@
 """An exercise's folder: `exercise.yml`, the papers to print, and the secrets behind the cards' codes and TLS."""
 
-from __future__ import annotations
-
 import base64
 import hmac
 import os

@@ -3,8 +3,6 @@
 Each role has a cookie of its own, so that one laptop can show the instructor's page and the big screen.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Start and stop an exercise's background process."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """Limits on the number and the age of connections, so that a device without a card cannot block the exercise."""
 
-from __future__ import annotations
-
 import socket
 import time
 from collections import Counter

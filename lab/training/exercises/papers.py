@@ -1,7 +1,5 @@
 """What is printed before an exercise: programme, script, sign-in sheet, role cards, observers' sheets, paper forms."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Iterator, Sequence
 from itertools import count

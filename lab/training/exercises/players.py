@@ -1,7 +1,5 @@
 """`lab exercise try`: simulated people take every seat, and do what the pages would ask of them."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 import threading

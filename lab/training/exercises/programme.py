@@ -1,7 +1,5 @@
 """The model of `exercise.yml`, and the participants' seats."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from ipaddress import IPv4Address

@@ -1,7 +1,5 @@
 """The ten questions of `lab exercise new`."""
 
-from __future__ import annotations
-
 import datetime
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Forward participants' requests to the hospital's application, and record each operation in the ledger."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 from collections.abc import Callable

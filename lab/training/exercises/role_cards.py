@@ -1,7 +1,5 @@
 """The lines of the role cards, taken from the plan. The desks' pages show the same lines, and observers tick them."""
 
-from __future__ import annotations
-
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.paper.forms import Forms
 from lab.plan.paper.pack import list_department_duties

@@ -1,7 +1,5 @@
 """The exercise's listening socket, and the thread that runs its event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import threading

@@ -1,7 +1,5 @@
 """A running exercise: a drill that the instructor starts and the participants end."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import threading

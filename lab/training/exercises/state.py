@@ -1,7 +1,5 @@
 """The state machine of a running exercise."""
 
-from __future__ import annotations
-
 import random
 import threading
 from collections.abc import Callable

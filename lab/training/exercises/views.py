@@ -1,7 +1,5 @@
 """The pages of an exercise. Each is rendered whole; its script fetches it again, and replaces the changed sections."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any

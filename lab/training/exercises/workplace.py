@@ -1,7 +1,5 @@
 """What an exercise needs to know of a department's desk."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Protocol

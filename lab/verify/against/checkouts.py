@@ -1,7 +1,5 @@
 """Two commits of this project or of a site, each with a replica that is built and rehearsed from its own files."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

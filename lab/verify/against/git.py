@@ -1,7 +1,5 @@
 """What `lab verify` asks Git: the files that differ from a commit, and a copy of that commit."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

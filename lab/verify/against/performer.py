@@ -4,8 +4,6 @@ It reads a JSON line for each rehearsal, and answers with JSON lines: `say`, `re
 folder) or `error`. Every commit since 2.5.0 uses this protocol.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 import threading

@@ -1,7 +1,5 @@
 """What a pipeline must verify for a pull request in a site's repository."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Iterator

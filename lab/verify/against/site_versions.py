@@ -1,7 +1,5 @@
 """Two versions of a site's folder: that of a Git commit, and the current one."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager

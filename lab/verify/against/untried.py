@@ -6,8 +6,6 @@ So an ALTER meets no rows but those that `schema/` has itself.
 An acceptance stays in site.yml after its pull request. Each name therefore ends in a checksum of what it accepts.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """`lab verify --against`: build and measure the old version and the new one."""
 
-from __future__ import annotations
-
 import re
 import time
 import tomllib

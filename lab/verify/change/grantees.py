@@ -1,7 +1,5 @@
 """Accounts of other systems, which a migration tool needs: unlike the lab, it cannot pass over a grant to them."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections.abc import Collection, Iterator, Set

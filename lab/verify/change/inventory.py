@@ -1,7 +1,5 @@
 """The inventory for a change's playbooks: the replica's running servers, also under production's names."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

@@ -3,8 +3,6 @@
 Ansible's own reader shows only what reaches a host of the same file, and stops at a vault.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Flyway and Liquibase migrations as a change, run by the user's own copy of the tool."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Set
 from contextlib import contextmanager

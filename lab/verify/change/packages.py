@@ -1,7 +1,5 @@
 """The packages that a change declares: downloaded on this machine, and offered to the servers as an apt repository."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 import shlex

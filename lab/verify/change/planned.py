@@ -1,7 +1,5 @@
 """A change that is planned for production, as a file. docs/how-to/verify.md has examples."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

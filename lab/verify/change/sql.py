@@ -1,7 +1,5 @@
 """A change's SQL scripts: read as those of `schema/` are, and run strictly."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """A container with Java in the replica's network, in which a user's tool can reach the database and nothing else."""
 
-from __future__ import annotations
-
 import json
 import tarfile
 from collections.abc import Iterator, Mapping

@@ -3,8 +3,6 @@
 A role's default in place of production's value would make a harmful change look safe.
 """
 
-from __future__ import annotations
-
 import configparser
 import os
 from collections import defaultdict

@@ -4,8 +4,6 @@ Use is read from the text of the operations and the application, and from the vi
 reach. What is reported was certainly not used; the rest may still lie in a branch that never ran.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

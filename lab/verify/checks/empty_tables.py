@@ -1,7 +1,5 @@
 """A table without rows takes any ALTER. So what rows could refuse was not tried there, however the change made it."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence

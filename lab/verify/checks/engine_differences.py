@@ -3,8 +3,6 @@
 They are found by patterns, because SQL also stands in PL/SQL strings, playbooks and application code.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

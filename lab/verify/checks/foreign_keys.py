@@ -4,8 +4,6 @@ Oracle then locks the whole child table whenever a parent row is deleted or its 
 "Locks and Foreign Keys"). A test with few rows and users does not show this.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Set
 from dataclasses import dataclass

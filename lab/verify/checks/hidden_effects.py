@@ -1,7 +1,5 @@
 """What a change may break among the objects that production has, and that the replica has left out."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence, Set
 from contextlib import contextmanager

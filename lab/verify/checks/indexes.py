@@ -4,8 +4,6 @@ An index is lost if no usable index begins with its columns any more, however th
 For example, one on (A) may be renamed, rebuilt or replaced by one on (A, B), but not by one on (B, A).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Set
 from dataclasses import replace

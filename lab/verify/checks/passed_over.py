@@ -3,8 +3,6 @@
 Exempt is what the change has created itself, because nothing in production can depend on that yet.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence, Set

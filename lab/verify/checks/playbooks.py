@@ -1,7 +1,5 @@
 """The first check of a change's playbooks. It needs no replica, and names all obstacles at once."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A change may repair a program that does not compile, and its rollback may bring the old one back."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

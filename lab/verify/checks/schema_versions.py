@@ -1,7 +1,5 @@
 """The lenient load of a site's schema must not hide a change's mistake: whatever is new is judged strictly."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence, Set
 from dataclasses import dataclass

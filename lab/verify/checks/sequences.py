@@ -4,8 +4,6 @@ It is named, and widened on a replica that only rehearses the fallback systems, 
 A sequence that the change adds or narrows stays as it is. Its rehearsal then fails, and the control passes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Find the tasks of a change that cannot work on the replica, before anything is built."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ A rehearsal shows them only if enough requests hang at once to use up the connec
 Only known settings with a known unit count. Any other number is left to the rehearsals.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping

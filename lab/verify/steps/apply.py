@@ -1,7 +1,5 @@
 """Making the change while clients work."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from lab.core.errors import StepFailed

@@ -1,7 +1,5 @@
 """The runs without the change, which also show what the workload alters by itself."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lab.core.text import _

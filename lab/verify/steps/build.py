@@ -1,7 +1,5 @@
 """The new replica. Only one works at a time, because two overload a machine with two cores."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lab.core.text import COMMA, Say, _

@@ -1,7 +1,5 @@
 """The further rehearsals, chosen from what the change has altered on the replica."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

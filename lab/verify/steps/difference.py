@@ -1,7 +1,5 @@
 """What the change has altered on the replica, however it was written."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Set
 
 from lab.core.text import COMMA, _

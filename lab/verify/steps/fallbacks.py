@@ -3,8 +3,6 @@
 They come first, or last if only the replica has shown that a playbook alters the schema or its rows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """What can be said of a change without a replica."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

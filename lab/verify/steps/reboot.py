@@ -1,7 +1,5 @@
 """One reboot of each server that the change has touched."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lab.core.text import _

@@ -1,7 +1,5 @@
 """The runs with the change."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lab.core.text import _

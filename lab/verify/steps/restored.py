@@ -1,7 +1,5 @@
 """Whether the rollback has restored the replica."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lab.core.text import COLON, COMMA, _

@@ -1,7 +1,5 @@
 """Rolling the change back while clients work."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from lab.core.errors import StepFailed

@@ -1,7 +1,5 @@
 """The runs before the change, with it, and in a control, as `comparison.py` asks for them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager
 from functools import partial

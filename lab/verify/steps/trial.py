@@ -16,8 +16,6 @@ A step is a function that takes the `Trial` and yields findings. If all is well,
 To test a step without Docker, use `tests/unit/verify/fake_replica.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field

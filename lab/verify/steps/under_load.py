@@ -1,7 +1,5 @@
 """Applying or rolling back while clients work, and what counts against the change if that goes wrong."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace

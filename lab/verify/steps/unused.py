@@ -1,7 +1,5 @@
 """The change's files and scheduled jobs that nothing has used. It follows the rehearsals: a fault reads some files."""
 
-from __future__ import annotations
-
 from lab.core.text import _
 from lab.verify.steps.trial import Step
 

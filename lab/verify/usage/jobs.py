@@ -1,7 +1,5 @@
 """The scheduled jobs of a change, and whether they ran. A scheduler that reads a job has not tried it."""
 
-from __future__ import annotations
-
 import re
 import time
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The files and jobs of a change that nothing on the replica has used, and that were therefore not tried."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

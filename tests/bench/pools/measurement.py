@@ -6,8 +6,6 @@ at most 30 at a time, and repeats the slow statement in one more thread. For eac
 `write` or `slow`, a number, and first `begin`, then `ok` or the error. It ends with its input.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The table of pools as Markdown, and the copy of its figures that the diagnosis reads."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import yaml

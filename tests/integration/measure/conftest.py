@@ -1,7 +1,5 @@
 """Two stand-in databases that are prepared as the guide says, and relays that can crash or go silent."""
 
-from __future__ import annotations
-
 import ctypes
 import re
 import select

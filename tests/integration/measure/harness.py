@@ -3,8 +3,6 @@
 With $LAB_MEASURE_PROGRAM, such as the `lab` of an installed wheel, that program runs as the user `nobody`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The figures of `lab measure` for faults between it and real stand-in databases."""
 
-from __future__ import annotations
-
 import threading
 from contextlib import suppress
 from functools import partial

@@ -1,7 +1,5 @@
 """What a hospital's own drill brings: a dark site, a RAC, a lost terminal, login pages, slow views, and Windows."""
 
-from __future__ import annotations
-
 import json
 import os
 import pty

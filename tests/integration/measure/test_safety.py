@@ -1,7 +1,5 @@
 """What `lab measure` promises to the DBA of a real database."""
 
-from __future__ import annotations
-
 import re
 import time
 

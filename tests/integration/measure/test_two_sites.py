@@ -1,7 +1,5 @@
 """`lab measure` while the service moves between two sites, each with its own connect string and URL."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The role logical_backup and the proof of its dump, with the servers' real programs and the stand-in's Data Pump."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

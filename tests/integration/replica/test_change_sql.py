@@ -1,7 +1,5 @@
 """A vendor's SQL is applied and rolled back as it is shipped: the steps of `lab verify` that need only a database."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import pytest

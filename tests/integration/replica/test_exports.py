@@ -1,7 +1,5 @@
 """Exports in a site's schema/ load unchanged, and what does not load is named."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from contextlib import nullcontext

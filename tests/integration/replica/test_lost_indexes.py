@@ -1,7 +1,5 @@
 """Which changes take an index away from a small table, and which sequences are short, on the stand-in."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import pytest

@@ -1,7 +1,5 @@
 """A custom site on the emergency server: open a copy, run clients, merge their data."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """A custom site on the stand-in: its schema, client process and final reads."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterator

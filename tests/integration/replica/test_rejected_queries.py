@@ -1,7 +1,5 @@
 """The snapshot and the health checks on a database that lacks a view, and the checks through a blocking driver."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """`lab-schema-rows` reports, per table, the rows missing from a backup."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

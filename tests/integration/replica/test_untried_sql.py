@@ -1,7 +1,5 @@
 """Which SQL of a change must be accepted, because the replica passed it over or had no rows for it."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext
 from unittest.mock import Mock, patch
 

@@ -1,7 +1,5 @@
 """What `lab verify --against` must not call GO, with both versions of a schema loaded into the stand-in."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from unittest.mock import Mock, patch
 

@@ -1,7 +1,5 @@
 """Two SCAN listeners on loopback addresses, with python-oracledb as their client."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from collections.abc import Iterator

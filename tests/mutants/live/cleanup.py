@@ -1,7 +1,5 @@
 """Defects in the running replica for the checkers under "clean-up"."""
 
-from __future__ import annotations
-
 from lab.provision.hospital import SiteReplica
 from tests.mutants.live_mutant import LiveMutant
 from tests.mutants.replica import before_the_fault, one_node

@@ -1,7 +1,5 @@
 """Defects in the running replica for the checkers under "cluster safety"."""
 
-from __future__ import annotations
-
 from lab.core.wait import wait_until
 from lab.provision.hospital import SiteReplica
 from lab.replica.docker.array import read_controller_status

@@ -1,7 +1,5 @@
 """Defects that show only if a crash meets commits."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.core.wait import wait_until

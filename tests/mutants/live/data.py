@@ -1,7 +1,5 @@
 """Defects in the running replica for the checkers under "data (RPO)"."""
 
-from __future__ import annotations
-
 from unittest.mock import patch
 
 from lab.provision.connections import connect_as_schema_owner

@@ -1,7 +1,5 @@
 """Defects in the running replica for the checkers under "outage (RTO)"."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any

@@ -1,7 +1,5 @@
 """Defects in a stored run for the checkers under "clean-up"."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.results.history import ClientRequestState

@@ -1,7 +1,5 @@
 """Defects in a stored run for the checkers under "cluster safety"."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.plan.limits import FailoverExpectation

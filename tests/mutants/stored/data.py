@@ -1,7 +1,5 @@
 """Defects in a stored run for the checkers under "data (RPO)"."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import datetime, timedelta
 from decimal import Decimal

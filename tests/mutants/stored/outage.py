@@ -1,7 +1,5 @@
 """Defects in a stored run for the checkers under "outage (RTO)"."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.results.checkers.outage import check_no_failures

@@ -1,7 +1,5 @@
 """Defects in a stored run with a failover to the other site."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Defects in a stored run for the checkers under "validity of the run"."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.results.run_data import RunData

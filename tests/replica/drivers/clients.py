@@ -5,8 +5,6 @@ in milliseconds and connect string, separated by tabs. A client commits four row
 error. For each attempt it prints its name, the row's number, and `ok` or the error. The program ends with its input.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

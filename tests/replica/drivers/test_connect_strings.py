@@ -1,7 +1,5 @@
 """Three drivers with good and bad connect strings, in a power loss and a switchover. `pytest -s` shows the figures."""
 
-from __future__ import annotations
-
 import os
 import re
 import time

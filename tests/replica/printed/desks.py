@@ -1,7 +1,5 @@
 """Make the simulated staff type the page's commands where they would call a program directly."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

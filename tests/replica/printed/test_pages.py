@@ -1,7 +1,5 @@
 """The ordinary rehearsals, with `lab plan runbook --on replica` typed in place of each playbook."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

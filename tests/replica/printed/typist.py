@@ -3,8 +3,6 @@
 What the page leaves to people is done by the rehearsal's simulated staff. A sentence "Check first" is not evaluated.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """`lab doctor` asks for the memory of its own servers, and `lab up` for that of a replica."""
 
-from __future__ import annotations
-
 from unittest.mock import MagicMock, Mock
 
 import pytest

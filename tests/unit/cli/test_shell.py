@@ -1,7 +1,5 @@
 """`lab shell` in a real terminal, with a `docker` that reads all its input, as `docker exec -i` does."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

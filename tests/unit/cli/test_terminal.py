@@ -1,7 +1,5 @@
 """Long commands on a pseudo-terminal of 80 columns. Run as a program, this file is `lab` without a replica."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

@@ -1,7 +1,5 @@
 """Properties of connect strings and tnsnames.ora, on generated descriptors in any spacing and letter case."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from typing import NamedTuple

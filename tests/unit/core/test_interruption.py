@@ -1,7 +1,5 @@
 """Ctrl-C while playbooks run, one of them inside a step of another."""
 
-from __future__ import annotations
-
 import signal
 from threading import Thread
 

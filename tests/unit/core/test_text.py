@@ -1,7 +1,5 @@
 """A text keeps both languages on its way to the reader, and the source has no message that lacks one."""
 
-from __future__ import annotations
-
 import ast
 import copy
 import json

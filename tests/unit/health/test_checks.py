@@ -1,7 +1,5 @@
 """The health checks on recorded output. tests/replica/test_every_fault.py runs them against real faults."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 

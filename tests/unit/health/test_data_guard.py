@@ -1,7 +1,5 @@
 """The check of a Data Guard standby, on rows in the form that Oracle's manual and public reports show."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """The checks that ask Pacemaker and HAProxy, on short answers. See also tests/replica/test_failover_readiness.py."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from unittest.mock import Mock
 

@@ -1,7 +1,5 @@
 """`lab ready` for a RAC without SSH, on rows in the form that Oracle's manual shows."""
 
-from __future__ import annotations
-
 import json
 import re
 import socket

@@ -1,7 +1,5 @@
 """The roles and the lag of both sites, as problems, in `lab status`, and on the console."""
 
-from __future__ import annotations
-
 from dataclasses import asdict
 from types import SimpleNamespace
 

@@ -1,7 +1,5 @@
 """Runbooks, `lab site check` and the replica, for a hospital whose servers are not the sample's."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """What a playbook changes is on the page, in the same order. tests/replica/printed types the pages."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The catalogue holds the whole plan, rejects invalid input, and counts only real coverage."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from dataclasses import replace

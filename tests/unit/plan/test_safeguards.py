@@ -1,7 +1,5 @@
 """What the lab's programs enforce on the replica is printed on the pages for real servers."""
 
-from __future__ import annotations
-
 import re
 from importlib.metadata import version
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The lab's own procedures for the standby: how they are marked, who owes them, and how a repetition is judged."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A site's texts, names and accounts reach the reader of a runbook, and the shell, as they were typed."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import subprocess

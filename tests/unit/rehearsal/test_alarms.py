@@ -1,7 +1,5 @@
 """Detection of false alarms by `lab bench alarms`."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Service is awaited only from the servers that desks use."""
 
-from __future__ import annotations
-
 from collections import Counter
 from types import SimpleNamespace
 from typing import Any

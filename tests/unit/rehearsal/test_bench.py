@@ -1,7 +1,5 @@
 """Evaluation of runs by `lab bench`."""
 
-from __future__ import annotations
-
 import json
 from contextlib import nullcontext
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A part gets work before it is broken, and a part that stays idle has no clients on record."""
 
-from __future__ import annotations
-
 from typing import Any
 from unittest.mock import Mock
 

@@ -1,7 +1,5 @@
 """The moments of a failover in the cluster's own log."""
 
-from __future__ import annotations
-
 from lab.rehearsal.readings.cluster import parse_cluster_log
 
 HEAD = "1763874000.250000 dbserver-b pacemaker-controld[12]:"

@@ -1,7 +1,5 @@
 """A copy is compared with a source that keeps changing: damage is named, and the clients' writes are not."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

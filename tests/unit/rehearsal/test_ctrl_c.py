@@ -1,7 +1,5 @@
 """Ctrl-C stops a nested procedure within seconds."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Which database clients a run records."""
 
-from __future__ import annotations
-
 from unittest.mock import Mock
 
 import jinja2

@@ -1,7 +1,5 @@
 """A run says where it left the plan, its time as written, who chose its limits, and which findings apply."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A rehearsal discards what an aborted run left on the emergency server."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A run whose records could not be written is "unknown" with that cause, and blames no part of the hospital."""
 
-from __future__ import annotations
-
 import resource
 from collections.abc import Callable
 from contextlib import suppress

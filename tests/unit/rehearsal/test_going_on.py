@@ -1,7 +1,5 @@
 """A procedure that stops half-way says what is done, what is not, and how to continue."""
 
-from __future__ import annotations
-
 import signal
 import subprocess
 from pathlib import Path

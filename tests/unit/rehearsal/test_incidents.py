@@ -1,7 +1,5 @@
 """Evaluation of incident pairs by `lab bench incidents`."""
 
-from __future__ import annotations
-
 import pytest
 
 from lab.rehearsal.run.targets import FaultAndTarget, Target

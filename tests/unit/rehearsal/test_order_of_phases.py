@@ -1,7 +1,5 @@
 """Whatever happens in a rehearsal, everything is healed and read, and nothing is left behind."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager

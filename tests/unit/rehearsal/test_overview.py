@@ -1,7 +1,5 @@
 """`runs/index.html`, built from stored runs."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The procedures' playbooks, as a person types them."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

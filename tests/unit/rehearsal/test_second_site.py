@@ -1,7 +1,5 @@
 """The second site's data are compared, and a failover that goes wrong is still recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from unittest.mock import MagicMock, Mock, patch
 

@@ -1,7 +1,5 @@
 """The sampler calls a site closed only if it has evidence for that."""
 
-from __future__ import annotations
-
 import time
 from itertools import count
 from unittest.mock import MagicMock, Mock

@@ -1,7 +1,5 @@
 """How long the steady state is waited for, and when all health checks run."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import chain, repeat
 from unittest.mock import MagicMock, Mock

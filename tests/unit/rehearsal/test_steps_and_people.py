@@ -1,7 +1,5 @@
 """The playbook's events become steps on the timeline, and people answer what is asked of them."""
 
-from __future__ import annotations
-
 import json
 import re
 from datetime import UTC, datetime

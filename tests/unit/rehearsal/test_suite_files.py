@@ -1,7 +1,5 @@
 """However `lab rehearse` ends, its files are its own, and green only if it has finished and passed."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import pty

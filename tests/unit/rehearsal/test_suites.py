@@ -1,7 +1,5 @@
 """The suites as pytest finds them, and `lab rehearse` as their runner, with verdicts that are made up."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """A suite goes on after the engine's surprises, and names them all. The verdicts are those of a recorded run."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from dataclasses import replace

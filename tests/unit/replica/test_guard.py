@@ -1,7 +1,5 @@
 """No role or playbook touches a host that is not a container of the lab, however it is called."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

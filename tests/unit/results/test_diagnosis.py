@@ -1,7 +1,5 @@
 """The diagnosis of a late application, from made-up runs, sockets and configuration files."""
 
-from __future__ import annotations
-
 import zipfile
 from pathlib import Path
 

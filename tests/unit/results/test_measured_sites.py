@@ -1,7 +1,5 @@
 """`lab measure` with two sites: targets that replace each other, losses of unknown length, and slowdowns."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any

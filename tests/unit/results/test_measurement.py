@@ -1,7 +1,5 @@
 """The verdicts of hand-written ledgers of `lab measure`, its input, and how other commands take such a run."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

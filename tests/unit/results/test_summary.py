@@ -1,7 +1,5 @@
 """The sentences at the top of a report say only what the run's records show."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The `application` section of site.yml: its errors, its Ansible variables, and what the application may change."""
 
-from __future__ import annotations
-
 import json
 import os
 import tarfile

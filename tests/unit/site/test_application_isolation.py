@@ -1,7 +1,5 @@
 """What an application can bring into the replica, reach on its server, and leave behind."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import runpy

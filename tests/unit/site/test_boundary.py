@@ -1,8 +1,6 @@
 """Nothing in lab/ is wired to the sample hospital outside the sample's own places, so that another one can take its
 place."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Every file of a site is used or named, before anything is built."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unittest.mock import MagicMock
 

@@ -1,7 +1,5 @@
 """Each error in a site's folder is reported in one line, with its file."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import tarfile

@@ -1,7 +1,5 @@
 """A custom site's plan: the sample's, with clauses changed, added and removed."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Private files stay out of Git, and a lab belongs to its folder."""
 
-from __future__ import annotations
-
 import fcntl
 from pathlib import Path
 from unittest.mock import MagicMock

@@ -1,7 +1,5 @@
 """Which of the plan's rehearsals a custom site can have, and within which limits."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """SQL and Oracle's files, as people and their tools save them."""
 
-from __future__ import annotations
-
 import tracemalloc
 from pathlib import Path
 

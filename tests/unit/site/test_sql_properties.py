@@ -1,7 +1,5 @@
 """Properties of splitting SQL, on scripts that are generated from known statements."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

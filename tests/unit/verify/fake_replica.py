@@ -1,7 +1,5 @@
 """A replica in memory, on which all steps of `lab verify` run without Docker. Its runs always pass."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections import Counter

@@ -1,7 +1,5 @@
 """The answer of `lab verify --against` for a site whose new version has something that was not tried."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from unittest.mock import MagicMock

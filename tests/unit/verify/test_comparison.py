@@ -1,7 +1,5 @@
 """The rule: which runs it asks for, and what they decide. Each case lists exactly the runs that are made."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A comparison of two commits passes an interruption on to the process that rehearses."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

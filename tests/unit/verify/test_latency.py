@@ -1,7 +1,5 @@
 """Response times and errors of each operation, measured without a fault."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from math import inf

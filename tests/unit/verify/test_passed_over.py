@@ -1,7 +1,5 @@
 """The names by which a change's file accepts the statements that the replica passes over."""
 
-from __future__ import annotations
-
 from unittest.mock import MagicMock
 
 import pytest

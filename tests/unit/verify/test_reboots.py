@@ -1,7 +1,5 @@
 """The order of the reboots, what counts as lost in one, and when the pair is redundant."""
 
-from __future__ import annotations
-
 from unittest.mock import MagicMock
 
 import pytest

@@ -3,8 +3,6 @@
 A recording changes only on request: `python -m tests.unit.verify.test_recorded NAME`.
 """
 
-from __future__ import annotations
-
 import json
 import lzma
 import re

@@ -1,7 +1,5 @@
 """Ordinary roles and collections are accepted, and none of them can run code on the control machine."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unittest.mock import MagicMock
 

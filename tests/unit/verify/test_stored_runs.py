@@ -1,7 +1,5 @@
 """The whole of `lab verify`, on a replica that answers with variants of a recorded run."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """What counts as a playbook's trace, and what the answer says about the parts that had no effect."""
 
-from __future__ import annotations
-
 from lab.core.settings import ANSIBLE
 from lab.replica.playbook import inspect_playbook
 from lab.verify.deployment import list_ignored_failures, report_ignored_failures

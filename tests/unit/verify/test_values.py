@@ -1,7 +1,5 @@
 """A change's playbooks get production's values, or the change is refused with all that would stay unread."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

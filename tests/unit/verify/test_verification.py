@@ -1,7 +1,5 @@
 """Blame for a failed run, the report's first line, and the number of runs."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """An HTTP server that behaves like the HIS as far as desks see it, with a switch for its health."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import threading

@@ -1,7 +1,5 @@
 """The queues of the client pool."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import closing
 from pathlib import Path

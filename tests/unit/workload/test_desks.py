@@ -1,7 +1,5 @@
 """The clients against a fake HIS: their requests, their records, and stopping."""
 
-from __future__ import annotations
-
 import resource
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """`lab drill`."""
 
-from __future__ import annotations
-
 import click
 
 from lab.cli.bilingual import echo

@@ -1,7 +1,5 @@
 """The commands before and after a drill: the course, the start, the end and the questions."""
 
-from __future__ import annotations
-
 import getpass
 import random
 import time

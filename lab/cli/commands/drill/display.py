@@ -1,7 +1,5 @@
 """Output shared by the drill commands: notifications, tables and status lights."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

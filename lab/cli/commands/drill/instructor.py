@@ -1,7 +1,5 @@
 """The commands of instructors, and of those who write drills."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

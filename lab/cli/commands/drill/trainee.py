@@ -1,7 +1,5 @@
 """The trainee's commands while the clock runs."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Mapping
 from typing import Any

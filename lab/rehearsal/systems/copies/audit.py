@@ -1,7 +1,5 @@
 """Read both sides of a copy of the database, and put the result on the timeline for the checker `copy-contents`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager

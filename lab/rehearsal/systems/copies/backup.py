@@ -1,7 +1,5 @@
 """Restore a procedure's logical backup once more, and compare it with the database that it was taken from."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Compare the array's disks byte by byte, from the lab machine and without any of the array's programs."""
 
-from __future__ import annotations
-
 import errno
 import os
 from collections.abc import Iterator

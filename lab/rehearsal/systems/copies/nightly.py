@@ -1,7 +1,5 @@
 """The sequences and row counts of the emergency server's copy, read with Oracle's driver."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import oracledb

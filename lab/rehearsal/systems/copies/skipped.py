@@ -1,7 +1,5 @@
 """The tables of a copy that a comparison had to skip, because their source changed too much meanwhile."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from lab.results.checkers.data.copies import NOT_COMPARED

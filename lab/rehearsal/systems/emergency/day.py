@@ -1,7 +1,5 @@
 """Plan 3.2.1, F to R: activate the emergency system, work on it, and merge its data into the main database."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass, field

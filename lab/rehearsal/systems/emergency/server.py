@@ -1,7 +1,5 @@
 """Control of the emergency server in a rehearsal: its commands, timers and nightly copies."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress

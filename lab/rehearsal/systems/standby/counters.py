@@ -1,7 +1,5 @@
 """Step dr-failover-E at a site: run its script, and see whether a number was handed out twice."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

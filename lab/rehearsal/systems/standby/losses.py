@@ -1,7 +1,5 @@
 """The operations that a failover to the other site loses. See `lab.results.failovers` for how they are judged."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from functools import partial
 

@@ -4,8 +4,6 @@ They are made between the playbooks, so they add nothing to an outage or a plann
 A reading that fails is not recorded, and its checker then says "unknown".
 """
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from dataclasses import dataclass, field

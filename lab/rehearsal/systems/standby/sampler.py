@@ -1,7 +1,5 @@
 """Continuous observation of both sites: which of them accepts writes, and how far the standby is behind."""
 
-from __future__ import annotations
-
 import re
 import threading
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """`hospital.standby`: the three procedures of the disaster-recovery centre, with simulated staff."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Database server images that contain the files of a published Oracle image."""
 
-from __future__ import annotations
-
 import io
 import os
 import platform

@@ -1,7 +1,5 @@
 """The supported database engines."""
 
-from __future__ import annotations
-
 import docker
 
 from lab.core.errors import BadInput, format_valid_choices_hint

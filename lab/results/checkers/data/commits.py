@@ -1,7 +1,5 @@
 """Data (RPO): the checker for the rows that one session committed right up to each fault."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

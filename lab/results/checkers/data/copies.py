@@ -1,7 +1,5 @@
 """Data (RPO): checkers for backups, nightly copies and mirrored disks."""
 
-from __future__ import annotations
-
 from collections import Counter
 from datetime import datetime, timedelta
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """Data (RPO): the checker for the list of operations that a failover to the other site lost."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from lab.core.errors import RunDataIncomplete

@@ -1,7 +1,5 @@
 """Data (RPO): the checker for the merge of the emergency server's work into the main database (plan 3.2.1, P)."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Data (RPO): checkers for lost, duplicated and changed rows in the main database."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

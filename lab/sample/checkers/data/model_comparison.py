@@ -4,8 +4,6 @@ An answer must reflect every operation that was acknowledged before the lookup w
 the answer came. It may or may not reflect the others: those under way, in doubt, or waiting to be merged or imported.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Data (RPO): checkers for invoice numbers, and for the data merged or imported from a fallback system."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ playwright and a Chromium).
 Measures what the issue asks: start to first charge, a five-line prescription by keyboard, page work with 50,000 items.
 """
 
-from __future__ import annotations
-
 import statistics
 import tempfile
 import time

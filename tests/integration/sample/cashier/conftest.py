@@ -1,7 +1,5 @@
 """The hospital that the cashiers' PCs hand over to, one for all tests; each test has PCs of its own."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import count
 from pathlib import Path

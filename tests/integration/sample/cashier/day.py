@@ -1,7 +1,5 @@
 """A cashier's day at a PC, and the hospital it is handed over to."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from decimal import Decimal

@@ -4,8 +4,6 @@ A process charges and prints as fast as it can and says what was acknowledged; i
 next one must find every acknowledged sale under its number, and goes on. A sale whose answer was never heard is asked
 for again."""
 
-from __future__ import annotations
-
 import json
 import random
 import subprocess

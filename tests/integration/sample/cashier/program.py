@@ -1,7 +1,5 @@
 """A sale through the page of the cashier's program."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import httpx

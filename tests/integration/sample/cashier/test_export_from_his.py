@@ -1,7 +1,5 @@
 """From the main database, through the real driver, to a PC that charges what the main system would charge."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Step H through the real driver: a PC's charges into the main database, once, and what does not fit listed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from decimal import Decimal
 

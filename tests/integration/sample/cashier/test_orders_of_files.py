@@ -1,7 +1,5 @@
 """Void, refund and double charge, however the files come in: money, prescription and stock agree."""
 
-from __future__ import annotations
-
 from itertools import permutations
 
 import pytest

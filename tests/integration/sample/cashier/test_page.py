@@ -1,7 +1,5 @@
 """The program as the page sees it: over HTTP on 127.0.0.1, started by its command."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A rehearsal that is killed leaves no cashier's program behind."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The information centre of a rehearsal, over a PC's program and a hospital without a replica: export to import."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from pathlib import Path
 from typing import Any

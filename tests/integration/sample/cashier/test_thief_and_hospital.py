@@ -1,7 +1,5 @@
 """What a thief with a shell and a cashier's password on one PC tries on the main system."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.sample.cashier.collection import verify_and_parse_transaction_file

@@ -1,7 +1,5 @@
 """A hospital of its own for the HIS's tests: schema and data in a private stand-in, and two application programs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass

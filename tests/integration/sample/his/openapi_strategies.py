@@ -1,7 +1,5 @@
 """Hypothesis strategies out of an OpenAPI document: what its schemas allow, and what they do not."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from hypothesis import strategies as st

@@ -3,8 +3,6 @@
 Needs Debian's Chromium; skipped where there is none. LAB_PICTURES names a folder for the screenshots.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Triage, examinations and the patient's record on the stand-in: a visit's way through them, and every refusal."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

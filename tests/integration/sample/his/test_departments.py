@@ -1,7 +1,5 @@
 """The whole hospital at work: the simulated desks' own requests, carried out by the application on the stand-in."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterator

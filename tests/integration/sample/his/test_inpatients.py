@@ -1,7 +1,5 @@
 """Inpatients on the stand-in: a stay from admission to settlement, the money to the cent, and every refusal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal

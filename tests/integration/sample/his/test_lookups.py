@@ -1,7 +1,5 @@
 """The workload's clients read from the real application on the stand-in, and a broken release fails the run."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import time

@@ -1,7 +1,5 @@
 """The change `narrow-names` on the sample's data, without a replica."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import oracledb

@@ -1,7 +1,5 @@
 """Every operation of the OpenAPI document with bodies made from it: no 5xx, no trace, one clear message."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The HIS on the stand-in: a visit from registration to dispensing, every refusal, and the final reads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from decimal import Decimal

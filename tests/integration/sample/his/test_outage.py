@@ -1,7 +1,5 @@
 """The HIS while its database is slow, frozen, and taken over, over a real connection, on a busy processor."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import multiprocessing

@@ -1,7 +1,5 @@
 """Pharmacy returns and refunds on the stand-in: the shelf, the money, and every refusal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

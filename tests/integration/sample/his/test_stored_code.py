@@ -1,7 +1,5 @@
 """The HIS's stored code: the stand-in takes all of it, and it does what the HIS means."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """An abandoned write must never be applied late, where it would overwrite a newer block."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Iterator

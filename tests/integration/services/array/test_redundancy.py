@@ -1,7 +1,5 @@
 """Every single part of the array may fail under input and output, and nothing that was acknowledged is lost."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Iterator

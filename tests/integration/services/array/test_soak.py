@@ -1,7 +1,5 @@
 """Faults in random order under writes, each healed: nothing acknowledged is lost and both copies are equal."""
 
-from __future__ import annotations
-
 import asyncio
 import random
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The array comes apart: both controllers are alive, and each sees one disk only."""
 
-from __future__ import annotations
-
 import asyncio
 import time
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The client logs on past silent, frozen and refusing addresses, and reports the listener's own error."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 import threading

@@ -1,7 +1,5 @@
 """A connection that is lost in any turn of the event loop ends a call with an error, and never the process."""
 
-from __future__ import annotations
-
 import asyncio
 import subprocess
 import sys

@@ -4,8 +4,6 @@ Two hospitals of their own, no replica: one real visit on the opened emergency s
 by a process that is killed at random moments, and once more undisturbed. Both must end alike.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -1,7 +1,5 @@
 """The merge in a process of its own, to be measured and killed."""
 
-from __future__ import annotations
-
 import json
 import sys
 import time

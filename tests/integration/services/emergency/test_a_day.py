@@ -1,7 +1,5 @@
 """A day on the emergency system: two real databases, opened, worked on, and merged, through the real driver."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import ExitStack, suppress

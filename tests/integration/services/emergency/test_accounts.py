@@ -1,7 +1,5 @@
 """Dropping an account through a driver's session, as the audit's restore does."""
 
-from __future__ import annotations
-
 from threading import Timer
 
 import oracledb

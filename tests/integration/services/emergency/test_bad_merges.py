@@ -1,8 +1,6 @@
 """Merges that ought not to be needed: two systems did business at once, sequences were not raised, days in the wrong
 order. Nothing is lost, what does not fit is named, and no row of the main system's is touched."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

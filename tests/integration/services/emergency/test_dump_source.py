@@ -1,7 +1,5 @@
 """The command that hands a dump over says what it sent, and refuses what it does not have."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -1,7 +1,5 @@
 """`lab-failover`: the numbers are reset once for each failover, and the old primary's extra rows are found."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Iterator

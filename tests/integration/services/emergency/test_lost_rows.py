@@ -1,8 +1,6 @@
 """A table that has lost many rows is reported, and the last copy from before is kept until a person confirms."""
 
 # ruff: noqa: F811 - the fixtures are imported
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

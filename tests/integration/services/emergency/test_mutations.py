@@ -1,7 +1,5 @@
 """The checkers detect single defects planted in the opening and the merge, on real databases."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import asdict
 from typing import Any

@@ -1,7 +1,5 @@
 """A failed nightly copy keeps the previous copy and raises an alarm with the cause."""
 
-from __future__ import annotations
-
 import asyncio
 import fcntl
 import getpass

@@ -1,7 +1,5 @@
 """`merge --settled` excuses only the conflicts that an earlier merge has listed."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import asdict

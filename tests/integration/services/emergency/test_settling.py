@@ -1,8 +1,6 @@
 """What people settle after the merge: the takings kept apart, the pharmacy's list, and a day that went on after it was
 closed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 from pathlib import Path

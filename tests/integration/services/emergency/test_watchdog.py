@@ -1,7 +1,5 @@
 """The watchdog detects a nightly copy that never started, and sends every alarm."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict, replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Three brokers as processes, over TLS, with a shell script in place of the database engine."""
 
-from __future__ import annotations
-
 import io
 import json
 import os

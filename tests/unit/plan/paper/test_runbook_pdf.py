@@ -1,7 +1,5 @@
 """A runbook's commands work as the PDF prints them, and its pages can be read in a server room."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from functools import cache

@@ -1,7 +1,5 @@
 """The array's status as text."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.cli.commands.status import _format_array_status

@@ -1,7 +1,5 @@
 """A server's boot is awaited for as long as what starts with it may take."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Which differences between a server and its image count, and which are harmless."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 

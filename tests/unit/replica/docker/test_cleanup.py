@@ -1,7 +1,5 @@
 """Removal of a lab when Docker's endpoint count is wrong."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Cleanup of labs whose checkout was deleted."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Measurement of CPU pressure."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """`lab down --purge` while another lab of this checkout is at work."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

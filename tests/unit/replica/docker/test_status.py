@@ -1,7 +1,5 @@
 """`lab status` says where everything is."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from types import SimpleNamespace

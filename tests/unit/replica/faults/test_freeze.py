@@ -1,7 +1,5 @@
 """Freezing a server whose processes the engine cannot stop at once."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import cast
 

@@ -1,7 +1,5 @@
 """A custom fault is one file: it is discovered, describes itself, and must verify its effect."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

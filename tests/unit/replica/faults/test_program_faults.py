@@ -1,7 +1,5 @@
 """The faults of an application server that run inside it: what they change in a program, and what they never fill."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Which faults apply to which servers, and which count as active."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 from typing import cast

@@ -1,7 +1,5 @@
 """The standby's faults and targets, with and without a second site."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 

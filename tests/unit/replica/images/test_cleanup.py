@@ -1,7 +1,5 @@
 """Pruning of superseded images."""
 
-from __future__ import annotations
-
 from lab.replica.images.cleanup import CachedImage, list_obsolete_image_tags
 
 NEW, OLD, OLDER, OLDEST = (f"2026-11-{day:02}T00:00:00Z" for day in (9, 8, 7, 6))

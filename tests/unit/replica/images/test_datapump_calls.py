@@ -1,7 +1,5 @@
 """Data Pump splits its arguments again, and every call of the project's survives that."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from pathlib import Path

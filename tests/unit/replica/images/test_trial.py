@@ -1,7 +1,5 @@
 """The report of `lab doctor` on a database engine."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 from typing import Any, cast
 from unittest.mock import MagicMock, Mock

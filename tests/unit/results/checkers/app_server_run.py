@@ -1,7 +1,5 @@
 """A passing run with redirected clients, and failing variants for the checkers of plan 3.1.2."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cache

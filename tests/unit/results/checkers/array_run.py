@@ -1,7 +1,5 @@
 """A passing run with array checks and a disk comparison, and its failing variants."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cache

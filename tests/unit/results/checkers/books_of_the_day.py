@@ -1,7 +1,5 @@
 """Row times and totals per period for the takings of the hand-written emergency run."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Any
 

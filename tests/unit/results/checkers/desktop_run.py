@@ -1,7 +1,5 @@
 """A hand-written passing run of plan 3.3.1, and variants with one defect each."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import asdict, replace
 from functools import cache

@@ -1,7 +1,5 @@
 """A hand-written passing run of the full escalation, and variants with one defect each."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cache

@@ -1,7 +1,5 @@
 """A hand-written exercise with people: two departments go down to paper and come back."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import cache
 

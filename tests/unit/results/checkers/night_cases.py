@@ -1,7 +1,5 @@
 """Defects in the nightly copies of the hand-written emergency run."""
 
-from __future__ import annotations
-
 from lab.results.verdict import Outcome
 from tests.stored_values import make_entry
 from tests.unit.results.checkers.emergency_run import (

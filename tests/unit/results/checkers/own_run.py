@@ -1,7 +1,5 @@
 """A hand-written run of a custom site: the passing run's ledger, as two operations at the service address."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime

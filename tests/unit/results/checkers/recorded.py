@@ -4,8 +4,6 @@ To record one again, rehearse it as the first after `lab reset`, then in its fol
 `tar cJf NAME.tar.xz run.json history.jsonl timeline.json samples.jsonl final.json state.json`.
 """
 
-from __future__ import annotations
-
 import tarfile
 import tempfile
 from functools import cache

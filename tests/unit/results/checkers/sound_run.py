@@ -1,7 +1,5 @@
 """A hand-written run that passes every checker, for tests to plant one defect in."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A hand-written run as a rehearsal stores it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from lab.results import store

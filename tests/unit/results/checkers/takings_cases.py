@@ -1,7 +1,5 @@
 """Defects in the takings, pharmacy list and main system's rows of the hand-written emergency run."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from decimal import Decimal
 from typing import Any

@@ -1,7 +1,5 @@
 """The checkers of plan 3.1.2: a valid run passes, and each case plants one defect."""
 
-from __future__ import annotations
-
 import pytest
 
 from lab.results.checkers.judge import CHECKERS, run_checker

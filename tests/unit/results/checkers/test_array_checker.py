@@ -1,7 +1,5 @@
 """The checkers of the disk array: a valid run passes, and each case plants one defect."""
 
-from __future__ import annotations
-
 import pytest
 
 from lab.results.checkers.judge import CHECKERS, run_checker

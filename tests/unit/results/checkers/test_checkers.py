@@ -1,7 +1,5 @@
 """Every checker can fail and be unknown: each case plants one defect in the run that passes in test_judge."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any

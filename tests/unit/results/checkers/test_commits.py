@@ -1,7 +1,5 @@
 """Which missing rows of a commit burst fail a run, and when a burst proves nothing."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The checkers of plan 3.2.1: a valid day passes, and each case plants one defect."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The judge: the worst finding wins, and an unchecked run does not pass."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

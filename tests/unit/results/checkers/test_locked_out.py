@@ -1,7 +1,5 @@
 """A wait for the locks of a hung program is named and not judged. Every other wait keeps its limit."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

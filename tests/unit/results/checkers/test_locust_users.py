@@ -1,7 +1,5 @@
 """The outage and the data of runs whose workload is a locustfile."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Step P at a site whose users work through an application."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Every mutant is detected in hand-written runs, and every checker is needed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Every second of a run is served, on a fallback, a planned stop or an outage, for each group of clients."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The outage's arithmetic, compared with models that write one sign for each moment."""
 
-from __future__ import annotations
-
 import re
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Which failures the lab's machine explains, and which it never does."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The verdict on a custom site: a valid run passes, and each case plants one defect."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The checkers of the clients' lookups, on a recorded run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The checkers and the report on a recorded failover to the other site. tests/mutants has more defects."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

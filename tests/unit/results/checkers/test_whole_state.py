@@ -1,7 +1,5 @@
 """Wrong states and forgeries in recorded runs each fail for the right reason."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from collections.abc import Callable

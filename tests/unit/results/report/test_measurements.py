@@ -1,7 +1,5 @@
 """The measured times of a runbook, taken from stored runs."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

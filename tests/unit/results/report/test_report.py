@@ -1,7 +1,5 @@
 """The stored run, its HTML report and the commands over it."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

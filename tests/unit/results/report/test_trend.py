@@ -1,7 +1,5 @@
 """Runs compared with earlier ones, and the runs of several machines brought together."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The verdict table fits 80 columns, and loses nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The nightly export: from the main database's rows to what a PC charges with."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import UTC, datetime
 from decimal import Decimal

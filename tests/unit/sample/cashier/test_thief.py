@@ -1,7 +1,5 @@
 """What a thief with a shell and any cashier's password can forge on a PC, and what finds it."""
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A thief with a shell on a PC and one cashier's password."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import asdict, replace

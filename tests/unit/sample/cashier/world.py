@@ -1,7 +1,5 @@
 """A hospital's base data and one PC that is set up, for the tests."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """A program that keeps failing exits and backs off; database outages and user errors do not count."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The command that systemd units use to disable and enable programs in the HttpServer."""
 
-from __future__ import annotations
-
 import re
 import socketserver
 import subprocess

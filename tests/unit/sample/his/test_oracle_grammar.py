@@ -1,7 +1,5 @@
 """Every query and change that the hospital's programs keep as a text is Oracle's SQL, as the stand-in reads it."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

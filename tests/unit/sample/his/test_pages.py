@@ -1,7 +1,5 @@
 """The desks' pages: both languages, a label for every input, and no form that the API would not understand."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The command that changes releases on an application server: one program after the other, and back where one fails."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

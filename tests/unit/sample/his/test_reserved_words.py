@@ -1,7 +1,5 @@
 """Our SQL uses no word of Oracle's as a name: Oracle refuses it (ORA-01745, ORA-00904), the stand-in may not."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

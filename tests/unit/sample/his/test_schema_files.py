@@ -1,7 +1,5 @@
 """The numbered schema files: each number once."""
 
-from __future__ import annotations
-
 from lab.sample.his.schema.versions import read_schema_files
 
 

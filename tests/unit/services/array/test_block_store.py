@@ -1,7 +1,5 @@
 """One disk: blocks, checksums, epochs."""
 
-from __future__ import annotations
-
 import os
 import zlib
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Distinguishing a slow disk from a slow machine."""
 
-from __future__ import annotations
-
 from pytest import approx
 
 from lab.services.array.meter import MAX_LAG_PER_ROUND_S, SAMPLES, SlowDiskLagTracker

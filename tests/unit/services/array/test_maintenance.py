@@ -1,7 +1,5 @@
 """Resynchronization of the mirror, on fake disks without latency."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import dataclass
 from typing import Any

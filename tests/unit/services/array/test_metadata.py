@@ -1,7 +1,5 @@
 """The array's record on its disks, and the map of regions in doubt."""
 
-from __future__ import annotations
-
 import asyncio
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What runs on a database server works with the Python of Oracle's images, 3.9."""
 
-from __future__ import annotations
-
 import ast
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Settings of the array's programs: what is wrong with them is one line, exit status 2."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The wire protocol with split and batched frames, and with invalid peers."""
 
-from __future__ import annotations
-
 import asyncio
 import struct
 from typing import Any

@@ -1,7 +1,5 @@
 """A BMC over TLS on loopback, in front of a fake Docker engine."""
 
-from __future__ import annotations
-
 import base64
 import http.client
 import json

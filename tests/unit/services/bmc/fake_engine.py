@@ -1,7 +1,5 @@
 """A Docker engine on a unix socket that knows one container, for the BMC's own client to talk to."""
 
-from __future__ import annotations
-
 import json
 import socketserver
 import threading

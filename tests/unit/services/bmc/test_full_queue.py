@@ -1,7 +1,5 @@
 """A busy engine's queue is waited for: a BMC that gives up at once has the cluster believe that fencing failed."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What a BMC may do with the Docker engine: look at its own server's power, and switch it."""
 
-from __future__ import annotations
-
 import json
 import socket
 import threading

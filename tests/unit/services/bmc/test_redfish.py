@@ -1,7 +1,5 @@
 """What the BMC answers over TLS, with its own engine client behind it."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A BMC starts with a configuration that is right, and says in one line what is wrong with any other."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """An impostor who answers at a BMC's address without its certificate gets no password, and is not believed."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

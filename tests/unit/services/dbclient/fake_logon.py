@@ -1,7 +1,5 @@
 """A database that answers, refuses or hangs as a test says, behind the pool of connections."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

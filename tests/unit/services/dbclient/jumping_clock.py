@@ -1,8 +1,6 @@
 """An event loop whose clock jumps to the next timer when nothing else is to do: its seconds cost none, and a busy
 machine changes nothing. For tests without real input and output."""
 
-from __future__ import annotations
-
 import asyncio
 import selectors
 from collections.abc import Coroutine

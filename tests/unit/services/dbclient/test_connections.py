@@ -1,7 +1,5 @@
 """The pool of connections when the database is busy, frozen, refusing, or back again."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine
 from contextlib import asynccontextmanager

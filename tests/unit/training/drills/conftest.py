@@ -1,7 +1,5 @@
 """A drill's session, commands and console without a replica: the servers are only their states."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection
 from dataclasses import asdict

@@ -1,7 +1,5 @@
 """The screen and the desk in Chromium, with axe. LAB_PICTURES names a folder for the screenshots."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import socket

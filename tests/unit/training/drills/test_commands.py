@@ -1,7 +1,5 @@
 """A drill as trainee and instructor meet it on the command line."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

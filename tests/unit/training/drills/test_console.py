@@ -1,7 +1,5 @@
 """The console lets in any browser that has its address, and counts the patients from the ledger."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict
 from pathlib import Path

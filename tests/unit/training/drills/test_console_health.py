@@ -1,7 +1,5 @@
 """The screen reports what `lab status` reports, and calls nothing healthy that was not checked recently."""
 
-from __future__ import annotations
-
 import json
 import threading
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The console's pages: double clicks, names, the lists of faults, reports and refusals."""
 
-from __future__ import annotations
-
 import re
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace

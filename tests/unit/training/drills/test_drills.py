@@ -1,7 +1,5 @@
 """Every drill's file is valid, and the score follows from the trainee's actions."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Where the main system is lost for today: what counts as solved, and what does not."""
 
-from __future__ import annotations
-
 from collections import Counter
 from pathlib import Path
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Which stops of working desks fail a drill."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """An exercise's room without a replica: two fake applications, the real gateway, and a real ledger."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack

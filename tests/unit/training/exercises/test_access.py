@@ -1,7 +1,5 @@
 """Without a card nothing is served, and a card opens its own seat alone."""
 
-from __future__ import annotations
-
 import resource
 import socket
 import ssl

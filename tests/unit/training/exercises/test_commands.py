@@ -1,7 +1,5 @@
 """`lab exercise` as far as it needs no replica: questions, papers and refusals."""
 
-from __future__ import annotations
-
 import io
 import zipfile
 from pathlib import Path

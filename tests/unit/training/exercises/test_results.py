@@ -1,7 +1,5 @@
 """From an exercise's timeline to its figures, its verdict and its dossier."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

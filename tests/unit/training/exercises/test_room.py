@@ -1,7 +1,5 @@
 """What people do on their pages, and what the ledger and the timeline keep of it."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import threading
