@@ -28,7 +28,12 @@ from lab.verify.text_report import format_report_for_terminal
 from lab.verify.verification import verify_change
 
 SERVERS = ("dbserver-a", "dbserver-b", "appserver-1")
+KEEPALIVE = "sysctl net/ipv4/tcp_keepalive_time"
 PLAN = RehearsalPlan([Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze")])
+
+
+def fail(error: Exception):
+    raise error
 
 
 def replace_everywhere(monkeypatch: pytest.MonkeyPatch, **doubles: object) -> None:

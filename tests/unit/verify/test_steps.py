@@ -15,26 +15,13 @@ from lab.verify.json_report import format_report_as_json
 from lab.verify.leftovers import ROWS, SchemaItem
 from lab.verify.steps import roll_back
 from lab.verify.steps.trial import Step
-from tests.unit.verify.fake_replica import FakeReplica, replace_everywhere
+from tests.unit.verify.fake_replica import KEEPALIVE, FakeReplica, fail, replace_everywhere
 from tests.unit.verify.test_foreign_keys import BARE, INDEXED
 
-KEEPALIVE = "sysctl net/ipv4/tcp_keepalive_time"
 BEFORE_ROLLBACK = verification.STEPS.index(roll_back.STEP)
 DROP, LOCK = (
     Finding.needs_acceptance(f"{name} was passed over", name) for name in ("DROP SYNONYM A", "ALTER USER 检验")
 )
-
-
-@pytest.fixture
-def sound(replica: FakeReplica) -> FakeReplica:
-    """The change sets one value on the passive node, and its rollback removes that."""
-    replica.on_apply = lambda: replica.servers["dbserver-b"].update({KEEPALIVE: "60"})
-    replica.on_rollback = lambda: replica.servers["dbserver-b"].clear()
-    return replica
-
-
-def fail(error: Exception):
-    raise error
 
 
 def add_step(monkeypatch: pytest.MonkeyPatch, run, position: int = BEFORE_ROLLBACK) -> None:
@@ -80,6 +67,18 @@ def test_a_server_that_is_left_off_is_harm(sound: FakeReplica, action: str, plac
     work = getattr(sound, action)
     setattr(sound, action, lambda: (work(), sound.powered_off.add("appserver-1")))
     assert sound.answer().startswith(f"NO-GO  appserver-1 is powered off [{place}]")
+
+
+@pytest.mark.parametrize("action", ["on_apply", "on_rollback"])
+def test_a_part_that_did_not_run_reaches_the_answer(sound: FakeReplica, action: str) -> None:
+    work = getattr(sound, action)
+    setattr(sound, action, lambda: work() or [DROP])
+    assert sound.answer().startswith("CANNOT TELL  not tried: DROP SYNONYM A\n")
+
+
+def test_a_new_table_that_no_operation_uses_is_named(replica: FakeReplica) -> None:
+    replica.on_apply = lambda: replica.schema.update({SchemaItem("TABLE", "WAITING_LIST"): ""})
+    assert "not tried: no operation uses TABLE WAITING_LIST" in replica.answer(is_irreversible=True)
 
 
 def test_a_foreign_key_that_loses_its_index_is_harm(sound: FakeReplica) -> None:
