@@ -5,13 +5,10 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from pathlib import Path
 
-from lab.core.capabilities import DEFAULT_CHARACTER_SET
 from lab.core.errors import BadInput, suggest_names
 from lab.core.suffixes import list_by_suffix
-from lab.core.text import SEMICOLON, Text, _, escaped, labelled
-from lab.core.textfile import read_user_file
+from lab.core.text import SEMICOLON, Text, _, labelled
 from lab.plan.catalogue import EmergencyPlan, read_base_plan, read_emergency_plan
-from lab.plan.inventory import find_inventory_file
 from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure
 from lab.plan.production import read_production_inventory
@@ -29,7 +26,7 @@ from lab.training.drills.drill import SITE_DRILLS_FOLDER, load_drills_from_folde
 SCRIPTS = {"merge": MERGE_SCRIPT, "counters": COUNTERS_SCRIPT}  # by the attribute of `Site`
 
 
-def find_plan_drill_and_form_errors(folder: Path, character_set: str = DEFAULT_CHARACTER_SET) -> Iterator[str]:
+def find_plan_drill_and_form_errors(folder: Path) -> Iterator[str]:
     """Validate a hospital's emergency plan and related files, and yield a message for each error.
 
     `folder` is the hospital's configuration folder. The check covers the plan's procedures, the runbook
@@ -43,7 +40,7 @@ def find_plan_drill_and_form_errors(folder: Path, character_set: str = DEFAULT_C
         yield from _find_unknown_servers(plan, folder / "production")
         read_letterhead(folder)
         deque(load_drills_from_folder(folder / SITE_DRILLS_FOLDER, plan), maxlen=0)
-        for name, role in _read_paper_form_role_per_operation(folder / "operations", character_set):
+        for name, role in _read_paper_form_role_per_operation(folder / "operations"):
             if role not in plan.roles:
                 yield _("operations/{}: paper: unknown role {!r}. Use one of {}").format(
                     name, role, ", ".join(plan.roles)
@@ -85,19 +82,6 @@ def describe_procedures(site: Site, rehearsals: Sequence[Rehearsal], obstacles: 
         yield Text("  ", "  ") + labelled(name, state)
 
 
-def note_files_in_gbk(folder: Path) -> Iterator[str]:
-    """Yield a note for each YAML file and each file of the inventory that is in GBK."""
-    paths = {*list_by_suffix(folder, ".yml"), *folder.glob("production/*_vars/**/*")}
-    for name in ("plan", "drills", "forms", "changes"):
-        paths.update(folder.glob(f"{name}/**/*.[yY][mM][lL]"))
-    with suppress(BadInput):  # there is no inventory
-        paths.add(find_inventory_file(folder / "production"))
-    for path in sorted(paths):
-        with suppress(BadInput):  # a folder, or a file that is not read
-            if read_user_file(path, allow_gbk=True).is_gbk:
-                yield _("note: {}: read as GBK").format(escaped(str(path.relative_to(folder))))
-
-
 def find_unknown_accepted_checkers(names: Sequence[str]) -> Iterator[str]:
     """Yield a message for each name in `accept_unchecked` of site.yml that is no checker of a site."""
     known = [name for name, checker in CHECKERS.items() if not checker.sample]
@@ -119,7 +103,7 @@ def _find_unknown_servers(plan: EmergencyPlan, inventory: Path) -> Iterator[str]
                     )
 
 
-def _read_paper_form_role_per_operation(operations_folder: Path, character_set: str) -> Iterator[tuple[str, str]]:
+def _read_paper_form_role_per_operation(operations_folder: Path) -> Iterator[tuple[str, str]]:
     """Yield (file name, staff role) for each file in the folder `operations_folder` that has a `paper` setting.
 
     Each file defines a business operation, such as registering a patient. The setting names the staff
@@ -127,7 +111,7 @@ def _read_paper_form_role_per_operation(operations_folder: Path, character_set: 
     """
     for path in list_by_suffix(operations_folder, ".sql"):
         with suppress(BadInput):  # reported by the other site checks
-            if role := read_client_operation_file(path, character_set).paper:
+            if role := read_client_operation_file(path).paper:
                 yield path.name, role
 
 

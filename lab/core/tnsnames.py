@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -10,9 +11,10 @@ from pathlib import Path
 from lab.core.connect_string import parse_tnsnames
 from lab.core.errors import BadInput
 from lab.core.text import _, labelled
-from lab.core.textfile import read_user_file
+from lab.core.textfile import GBK, read_user_file
 
 TNSNAMES = "tnsnames.ora"
+COMMENT = re.compile("#.*")
 
 
 @dataclass
@@ -21,11 +23,11 @@ class TnsNames:
 
     Attributes:
         entries: By upper-case alias. A malformed entry's value is its error.
-        files: Each file that was read, and whether it is in GBK.
+        files: Each file that was read.
     """
 
     entries: dict[str, str | BadInput] = field(default_factory=dict)
-    files: dict[Path, bool] = field(default_factory=dict)
+    files: set[Path] = field(default_factory=set)
 
 
 def read_tnsnames(path: Path, locate: Callable[[str], str] = str, including: tuple[Path, ...] = ()) -> TnsNames:
@@ -46,11 +48,11 @@ def read_tnsnames(path: Path, locate: Callable[[str], str] = str, including: tup
             todo=_("Put it into {}, under a name of its own").format(path.parent),
         )
     try:
-        file = read_user_file(path, allow_gbk=True)
+        text = read_user_file(path, lambda: GBK, select=COMMENT.split)
     except BadInput as error:
         raise BadInput(labelled(path.name, error.what), where=error.where, todo=error.todo) from None
-    names = TnsNames(files={path: file.is_gbk})
-    for alias, value in parse_tnsnames(file.text):
+    names = TnsNames(files={path})
+    for alias, value in parse_tnsnames(text):
         if isinstance(value, BadInput):
             names.entries[alias] = BadInput(labelled(path.name, value.what), todo=value.todo)
         elif alias == "IFILE":

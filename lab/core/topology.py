@@ -261,7 +261,7 @@ def _parse_inventory(source: Path) -> dict[str, Any]:
             todo = _("Move its values to the groups and hosts in {}").format(source.name)
             raise BadInput(_("The lab does not read this folder"), where=str(folder), todo=todo)
     try:
-        document = yaml.load(read_user_file(source).text, LOADER)
+        document = yaml.load(read_user_file(source), LOADER)
     except yaml.YAMLError as error:
         raise BadInput(_("The inventory cannot be read"), where=f"{source}: {error}") from None
     if not isinstance(document, dict) or "children" not in (document.get("all") or {}):

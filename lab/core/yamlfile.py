@@ -5,6 +5,7 @@ Each validation error becomes one line in both languages: which key, what it mus
 
 from __future__ import annotations
 
+import codecs
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
@@ -27,7 +28,7 @@ from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.settings import selected_site_folder
 from lab.core.suffixes import find_file
 from lab.core.text import COLON, COMMA, Text, _
-from lab.core.textfile import describe_other_encoding, read_user_file
+from lab.core.textfile import GBK, read_user_file, skim_user_file
 from lab.core.yamlvalues import AnsibleValue, WrittenAs, parse_yaml
 
 T = TypeVar("T")
@@ -49,6 +50,8 @@ BOUNDS = {
     "maxItems": _("with at most {} items"),
 }
 NOT_BLANK = r"\S"
+# Python's names of the encodings that a site may declare. In each, quotes and the marks of comments are as in ASCII.
+SITE_CODEC = re.compile(r"utf-8|gb\w+|big5\w*|shift_jis|euc_(jp|kr)|cp(874|932|949|950|125\d)|iso8859-\d+|koi8-.")
 
 NonBlankText = Annotated[str, Field(pattern=NOT_BLANK), AfterValidator(lambda text: " ".join(text.split()))]
 Seconds = Annotated[float, Field(strict=True, json_schema_extra={"unit": "seconds"})]
@@ -114,22 +117,27 @@ def load_yaml_unvalidated(path: Path, expected_type: Any = AnsibleValue) -> Any:
 
 
 def read_site_text(path: Path) -> str:
-    """Return the text of a YAML file or an inventory, which may be in GBK for a ZHS16GBK site. Raises BadInput."""
-    file = read_user_file(path, allow_gbk=True)
-    if file.is_gbk and not _belongs_to_gbk_site(path):
-        raise describe_other_encoding(str(path))
-    return file.text
+    """Return the text of a YAML file or an inventory, which may be in its site's encoding. Raises BadInput."""
+    return read_user_file(path, lambda: find_site_encoding(path))
 
 
-def _belongs_to_gbk_site(path: Path) -> bool:
-    """Tell whether the site in which a file lies, or else the selected one, has `character_set: ZHS16GBK`."""
+def find_site_encoding(path: Path) -> str:
+    """Return the codec that is declared by the site in which a file lies, or else by the selected one, or ""."""
     for folder in filter(None, [*path.absolute().parents, selected_site_folder()]):
-        site_file = find_file(folder / "site.yml")
         with suppress(BadInput):  # a folder without the file is no site
-            values = parse_yaml(read_user_file(site_file, allow_gbk=True).text, AnsibleValue)
+            values = parse_yaml(skim_user_file(find_file(folder / "site.yml")), AnsibleValue)
             if isinstance(values, dict):  # Ansible's usual site.yml is a list
-                return values.get("character_set") == "ZHS16GBK"
-    return False
+                implied = "GBK" if values.get("character_set") == "ZHS16GBK" else ""
+                return find_codec(values.get("encoding") or implied)
+    return ""
+
+
+def find_codec(encoding: object) -> str:
+    """Return Python's codec for an encoding's name, or "" if a site cannot declare it."""
+    with suppress(LookupError, ValueError):
+        if SITE_CODEC.fullmatch(codec := codecs.lookup(str(encoding)).name):
+            return GBK if codec.startswith("gb") else codec
+    return ""
 
 
 def validate_as_type(expected_type: type[T], values: object, where: str = "", context: object = None) -> T:

@@ -204,7 +204,6 @@ class SiteDatabase:
         """Read how the schema was loaded, and what is left out. Raises StepFailed."""
         with self.connect() as connection, connection.cursor() as cursor:
             if load := read_schema_load(cursor):
-                load.guessed_encodings = dict(self.site.guessed_encodings)  # an operation changes without a new load
                 return load
         raise StepFailed(_("An earlier release of the lab has loaded this schema"), todo=_("Run `lab reset`"))
 
@@ -428,7 +427,7 @@ class SiteDatabase:
         """
         with self.connect() as connection:
             for path in self.site.questions:
-                for statement in read_sql_statements(path, self.site.character_set):
+                for statement in read_sql_statements(path):
                     with convert_database_errors(f"checks/{path.name}"), connection.cursor() as cursor:
                         cursor.execute(statement)
                         rows = cursor.fetchmany(MAX_ROWS)

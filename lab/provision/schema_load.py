@@ -67,6 +67,5 @@ def read_schema_load(cursor: oracledb.Cursor) -> SchemaLoad | None:
     if not text:
         return None
     values = json.loads(text)
-    for name in ("left_out", "rejected"):
-        values[name] = [LeftOut(**item) for item in values[name]]
-    return SchemaLoad(**values)
+    left_out, rejected = ([LeftOut(**item) for item in values[name]] for name in ("left_out", "rejected"))
+    return SchemaLoad(left_out, rejected, values["tables"])

@@ -28,7 +28,7 @@ def _find_steps_without_person(site: Site) -> Iterator[Obstacle]:
     tests = ""
     for path in site.folder.glob("rehearsals/**/*.py"):
         with suppress(BadInput):  # collecting the rehearsals reports it
-            tests += read_user_file(path).text
+            tests += read_user_file(path)
     message = _("no simulated person performs the step {}. Give its clause a `person`")
     for procedure in read_emergency_plan(site_plan=site.folder / "plan").procedures.values():
         own = [clause for clause in procedure.clauses if clause.id not in read_base_plan().clauses]

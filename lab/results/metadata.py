@@ -179,7 +179,7 @@ class RunMetadata(Record):
         parameters: The clients' settings; None if the run ended before they started.
         reads: Whether the ledger must have lookups.
         left_out: What the engine rejected in a site's schema, such as `TABLE OLD_SCANS`.
-        schema_notes: How many of its tables were loaded, and which encodings were guessed.
+        schema_notes: What the verdict says about its load, such as how many tables were loaded.
         facts: The software versions and time-outs of each server group, for `lab ready`.
         exercise: The setting of an exercise.
         replica_cores: The number of processor cores that the replica kept busy, for `lab verify`.

@@ -44,7 +44,6 @@ class SiteConnection:
         taken_names: The host names that already have a meaning on the replica's servers.
         rto_s: The seconds that a failover may take at this site.
         malformed_entries: A message for each malformed entry of tnsnames.ora. The string uses none of them.
-        gbk_files: The names of tnsnames.ora and its IFILEs, if they are in GBK.
     """
 
     string: ConnectString
@@ -53,7 +52,6 @@ class SiteConnection:
     taken_names: frozenset[str]
     rto_s: float
     malformed_entries: tuple[str, ...]
-    gbk_files: tuple[str, ...] = ()
 
     def get_replica_name(self, host: str) -> str:
         """Return the replica's name for a host of the string."""
@@ -81,8 +79,6 @@ class SiteConnection:
             yield _("connect string: {} is replaced with {}").format(folder, TNS_ADMIN)
         if self.string.had_credentials:
             yield _("connect string: its user and password are not used; remove them from site.yml")
-        for name in self.gbk_files:
-            yield _("note: {}: read as GBK").format(name)
         for entry in self.malformed_entries:
             yield _("warning: {}; the connect string does not use it, but a driver may refuse the file").format(entry)
         if weaknesses := self.list_weaknesses():
@@ -162,8 +158,7 @@ def load_site_connection(
             raise BadInput(_("the replica cannot listen on port {}").format(port), todo=_("Write 1521 instead"))
     taken = frozenset({"localhost", *REPLICA_NAMES, *read_topology(LabSettings()).all_hosts})
     malformed = tuple(dict.fromkeys(entry.what for entry in tnsnames.entries.values() if isinstance(entry, BadInput)))
-    gbk_files = tuple(path.name for path, is_gbk in tnsnames.files.items() if is_gbk)
-    return SiteConnection(parsed, names, has_standby or STANDBY in names.values(), taken, rto_s, malformed, gbk_files)
+    return SiteConnection(parsed, names, has_standby or STANDBY in names.values(), taken, rto_s, malformed)
 
 
 def read_site_tnsnames(folder: Path) -> TnsNames:

@@ -25,11 +25,11 @@ class CounterScript:
     numbers: str
 
 
-def read_counter_script(path: Path, character_set: str) -> CounterScript:
+def read_counter_script(path: Path) -> CounterScript:
     """Read the script and the YAML in its first comment. Raises BadInput."""
-    header = parse_yaml(find_header(read_sql_text(path, character_set, has_header=True).text), _Header)
+    header = parse_yaml(find_header(read_sql_text(path, has_header=True)), _Header)
     numbers = validate_as_type(_Header, header if isinstance(header, dict) else {}).numbers.strip().removesuffix(";")
     if not QUERY.match(numbers):
         example = "/* numbers: SELECT receipt_no FROM receipts */"
         raise BadInput(_("`numbers` must be a SELECT"), todo=_("Begin the file with {}").format(example))
-    return CounterScript(tuple(read_sql_statements(path, character_set, has_header=True)), numbers)
+    return CounterScript(tuple(read_sql_statements(path, has_header=True)), numbers)

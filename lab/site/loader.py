@@ -25,7 +25,6 @@ from lab.schema.scripts.export_order import list_skipped_migrations, order_state
 from lab.schema.scripts.export_reader import ExportedStatement, add_mistyped_sign, is_script, read_export, remap_owner
 from lab.schema.scripts.export_runner import predict_left_out
 from lab.schema.scripts.left_out import LeftOut
-from lab.schema.scripts.sql_text import read_sql_text
 from lab.services.emergency.merge_script import MERGE_SCRIPT, UNSUPPORTED_LINK, replace_links_with_staging_tables
 from lab.site.application import SiteApplicationSettings
 from lab.site.connection import load_site_connection
@@ -145,7 +144,6 @@ class _SiteLoader:
     folder: Path
     problems: list[str] = field(default_factory=list)
     engine: str = "standin"
-    character_set: str = DEFAULT_CHARACTER_SET
     _names_application: bool = False
     _creates_schema: bool = False
     _merge_header: MergeHeader = field(default_factory=MergeHeader)
@@ -154,7 +152,8 @@ class _SiteLoader:
         self._refuse_notepad_suffixes()
         values = self._read_site_yml()
         self.engine = values.get("engine", self.engine)
-        self.character_set = character_set = values.get("character_set", self.character_set)
+        values.pop("encoding", None)  # each reader finds it by the file's path
+        character_set = values.get("character_set", DEFAULT_CHARACTER_SET)
         if character_set != DEFAULT_CHARACTER_SET and not get_engine(self.engine).capabilities.changes_character_set:
             problem = _("{}: the database of {} is always AL32UTF8. Remove `character_set`, or set engine: standin")
             self.problems.append(problem.format(SITE, self.engine))
@@ -172,7 +171,7 @@ class _SiteLoader:
                 connection = load_site_connection(self.folder, **section, has_standby=standby, rto_s=rto_s)
         workload = self._load_workload(values.pop("workload", None))
         schema = tuple(self._list_schema_files())
-        statements = self._load_schema(schema, character_set, values.get("owner", ""), values.get("exported", ""))
+        statements = self._load_schema(schema, values.get("owner", ""), values.get("exported", ""))
         site = Site(
             workload=workload,
             connection=connection,
@@ -186,7 +185,6 @@ class _SiteLoader:
             opening=tuple(self._load_emergency_sql(for_merge=False)),
             merge=tuple(self._load_emergency_sql(for_merge=True)),
             merge_header=self._merge_header,
-            guessed_encodings=dict(self._find_guessed_encodings(statements)),
             counters=self._load_counter_script(),
         )
         lookups = tuple(list_lookups(site))
@@ -288,14 +286,12 @@ class _SiteLoader:
                     require_safe_importable_dump(path, self.engine)
                 yield path
 
-    def _load_schema(
-        self, paths: Sequence[Path], character_set: str, owner: str, exported: str
-    ) -> list[ExportedStatement]:
+    def _load_schema(self, paths: Sequence[Path], owner: str, exported: str) -> list[ExportedStatement]:
         """Read the scripts' statements in order, as statements of the account `owner`."""
         scripts = dict[Path, list[ExportedStatement]]()
         for path in (path for path in paths if not is_data_pump_file_name(path)):
             with self._record_errors_for_file("/".join(path.parts[len(self.folder.parts) :])):
-                scripts[path] = read_export(path, character_set)
+                scripts[path] = read_export(path)
         statements, problems = order_statements(self.folder / "schema", scripts)
         self.problems += problems
         self._refuse_placeholders(statements)
@@ -311,18 +307,6 @@ class _SiteLoader:
                     places.setdefault(name, statement.place)
         message = _("{}: the lab has no value for {}. Replace it with its value in all files of schema/")
         self.problems += [message.format(place, name) for name, place in places.items()]
-
-    def _find_guessed_encodings(self, schema: Iterable[ExportedStatement]) -> Iterator[tuple[str, str]]:
-        """Yield the name and the encoding of each SQL file whose encoding is not certain."""
-        for statement in schema:
-            if statement.guessed_encoding:
-                yield replace(statement, line=0).place, statement.guessed_encoding
-        for folder in ("operations", "checks", "emergency", "standby"):
-            for path in list_by_suffix(self.folder / folder, ".sql"):
-                with suppress(BadInput):  # recorded when the file is loaded
-                    file = read_sql_text(path, self.character_set, has_header=folder in ("operations", "standby"))
-                    if file.guessed_encoding:
-                        yield f"{folder}/{path.name}", file.guessed_encoding
 
     def _mark_other_accounts(
         self, statements: Sequence[ExportedStatement], owner: str, exported: str
@@ -392,14 +376,14 @@ class _SiteLoader:
             with self._record_errors_for_file(f"operations/{path.name}"):
                 if (first := first_paths.setdefault(path.stem, path)) != path:
                     raise BadInput(_("{} has the same name. Keep only one of them").format(first.name))
-                operation = read_client_operation_file(path, self.character_set)
+                operation = read_client_operation_file(path)
                 self._record_sql_syntax_errors(f"operations/{path.name}", (text for text, _ in operation.statements))
                 yield operation
 
     def _load_sql_checks(self) -> Iterator[Path]:
         for path in list_by_suffix(self.folder / "checks", ".sql"):
             with self._record_errors_for_file(f"checks/{path.name}"):
-                queries = read_sql_statements(path, self.character_set)
+                queries = read_sql_statements(path)
                 if other := next((text for text in queries if not QUERY.match(text)), None):
                     raise BadInput(
                         _("{} is not a SELECT").format(other.split()[0]),
@@ -414,7 +398,7 @@ class _SiteLoader:
             if ((name := f"emergency/{path.name}").lower() == MERGE_SCRIPT) != for_merge:
                 continue
             with self._record_errors_for_file(name):
-                written = read_sql_statements(path, self.character_set)
+                written = read_sql_statements(path, has_header=for_merge)
                 statements, linked = replace_links_with_staging_tables(written)
                 if for_merge and not linked:
                     what = _("it reads no table of the emergency server")
@@ -426,13 +410,13 @@ class _SiteLoader:
                     raise BadInput(what, todo=_("Use the link only to read tables and views, in static SQL"))
                 self._record_sql_syntax_errors(name, statements)
                 if for_merge:
-                    self._merge_header = read_merge_header(path, self.character_set)
+                    self._merge_header = read_merge_header(path)
                 yield from written
 
     def _load_counter_script(self) -> CounterScript | None:
         with self._record_errors_for_file(COUNTERS_SCRIPT):
             if (path := find_file(self.folder / COUNTERS_SCRIPT)).exists():
-                script = read_counter_script(path, self.character_set)
+                script = read_counter_script(path)
                 self._record_sql_syntax_errors(COUNTERS_SCRIPT, [script.numbers, *script.statements])
                 return script
         return None

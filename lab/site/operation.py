@@ -68,7 +68,7 @@ class SqlFileHeader(StrictYamlModel):
         return {name.lower(): value for name, value in (self.binds or {}).items()}
 
 
-def read_client_operation_file(path: Path, character_set: str) -> ClientOperation:
+def read_client_operation_file(path: Path) -> ClientOperation:
     """Read the definition of one client transaction from a .sql file.
 
     The file name without its suffix becomes the operation's name.
@@ -76,15 +76,15 @@ def read_client_operation_file(path: Path, character_set: str) -> ClientOperatio
     Raises:
         BadInput: The file is unreadable or invalid.
     """
-    operation = _read_sql_operation(path, character_set)
+    operation = _read_sql_operation(path)
     if problems := list(_find_operation_problems(operation)):
         raise BadInput(SEMICOLON.join(problems))
     return operation
 
 
-def _read_sql_operation(path: Path, character_set: str) -> ClientOperation:
-    statements = tuple((sql, list_bind_names(sql)) for sql in read_sql_statements(path, character_set, has_header=True))
-    values = _parse_yaml_header(find_header(read_sql_text(path, character_set, has_header=True).text))
+def _read_sql_operation(path: Path) -> ClientOperation:
+    statements = tuple((sql, list_bind_names(sql)) for sql in read_sql_statements(path, has_header=True))
+    values = _parse_yaml_header(find_header(read_sql_text(path, has_header=True)))
     return ClientOperation(
         path.stem,
         values.every,
@@ -96,9 +96,9 @@ def _read_sql_operation(path: Path, character_set: str) -> ClientOperation:
     )
 
 
-def read_sql_statements(path: Path, character_set: str, *, has_header: bool = False) -> list[str]:
+def read_sql_statements(path: Path, *, has_header: bool = False) -> list[str]:
     """Read an SQL file's statements. Raises BadInput if it is empty, unreadable or needs SQL*Plus."""
-    statements = [statement.sql for statement in read_export(path, character_set, has_header=has_header)]
+    statements = [statement.sql for statement in read_export(path, has_header=has_header)]
     if not statements:
         raise BadInput(_("the file has no statement"))
     refuse_sqlplus_commands(statements)

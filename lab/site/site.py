@@ -111,7 +111,6 @@ class Site:
         opening: The SQL statements that prepare the emergency database for use.
         merge: The SQL statements that bring the emergency database's work into the main database.
         merge_header: What their script declares.
-        guessed_encodings: For each SQL file whose encoding is not certain, the one that was used.
         application: The `application` section of site.yml; empty if the site has no application.
         workload: The settings of the locustfile, if the site has one. It counts as one of the `operations`.
         connection: The connect string of the site's clients, if site.yml has one.
@@ -150,7 +149,6 @@ class Site:
     opening: tuple[str, ...] = ()
     merge: tuple[str, ...] = ()
     merge_header: MergeHeader = field(default_factory=MergeHeader)
-    guessed_encodings: Mapping[str, str] = field(default_factory=dict)
     application: Mapping[str, Any] = field(default_factory=dict)
     workload: SiteWorkloadSettings | None = None
     connection: SiteConnection | None = None
@@ -234,7 +232,7 @@ class Site:
             statements = [sql for sql, _binds in operation.statements]
             texts[f"operations/{operation.name}.sql"] = "\n;".join([*queries, *statements])
         for path in self.questions:
-            texts[f"checks/{path.name}"] = read_sql_text(path, self.character_set).text
+            texts[f"checks/{path.name}"] = read_sql_text(path)
         if self.opening or self.merge:
             texts["emergency/"] = "\n;".join([*self.opening, *self.merge])
         if self.counters:

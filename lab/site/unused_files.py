@@ -66,6 +66,6 @@ def _list_used_oracle_files(site: Site, *, may_connect: bool) -> set[Path]:
         path = site.folder / TNSNAMES
         return {path} if path.is_file() and path.read_bytes() == (EXAMPLE / TNSNAMES).read_bytes() else set()
     try:
-        return set(read_site_tnsnames(site.folder).files)
+        return read_site_tnsnames(site.folder).files
     except BadInput:  # it is among the site's errors, and its IFILEs are unknown
         return set(list_by_suffix(site.folder, ".ora"))

@@ -15,6 +15,7 @@ from lab.core.topology import read_topology
 from lab.core.yamlfile import (
     Count,
     StrictYamlModel,
+    find_codec,
     load_yaml_unvalidated,
     make_pydantic_validator,
     validate_as_type,
@@ -108,6 +109,13 @@ class SiteConnectSettings(StrictYamlModel):
     )
 
 
+def _validate_encoding(name: str) -> str:
+    if name and not find_codec(name):
+        todo = _("Use a name such as GBK, Big5 or Windows-1252. UTF-16 needs no setting")
+        raise BadInput(_("{!r} is not an encoding that a site can declare").format(name), todo=todo)
+    return name
+
+
 class SiteFile(StrictYamlModel):
     """The settings in site.yml, which describe your hospital."""
 
@@ -125,6 +133,9 @@ class SiteFile(StrictYamlModel):
     )
     character_set: Literal["AL32UTF8", "ZHS16GBK"] = Field(
         DEFAULT_CHARACTER_SET, description="Your database's NLS_CHARACTERSET. Only the stand-in offers ZHS16GBK."
+    )
+    encoding: Annotated[str, make_pydantic_validator(_validate_encoding)] = Field(
+        "", description="Of your files that are not UTF-8 or UTF-16, such as `Windows-1252`. ZHS16GBK implies `GBK`."
     )
     subnet: Annotated[str, _make_setting_validator("subnet")] = Field(
         "", description="A private network of /20 or larger for the replica. The LAN is its second /24."

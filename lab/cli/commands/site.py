@@ -12,12 +12,11 @@ from lab.cli.site_check import (
     describe_procedures,
     find_plan_drill_and_form_errors,
     find_unknown_accepted_checkers,
-    note_files_in_gbk,
 )
 from lab.cli.site_limits import describe_limits, warn_of_unused_limits
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
-from lab.core.text import COMMA, NEWLINE, _, escaped, labelled, local
+from lab.core.text import COMMA, NEWLINE, _, escaped, local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import list_commands_without_equivalent
 from lab.plan.production import list_notes_on_inventory
@@ -121,10 +120,9 @@ def validate_site_folder(folder: Path | None) -> int:
     """
     place = folder or selected_site_folder() or Path()
     site, left_out, problems = check_site(place)
-    problems += find_plan_drill_and_form_errors(place.resolve(), site.character_set)
+    problems += find_plan_drill_and_form_errors(place.resolve())
     problems += find_unknown_accepted_checkers(site.accept_unchecked)
     warnings = [*format_warnings(left_out), *_warn_of_private_values(site), *_warn_of_renamed_dumps(site)]
-    warnings += _warn_of_guessed_encodings(site)
     warnings += warn_of_outdated_job_script(place)
     for warning in warnings:
         echo(warning)
@@ -134,8 +132,6 @@ def validate_site_folder(folder: Path | None) -> int:
         echo(NEWLINE.join(errors))
         return 2
     click.get_current_context().with_resource(reuse_site(site))
-    for note in note_files_in_gbk(place) if site.character_set == "ZHS16GBK" else ():
-        echo(note)
     site.validate_playbooks()
     has_gaps = _print_warnings_about_production(place.resolve())
     has_unused_files = _print_what_is_not_used(site)
@@ -182,14 +178,6 @@ def _warn_of_private_values(site: Site) -> list[str]:
     files = sorted({statement.path.name for statement in skipped if PRIVATE_VALUES.search(statement.sql)})
     message = _("warning: schema/{}: it has passwords, or statistics with real values. Remove them; for impdp, use {}")
     return [message.format(escaped(file), "exclude=STATISTICS,USER,DB_LINK") for file in files]
-
-
-def _warn_of_guessed_encodings(site: Site) -> list[str]:
-    remark = _("read as {}, which is a guess (if it is wrong, save the file as UTF-8 with a BOM)")
-    return [
-        _("warning: {}").format(labelled(escaped(file), remark.format(encoding)))
-        for file, encoding in site.guessed_encodings.items()
-    ]
 
 
 def _warn_of_renamed_dumps(site: Site) -> list[str]:

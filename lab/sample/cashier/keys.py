@@ -68,7 +68,7 @@ def create_owner_only_file(path: Path, text: str) -> None:
 
 def read_key_text(path: Path) -> str:
     """Return the text of a key file. Raises BadInput."""
-    return read_user_file(path).text.strip()
+    return read_user_file(path).strip()
 
 
 def list_secret_readings(path: Path) -> list[str]:

@@ -57,9 +57,9 @@ class MergeHeader(StrictYamlModel):
         return [*self.may_differ, *self.latest_wins, *self.greatest_wins, *keys]
 
 
-def read_merge_header(path: Path, character_set: str) -> MergeHeader:
+def read_merge_header(path: Path) -> MergeHeader:
     """Read the declarations of a merge script. Raises BadInput."""
-    text = read_sql_text(path, character_set).text.lower()
+    text = read_sql_text(path, has_header=True).lower()
     header, values = find_header(text), dict[str, Any]()
     for line in LINE.finditer(header):
         key, value = line[1], re.sub(r"\n[ \t*]*", "\n ", line[2])

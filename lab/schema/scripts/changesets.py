@@ -14,6 +14,7 @@ HEADING = re.compile(r"^[ \t]*--[ \t]*liquibase[ \t]+formatted\b", FLAGS)
 CHANGESET = re.compile(r"^(?=[ \t]*--[ \t]*changeset[ \t]+[^\n:]+:)", FLAGS)
 ATTRIBUTE = re.compile(r'\s(endDelimiter|dbms|ignore):[ \t]*("[^"]*"|(?:,[ \t]*|[^\s,])+)', FLAGS)
 ROLLBACK = re.compile(r"^[ \t]*--[ \t]*rollback\b.*", FLAGS)
+INSTRUCTION = re.compile(r"^[ \t]*--[ \t]*(?:changeset|rollback|precondition|property)\b.*", FLAGS)
 UNSUPPORTED = re.compile(r"^[ \t]*--[ \t]*(ignoreLines(?=:)|include(All)?(?=[ \t]+\w+:))", FLAGS)
 
 

@@ -13,7 +13,6 @@ from lab.schema.scripts.sql_text import read_first_statement, read_sql_text, spl
 from lab.services.dbclient.script import (
     ACTION,
     BETWEEN,
-    COMMAND,
     COMMENT_OR_STRING,
     NAME,
     STORED_CODE,
@@ -101,7 +100,6 @@ class ExportedStatement:
 
     Attributes:
         is_foreign: Whether it works in another account than the owner.
-        guessed_encoding: The encoding in which its text was read, if that may be wrong.
         ambiguity: Why SQL*Plus and other tools would run it differently, or "".
         exits: Whether an EXIT follows it, which also ends the calling scripts.
         must_run: Whether it is sent to the database even if it is not part of a schema.
@@ -111,7 +109,6 @@ class ExportedStatement:
     sql: str
     line: int = 0
     is_foreign: bool = False
-    guessed_encoding: str = ""
     ambiguity: str = ""
     exits: bool = False
     must_run: bool = False
@@ -219,14 +216,9 @@ class ExportedStatement:
         return next((reason for reason, pattern in NEVER_RUN.items() if pattern.match(self.code)), "")
 
 
-def read_export(path: Path, character_set: str, *, has_header: bool = False) -> list[ExportedStatement]:
-    """Read a script's statements. `decode_sql` explains the arguments. Raises BadInput."""
-    text, guess = read_sql_text(path, character_set, has_header=has_header)
-    statements = []
-    for statement in _read_statements(path, text):
-        matters = guess and not (statement.sql.isascii() or COMMAND.match(statement.sql))
-        statements.append(replace(statement, guessed_encoding=guess) if matters else statement)
-    return statements
+def read_export(path: Path, *, has_header: bool = False) -> list[ExportedStatement]:
+    """Read a script's statements. `decode_sql` explains `has_header`. Raises BadInput."""
+    return list(_read_statements(path, read_sql_text(path, has_header=has_header)))
 
 
 def add_mistyped_sign(problem: str, sql: str) -> str:

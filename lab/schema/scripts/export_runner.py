@@ -98,7 +98,7 @@ def run_statements_strictly(connection: oracledb.Connection, statements: Sequenc
     """
     runner = _ExportRunner(connection, SchemaReferences((), is_complete=True))
     for statement in statements:
-        failure = runner.run_first_time(statement)
+        failure = runner.run(statement)
         error = failure.message if failure else runner.first_errors.get(statement, "")
         if failure or (error and not error.startswith(REPLICAS_LIMITS)):
             raise StepFailed(error, where=statement.place_and_start)
@@ -158,7 +158,7 @@ class _ExportRunner:
             self.positions[statement] = position
             if statement.replaces or (statement.verb == "DROP" and statement.kind):
                 self._forget_failed_definition(statement.subject)
-            if failure := self.run_first_time(statement):
+            if failure := self.run(statement):
                 self.failures[statement] = failure
         self._retry_failures()
         invalid = self._find_invalid_definitions(statements)
@@ -169,12 +169,6 @@ class _ExportRunner:
         invalid = {statement: error for statement, error in invalid.items() if statement.kind == "TRIGGER"}
         invalid |= self._find_invalid_definitions(statements)
         return list_left_out(statements, invalid | self._list_errors())
-
-    def run_first_time(self, statement: ExportedStatement) -> _Failure | None:
-        if statement.guessed_encoding:
-            remark = _("read as {}, which is a guess (if it is wrong, save the file as UTF-8 with a BOM)")
-            self.notes.append((statement, remark.format(statement.guessed_encoding)))
-        return self._run(statement)
 
     def _list_errors(self) -> dict[ExportedStatement, str]:
         return {statement: failure.message for statement, failure in self.failures.items()}
@@ -215,7 +209,7 @@ class _ExportRunner:
     def _retry(self, statement: ExportedStatement) -> None:
         if self._is_overtaken(statement):
             return
-        if failure := self._run(statement):
+        if failure := self.run(statement):
             self.failures[statement] = failure
         else:
             del self.failures[statement]
@@ -226,7 +220,7 @@ class _ExportRunner:
         definitions = [statement for statement in statements if statement.verb == "CREATE"]
         return {statement: errors[statement.subject] for statement in definitions if statement.subject in errors}
 
-    def _run(self, statement: ExportedStatement) -> _Failure | None:
+    def run(self, statement: ExportedStatement) -> _Failure | None:
         reason = statement.reason_not_to_run
         failure = None if reason else self._adapt_to_replica(self._execute(statement))
         if failure:

@@ -78,13 +78,11 @@ class SchemaLoad:
     Attributes:
         rejected: Each statement that failed as it was written, even if the lab then repaired or passed over it.
         tables: The number of tables that were created.
-        guessed_encodings: For each file whose encoding was not certain, the one in which it was read.
     """
 
     left_out: list[LeftOut] = field(default_factory=list)
     rejected: list[LeftOut] = field(default_factory=list)
     tables: int = 0
-    guessed_encodings: dict[str, str] = field(default_factory=dict)
 
     @property
     def missing_objects(self) -> set[tuple[str, str]]:
@@ -98,11 +96,7 @@ class SchemaLoad:
 
     def describe(self) -> list[str]:
         """Return what a verdict must say about this load, besides the titles of what is left out."""
-        notes = [self.describe_tables()] if self.left_out else []
-        for encoding in dict.fromkeys(self.guessed_encodings.values()):
-            files = [escaped(file) for file, guess in self.guessed_encodings.items() if guess == encoding]
-            notes.append(_("read as {}, which is a guess: {}").format(encoding, COMMA.join(files)))
-        return notes
+        return [self.describe_tables()] if self.left_out else []
 
 
 def list_rejected(errors: Mapping[ExportedStatement, str]) -> list[LeftOut]:

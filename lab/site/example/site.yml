@@ -11,6 +11,8 @@ owner: STAFF
 engine: standin
 # Your database's NLS_CHARACTERSET: AL32UTF8, or on the stand-in also ZHS16GBK, in which a Chinese character has two bytes instead of three.
 # character_set: ZHS16GBK
+# The encoding of those of your files that are not in UTF-8 or UTF-16. ZHS16GBK implies GBK.
+# encoding: Windows-1252
 # A private network of /20 or larger. The hospital's LAN is the second /24 of it.
 subnet: 10.229.0.0/20
 

@@ -11,7 +11,7 @@ from pathlib import Path
 import yaml
 
 from lab.core.errors import BadInput
-from lab.core.textfile import read_user_file
+from lab.core.textfile import skim_user_file
 from lab.core.yamlsyntax import LOADER, require_limits
 from lab.schema.scripts.export_order import read_called_name
 from lab.schema.scripts.export_reader import SCRIPT_SUFFIX, read_export
@@ -106,7 +106,7 @@ def _find_used_paths(site: Path, change: Path, files: list[Path]) -> set[str]:
 def _list_called_scripts(site: Path, file: Path) -> Iterator[str]:
     """Yield the files that an SQL script calls with `@`, relative to its folder."""
     with suppress(BadInput):  # the change's own check reports that
-        for statement in read_export(site / file, "") if SCRIPT_SUFFIX.fullmatch(file.suffix) else ():
+        for statement in read_export(site / file) if SCRIPT_SUFFIX.fullmatch(file.suffix) else ():
             if statement.is_call:
                 called = find_called_script(site / CHANGES, statement)
                 yield os.path.relpath(called, site / file.parent) if called else read_called_name(statement).as_posix()
@@ -129,7 +129,7 @@ def _parse_yaml(path: Path) -> yaml.Node | None:
     """Return the structure of a YAML file, whatever tags it has. Return None for any other file."""
     if path.suffix.lower() in YAML_SUFFIXES:
         with suppress(yaml.YAMLError, BadInput):  # it is then named as no valid change
-            text = read_user_file(path, allow_gbk=True).text
+            text = skim_user_file(path)
             require_limits(text)
             return yaml.compose(text, LOADER)
     return None

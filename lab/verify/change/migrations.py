@@ -98,7 +98,7 @@ class Migration:
             if version and not self.changelog and parse_version(version[1]) <= parse_version(self.applied):
                 continue
             if path.suffix.lower() == ".sql" or b"databaseChangeLog" in content:
-                scripts[path] = decode_sql(path.name, content).text
+                scripts[path] = decode_sql(path, content)
         return scripts
 
     @property

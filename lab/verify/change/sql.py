@@ -38,10 +38,9 @@ def read_change_script(script: Path, site: Site) -> SqlScript:
     Raises:
         BadInput: It is empty or unreadable, needs SQL*Plus or another account, or its result depends on the tool.
     """
-    read = partial(read_export, character_set=site.character_set)
     accounts = {site.owner.upper(), site.exported} - {""}
     statements = []
-    for statement in expand_calls(script, read, partial(_find_only_script, script)):
+    for statement in expand_calls(script, read_export, partial(_find_only_script, script)):
         try:
             _require_runnable(statement, accounts)
             _refuse_quoted_account(statement, site)

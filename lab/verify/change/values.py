@@ -16,7 +16,7 @@ import yaml
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import ANSIBLE, RESOURCES
 from lab.core.text import COMMA, _, labelled
-from lab.core.textfile import read_user_file
+from lab.core.textfile import skim_user_file
 from lab.core.yamlfile import read_site_text
 from lab.core.yamlsyntax import compose_yaml
 from lab.verify.change.inventory_files import SUFFIXES, InventoryFile, read_inventory_file
@@ -143,7 +143,7 @@ class AnsibleProject:
         file = self.root / "ansible.cfg"
         settings = configparser.ConfigParser(inline_comment_prefixes=(";",), interpolation=None, strict=False)
         try:
-            settings.read_string(read_user_file(file, allow_gbk=True).text if file.is_file() else "")
+            settings.read_string(skim_user_file(file) if file.is_file() else "")
         except configparser.Error:  # its text would quote the file
             raise StepFailed(
                 _("{} cannot be read").format(file), todo=_("Check it with `ansible-config dump`")

@@ -29,7 +29,7 @@ TAKEN = {
         "UPDATE wards SET id = 2 WHERE name = '住院';",
         "UPDATE wards SET id = 1;",
         "wards WHERE id = 2",
-        "read as GBK",
+        "",
     ),
     "a view for another system": (
         "CREATE VIEW v AS SELECT id FROM wards; GRANT SELECT ON v TO laboratory; CREATE PUBLIC SYNONYM v FOR v;",

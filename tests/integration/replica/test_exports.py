@@ -313,12 +313,12 @@ def test_every_error_that_leaves_something_missing_is_named_without_values(make_
 
 @pytest.mark.thorough
 @pytest.mark.parametrize(("text", "encoding"), [("门诊", "GBK"), ("Müller, año", "Windows-1252")])
-def test_an_unknown_encoding_is_guessed_aloud(make_site: MakeSite, text: str, encoding: str) -> None:
+def test_text_in_the_declared_encoding_reaches_the_database(make_site: MakeSite, text: str, encoding: str) -> None:
     script = f"CREATE TABLE t (s VARCHAR2(30)); INSERT INTO t VALUES ('{text}');"
-    database = make_site({"export.txt": script}, "", encoding)
-    assert f"read as {encoding}, which is a guess" in database.ensure_schema(recreate_outdated=False)
+    database = make_site({"export.txt": script}, f"encoding: {encoding}", encoding)
+    database.ensure_schema(recreate_outdated=False)
     assert count(database, f"t WHERE s = '{text}'") == 1
-    assert database.read_schema_load().describe() == [f"read as {encoding}, which is a guess: schema/export.txt"]
+    assert database.read_schema_load().describe() == []
 
 
 @pytest.mark.thorough

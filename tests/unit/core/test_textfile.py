@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from lab.core.archives import read_text_of_files_and_archives
 from lab.core.errors import BadInput
 from lab.core.settings import PROJECT
-from lab.core.textfile import MAX_BYTES, TextFile, read_password_file, read_user_file
+from lab.core.textfile import GBK, MAX_BYTES, UTF8, read_password_file, read_user_file
 from lab.measure.logon import Account
 from lab.plan.production import ProductionServerSettings
 from lab.sample.cashier.keys import read_key_text
@@ -20,12 +20,12 @@ from lab.sample.cashier.keys import read_key_text
 TEXT = "# 门诊收费\nname: 第一人民医院\n"
 
 
-def read(folder: Path, content: bytes, **options) -> TextFile:
+def read(folder: Path, content: bytes, declared: str = UTF8) -> str:
     (folder / "file").write_bytes(content)
-    return read_user_file(folder / "file", **options)
+    return read_user_file(folder / "file", lambda: declared)
 
 
-@pytest.mark.parametrize("allow_gbk", [False, True])
+@pytest.mark.parametrize("declared", [UTF8, GBK, ""])
 @pytest.mark.parametrize("line_end", ["\n", "\r\n", "\r"])
 @pytest.mark.parametrize(
     ("mark", "encoding"),
@@ -36,13 +36,13 @@ def read(folder: Path, content: bytes, **options) -> TextFile:
         (codecs.BOM_UTF16_BE, "utf-16-be"),
     ],
 )
-def test_unicode_is_read_without_its_mark(tmp_path, mark, encoding, line_end, allow_gbk):
+def test_unicode_is_read_without_its_mark(tmp_path, mark, encoding, line_end, declared):
     content = mark + TEXT.replace("\n", line_end).encode(encoding)
-    assert read(tmp_path, content, allow_gbk=allow_gbk) == TextFile(TEXT, is_gbk=False)
+    assert read(tmp_path, content, declared) == TEXT
 
 
-def test_gbk_is_read_and_named_where_it_is_allowed(tmp_path):
-    assert read(tmp_path, TEXT.encode("gbk"), allow_gbk=True) == TextFile(TEXT, is_gbk=True)
+def test_gbk_is_read_where_it_is_declared(tmp_path):
+    assert read(tmp_path, TEXT.encode("gbk"), GBK) == TEXT
 
 
 @pytest.mark.parametrize(
@@ -56,7 +56,7 @@ def test_another_encoding_is_named_as_the_cause(tmp_path, content):
 @settings(derandomize=True, database=None, deadline=None, max_examples=100)
 @given(st.text(st.characters(codec="utf-8", exclude_characters="\0\r\ufeff")), st.sampled_from(["utf-8", "utf-16"]))
 def test_any_password_is_read_as_it_was_saved(tmp_path_factory, password, encoding):
-    assert read(tmp_path_factory.getbasetemp(), password.encode(encoding), allow_gbk=True).text == password
+    assert read(tmp_path_factory.getbasetemp(), password.encode(encoding)) == password
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16"])
@@ -78,9 +78,9 @@ def test_a_password_file_must_have_one_line(tmp_path, text):
 def test_the_packages_that_read_users_files_do_not_decode_them():
     """A constant's name in capitals stands for one of the lab's own files."""
     exceptions = {
-        "schema/scripts/export_reader.py",  # the reader of SQL
-        "site/locust_imports.py",  # the lab's own files, like the next two
+        "site/locust_imports.py",  # the lab's own files, like the next three
         "site/scaffold.py",
+        "provision/replicas.py",
         "provision/trial_load.py",
         "verify/change/inventory_files.py",  # it looks for ASCII names in files of any kind
     }
@@ -105,8 +105,8 @@ def test_a_file_past_the_limit_is_refused(tmp_path):
 
 
 def test_a_missing_file_is_named(tmp_path):
-    with pytest.raises(BadInput, match=r"cannot be read \(tnsnames.ora: No such file"):
-        read_user_file(tmp_path / "file", where="tnsnames.ora")
+    with pytest.raises(BadInput, match=r"cannot be read \(.*tnsnames.ora: No such file"):
+        read_user_file(tmp_path / "tnsnames.ora")
 
 
 @pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16", "utf-16-be", "gbk"])

@@ -10,7 +10,7 @@ from lab.cli import main
 from lab.core.errors import BadInput
 from lab.provision.dump import list_left_out_of_import
 from lab.provision.trial_load import require_size_within_limit
-from lab.schema.scripts.export_reader import ExportedStatement, read_export
+from lab.schema.scripts.export_reader import ExportedStatement
 from lab.schema.scripts.export_runner import run_exported_statements
 from lab.site.loader import check_site, read_site
 from lab.site.locust_imports import find_import_problems
@@ -132,14 +132,6 @@ def test_data_beyond_the_engines_limit_are_refused_with_it() -> None:
         require_size_within_limit(5 << 30, "oracle-xe")
 
 
-@pytest.mark.parametrize("word", ["女", "诊室"])
-@pytest.mark.parametrize("encoding", ["gbk", "utf-8"])
-def test_statements_keep_their_text_below_a_heading_in_gbk(tmp_path: Path, word: str, encoding: str) -> None:
-    sql = f"COMMENT ON TABLE t IS '{word}'"
-    (tmp_path / "a.sql").write_bytes("prompt 2020年\r\n".encode("gbk") + sql.encode(encoding))
-    assert [statement.sql for statement in read_export(tmp_path / "a.sql", "ZHS16GBK")] == [sql]
-
-
 def test_a_tablespace_that_oracle_lacks_is_replaced() -> None:
     connection, sql = MagicMock(), "CREATE TABLE t (s CLOB DEFAULT 'tablespace x') "  # the stand-in accepts any name
     execute = connection.cursor().__enter__().execute
@@ -173,44 +165,6 @@ def test_the_check_prints_what_is_not_used(tmp_path: Path, capsys: pytest.Captur
     assert note.endswith("CREATE USER lis")
     assert "tables.sql" in warning
     assert "see the warnings" in summary
-
-
-@pytest.mark.parametrize(
-    ("word", "encoding", "character_set", "guess"),
-    [
-        ("住院", "gbk", "ZHS16GBK", "GBK"),
-        ("女", "gbk", "ZHS16GBK", "GBK"),
-        ("急诊科", "gbk", "ZHS16GBK", ""),
-        ("住院", "utf-8", "ZHS16GBK", ""),
-        ("女士", "utf-8", "ZHS16GBK", "UTF-8"),
-        ("37 °C", "utf-8", "ZHS16GBK", "UTF-8"),
-        ("µg", "utf-8-sig", "ZHS16GBK", ""),
-        ("µg", "utf-8", "AL32UTF8", ""),
-        ("住院".encode("gbk").decode(), "utf-8", "AL32UTF8", "UTF-8"),
-        ("堃和楼门诊", "gbk", "AL32UTF8", "GBK"),
-        ("王玥", "gbk", "AL32UTF8", "GBK"),
-        ("Ärzte, Größe", "cp1252", "AL32UTF8", "Windows-1252"),
-    ],
-)
-def test_text_is_kept_and_a_guess_is_marked(tmp_path: Path, word: str, encoding: str, character_set, guess) -> None:
-    (tmp_path / "a.sql").write_text(f"INSERT INTO t VALUES ('{word}');", encoding)
-    (statement,) = read_export(tmp_path / "a.sql", character_set)
-    assert word in statement.sql
-    assert statement.guessed_encoding == guess
-
-
-@pytest.mark.parametrize(
-    "names",
-    [
-        ("门诊".encode("gbk"), "收费处".encode()),
-        ("收费".encode(), "门诊".encode("gbk")),  # all of it is valid GBK
-        ("Café".encode("cp1252"),),
-    ],
-)
-def test_a_file_in_neither_encoding_of_a_gbk_site_is_refused(tmp_path: Path, names: tuple[bytes, ...]) -> None:
-    (tmp_path / "a.sql").write_bytes(b"".join(b"INSERT INTO t VALUES ('%s');" % name for name in names))
-    with pytest.raises(BadInput, match="neither all UTF-8 nor all GBK"):
-        read_export(tmp_path / "a.sql", "ZHS16GBK")
 
 
 def test_a_placeholder_is_refused_by_its_name(tmp_path: Path) -> None:

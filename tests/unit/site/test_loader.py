@@ -113,7 +113,7 @@ WRONG = {
         lambda folder: (folder / "checks" / "a.sql").write_bytes(
             "SELECT '门诊',\n".encode("gb18030") + "'收费处' FROM dual;".encode()
         ),
-        "checks/a.sql: a.sql is neither all UTF-8 nor all GBK",
+        "checks/a.sql: The file's encoding is not UTF-8 in line 1",
     ),
     "nobody says how often": (written(HIRE, "DELETE FROM employees;"), f"{HIRE}: `every` is missing"),
     "too seldom": (said(HIRE, "0.4", "3600"), f"{HIRE}: `every` must be 0.05 to 10 seconds"),

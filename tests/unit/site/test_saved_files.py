@@ -30,15 +30,16 @@ def save_site(folder: Path, files: dict[str, bytes], settings: str = "") -> Path
 
 
 @pytest.mark.parametrize(
-    ("encoding", "character_set", "is_guess"),
+    ("encoding", "settings"),
     [
-        ("gbk", "ZHS16GBK", False),
-        ("utf-16", "ZHS16GBK", False),
-        ("utf-8", "ZHS16GBK", False),
-        ("gbk", "AL32UTF8", True),
+        ("gbk", "character_set: ZHS16GBK"),
+        ("utf-16", "character_set: ZHS16GBK"),
+        ("utf-8", "character_set: ZHS16GBK"),
+        ("gbk", "encoding: GBK"),
+        ("gbk", "encoding: gb2312\nengine: oracle-xe"),
     ],
 )
-def test_all_sql_keeps_its_text(tmp_path: Path, encoding: str, character_set: str, is_guess: bool) -> None:
+def test_all_sql_keeps_its_text(tmp_path: Path, encoding: str, settings: str) -> None:
     texts = {
         "operations/rename.sql": OPERATION.format("急诊科, 收费处"),  # its statement is all ASCII
         "checks/a.sql": "SELECT id FROM employees WHERE name = '急诊科';",
@@ -46,13 +47,12 @@ def test_all_sql_keeps_its_text(tmp_path: Path, encoding: str, character_set: st
         "emergency/merge.sql": "INSERT INTO employees SELECT * FROM employees@emergency WHERE name = '急诊科';",
     }
     files = {name: text.replace("\n", "\r\n").encode(encoding) for name, text in texts.items()}
-    site = read_site(save_site(tmp_path, files, f"character_set: {character_set}"))
+    site = read_site(save_site(tmp_path, files, settings))
     assert {operation.name: operation.binds for operation in site.operations}["rename"] == {
         "name": ["急诊科", "收费处"]
     }
     assert site.list_sql_by_file()["checks/a.sql"] == texts["checks/a.sql"]
     assert [*site.opening, *site.merge] == [texts["emergency/open.sql"][:-1], texts["emergency/merge.sql"][:-1]]
-    assert site.guessed_encodings == dict.fromkeys(texts if is_guess else (), "GBK")
 
 
 def test_a_header_in_gbk_above_a_statement_in_utf8_is_refused(tmp_path: Path) -> None:
@@ -83,20 +83,20 @@ def test_a_suffix_in_capitals_is_read_but_not_beside_its_twin(tmp_path: Path) ->
 )
 def test_a_changelog_is_split_as_liquibase_does(tmp_path: Path, changesets: str, expected: dict[int, str]) -> None:
     (tmp_path / "a.sql").write_text(CHANGELOG + changesets)
-    statements = read_export(tmp_path / "a.sql", "AL32UTF8")
+    statements = read_export(tmp_path / "a.sql")
     assert [(statement.line, statement.sql) for statement in statements] == [*expected.items()]
     assert not any(statement.ambiguity for statement in statements)
 
 
 def test_only_a_changelog_has_changesets(tmp_path: Path) -> None:
     (tmp_path / "a.sql").write_text(sql := "DELETE FROM a\n-- changeset 12: only old rows\nWHERE n < 5")
-    assert [statement.sql for statement in read_export(tmp_path / "a.sql", "AL32UTF8")] == [sql]
+    assert [statement.sql for statement in read_export(tmp_path / "a.sql")] == [sql]
 
 
 def test_an_instruction_that_hides_lines_is_refused(tmp_path: Path) -> None:
     (tmp_path / "a.sql").write_text(f"{CHANGELOG}--changeset a:1\n--ignoreLines:1\nDROP TABLE a;")
     with pytest.raises(BadInput, match="only Liquibase can follow `--ignoreLines`"):
-        read_export(tmp_path / "a.sql", "AL32UTF8")
+        read_export(tmp_path / "a.sql")
 
 
 def test_only_the_oracle_files_that_connect_reads_count_as_used(tmp_path: Path) -> None:
@@ -104,7 +104,6 @@ def test_only_the_oracle_files_that_connect_reads_count_as_used(tmp_path: Path) 
     save_site(tmp_path, {**files, "sqlnet.ora": b""}, "connect: {string: his}")
     (tmp_path / "tnsnames.ora").unlink()
     site = read_site(tmp_path)
-    assert "note: his.ora: read as GBK" in site.connection.describe()
     assert list_unused_files(site) == ["sqlnet.ora"]
     save_site(tmp_path, {"tnsnames.ora": f"HIS = {ENTRY}".encode()})
     assert list_unused_files(read_site(tmp_path)) == ["TNSNAMES.ORA", "his.ora", "sqlnet.ora", "tnsnames.ora"]
@@ -144,14 +143,14 @@ def test_a_message_names_the_encoding_or_a_mistyped_sign(tmp_path: Path, name: s
 @pytest.mark.parametrize("form", ["-- by Li\n{}", "\ufeff\ufeff{}", "{}\x1a\r\n"])
 def test_what_editors_put_around_an_operation_is_passed_over(tmp_path: Path, form: str) -> None:
     (tmp_path / "a.sql").write_text(form.format(OPERATION.format("Li")))
-    operation = read_client_operation_file(tmp_path / "a.sql", "AL32UTF8")
+    operation = read_client_operation_file(tmp_path / "a.sql")
     assert (operation.binds, len(operation.statements)) == ({"name": ["Li"]}, 1)
 
 
 def test_a_literal_that_is_too_long_is_named_without_much_memory(tmp_path: Path) -> None:
     literal = "a" * 500_000
     (tmp_path / "a.sql").write_text(f"INSERT INTO notes VALUES ('{literal}');")
-    (statement,) = read_export(tmp_path / "a.sql", "AL32UTF8")
+    (statement,) = read_export(tmp_path / "a.sql")
     tracemalloc.start()
     try:
         error, start = predict_error(statement), statement.place_and_start

@@ -5,7 +5,6 @@ from pathlib import Path
 
 import pytest
 
-from lab.cli.site_check import note_files_in_gbk
 from lab.core.errors import BadInput
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.inventory import find_inventory_file, read_inventory_hosts
@@ -61,12 +60,14 @@ def test_the_site_file_is_read_as_windows_saves_it(save, monkeypatch, text, enco
     folder = save("site.yml", text + "title: 第二人民医院", encoding)
     monkeypatch.setenv("LAB_SITE", str(folder))
     assert read_site(folder).title == hospital_name() == "第二人民医院"
-    assert list(note_files_in_gbk(folder)) == (["note: site.yml: read as GBK"] if encoding == "gbk" else [])
 
 
 def test_gbk_is_not_guessed_for_another_site(save):
     problems = check_site(save("site.yml", SITE + "title: 第二人民医院", "gbk")).problems
-    assert problems == ["site.yml: The file's encoding is not UTF-8. Save it as UTF-8"]
+    assert problems == [
+        "site.yml: The file's encoding is not UTF-8 in line 3. "
+        "Save it as UTF-8, or add its encoding to your site's site.yml, such as `encoding: GBK`"
+    ]
 
 
 def test_suffixes_are_read_in_any_letter_case(save):
@@ -90,7 +91,6 @@ def test_an_inventory_is_read_by_ansibles_rules_in_any_encoding_of_its_site(save
         "now": {"mode": 8, "home": "/a"},
         "next": {"mode": 8, "home": "/b"},
     }
-    assert list(note_files_in_gbk(folder)) == ["note: production/hosts.YML: read as GBK"]
 
 
 def test_a_repeated_variable_is_refused_with_its_own_file_and_line(save):

@@ -39,7 +39,8 @@ SCRIPTS = st.lists(
 
 @pytest.fixture(scope="module")
 def path(tmp_path_factory):
-    return tmp_path_factory.mktemp("scripts") / "a.sql"
+    (folder := tmp_path_factory.mktemp("scripts")).joinpath("site.yml").write_text("character_set: ZHS16GBK")
+    return folder / "a.sql"
 
 
 def join(script):
@@ -63,7 +64,7 @@ def test_no_string_or_comment_adds_or_hides_a_bind(sql):
 def test_a_file_has_the_same_statements_and_lines_however_it_is_saved(path, script, encoding, newline):
     path.write_text(join(script), encoding, newline=newline)
     expected = [((join(script[:n]) + before).count("\n") + 1, sql, "") for n, (before, sql, _end) in enumerate(script)]
-    assert [(item.line, item.sql, item.ambiguity) for item in read_export(path, "ZHS16GBK")] == expected
+    assert [(item.line, item.sql, item.ambiguity) for item in read_export(path)] == expected
 
 
 @QUICK
@@ -71,7 +72,7 @@ def test_a_file_has_the_same_statements_and_lines_however_it_is_saved(path, scri
 def test_a_changeset_needs_no_terminator(path, statements):
     changesets = (f"--changeset dba:{n}\n{sql}\n--rollback DROP TABLE t;\n" for n, sql in enumerate(statements))
     path.write_text("--liquibase formatted sql\n" + "".join(changesets), "utf-8")
-    assert [statement.sql for statement in read_export(path, "AL32UTF8")] == statements
+    assert [statement.sql for statement in read_export(path)] == statements
 
 
 @QUICK
@@ -80,4 +81,4 @@ def test_a_damaged_operation_is_read_or_refused(path, script, place, removed, in
     content = ("/*\nevery: 1\nbinds: {bound: [1]}\n*/" + join(script)).encode()
     path.write_bytes(content[:place] + inserted + content[place + removed :])
     with suppress(BadInput):
-        assert all(sql.strip() for sql, _binds in read_client_operation_file(path, "ZHS16GBK").statements)
+        assert all(sql.strip() for sql, _binds in read_client_operation_file(path).statements)

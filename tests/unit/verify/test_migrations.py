@@ -75,5 +75,6 @@ def test_a_linked_migration_is_refused(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gbk"])
 def test_a_migration_is_searched_in_its_own_encoding(tmp_path: Path, encoding: str) -> None:
+    (tmp_path / "site.yml").write_text("encoding: GBK")
     (tmp_path / "V2__a.sql").write_text(sql := "ALTER TABLE 急诊科 DROP COLUMN a;", encoding)
     assert Migration(tmp_path, tmp_path).text == sql
