@@ -1,4 +1,4 @@
-"""What a step of `lab verify` reports. `decision.py` makes the answer from these."""
+"""What a step of `lab verify` reports. `answer/decision.py` makes the answer from these."""
 
 from dataclasses import dataclass
 from enum import StrEnum

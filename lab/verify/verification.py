@@ -5,9 +5,9 @@ To add one, write a module in steps/ as `steps/trial.py` describes, and put its 
 
 from lab.core.settings import LabSettings
 from lab.core.text import Say
+from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.programme import RehearsalPlan
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.steps import (
     apply,
     baseline,

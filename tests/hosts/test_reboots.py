@@ -12,7 +12,7 @@ from lab.replica.faults import registry
 from lab.replica.faults.cables import list_unplugged_networks
 from lab.replica.faults.power_loss import cut_power
 from lab.services.bmc.firmware import BOOT_ID
-from lab.verify.reboots import ServerStateTracker
+from lab.verify.replica.reboots import ServerStateTracker
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(900)]
 HOST = "appserver-2"

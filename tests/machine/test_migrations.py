@@ -20,7 +20,7 @@ from lab.schema.scripts.left_out import SchemaLoad
 from lab.site.loader import read_site
 from lab.verify.change.migrations import Migration, apply_migration
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.deployment import apply_change, roll_back
+from lab.verify.replica.deployment import apply_change, roll_back
 from standin.config import Settings
 from standin.pg import open_database
 from standin.tests.wire.conftest import postgres_dsn

@@ -16,7 +16,7 @@ from lab.replica.images.builder import temporary_booted_container
 from lab.replica.playbook import run_playbook
 from lab.verify.change.packages import copy_repository_into_container, fetch_package_repository, read_package_lists
 from lab.verify.checks.tasks import MISSING_PROGRAMS
-from lab.verify.deployment import usual_ansible_settings
+from lab.verify.replica.deployment import usual_ansible_settings
 from tests.conftest import say
 
 pytestmark = [pytest.mark.thorough, pytest.mark.timeout(1200)]

@@ -7,8 +7,8 @@ import pytest
 from lab.core.errors import StepFailed
 from lab.provision.hospital import SiteReplica
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.deployment import apply_change
-from lab.verify.trace import find_restarts, read_starts
+from lab.verify.replica.deployment import apply_change
+from lab.verify.snapshots.trace import find_restarts, read_starts
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]
 CHANGE = "{playbook: play.yml, back: none, groups: {oracle_rac: [dbservers], windows: []}, hosts: {rac1: dbserver-a}}"

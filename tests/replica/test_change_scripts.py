@@ -4,7 +4,7 @@ import pytest
 import yaml
 
 from lab.core.errors import StepFailed
-from lab.verify.leftovers import diff_servers, snapshot_replica
+from lab.verify.snapshots.leftovers import diff_servers, snapshot_replica
 from tests.hosts.pair import find_pair
 from tests.replica.test_change_playbooks import apply_plays
 

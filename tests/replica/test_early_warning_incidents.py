@@ -13,7 +13,7 @@ from lab import Hospital, wait_until
 from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import rehearse
 from lab.results.verdict import Outcome
-from lab.verify.replica import make_scenario_without_fault
+from lab.verify.replica.trial_replica import make_scenario_without_fault
 from tests.conftest import say
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(1200)]

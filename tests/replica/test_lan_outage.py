@@ -6,7 +6,7 @@ import pytest
 
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.replica.faults.cables import list_network_cables, plug_in_cable, unplug_cable
-from lab.verify.trace import read_starts
+from lab.verify.snapshots.trace import read_starts
 from tests.mutants.replica import passive
 
 pytestmark = [pytest.mark.lab, pytest.mark.thorough]

@@ -15,7 +15,7 @@ from lab.rehearsal.runner import rehearse
 from lab.results.history import first_success_per_keyed_operation, read_ledger
 from lab.site.loader import read_site
 from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
-from lab.verify.replica import make_scenario_without_fault
+from lab.verify.replica.trial_replica import make_scenario_without_fault
 from tests.conftest import NAME, say
 
 from .test_own_site import OWN_APPLICATION, WORKLOAD, rehearsed

@@ -12,12 +12,12 @@ from lab.core.settings import make_settings
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.site.loader import read_site
 from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
+from lab.verify.answer.decision import GO, NO_GO
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.wording import list_reasons
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.decision import GO, NO_GO
-from lab.verify.programme import RehearsalPlan
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.verification import verify_change
-from lab.verify.wording import list_reasons
 from tests.conftest import say
 from tests.machine.test_migrations import copy_changes_with_tools
 from tests.replica import test_merge_script as merging

@@ -11,15 +11,15 @@ from lab.cli import main
 from lab.core.settings import PROJECT, make_settings
 from lab.site.loader import read_site
 from lab.site.production import production_timeout_variables
+from lab.verify.answer.decision import GO, NO_GO, UNDECIDED
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.wording import list_reasons, list_untested_parts
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.coverage import NO_TRACE
-from lab.verify.decision import GO, NO_GO, UNDECIDED
-from lab.verify.impact import select_rehearsals_for_change
-from lab.verify.programme import RehearsalPlan
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.selection.impact import select_rehearsals_for_change
+from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.verification import verify_change
-from lab.verify.wording import list_reasons, list_untested_parts
 from tests.conftest import say
 from tests.docs.examples import save_examples
 from tests.machine.test_migrations import copy_changes_with_tools

@@ -32,18 +32,18 @@ from lab.verify.against.site_versions import (
     temporary_site_at_commit,
 )
 from lab.verify.against.versions import compare_site_versions, compare_with_commit
+from lab.verify.answer.decision import GO, NO_GO
+from lab.verify.answer.json_report import format_report_as_json
+from lab.verify.answer.page import write_decision_html
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.text_report import format_report_for_terminal
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
-from lab.verify.decision import GO, NO_GO
-from lab.verify.impact import (
+from lab.verify.selection.impact import (
     plan_rehearsals,
     rehearsals_for_untested_procedures,
     with_needed_standby,
 )
-from lab.verify.json_report import format_report_as_json
-from lab.verify.page import write_decision_html
-from lab.verify.programme import RehearsalPlan
-from lab.verify.report import ChangeVerificationReport
-from lab.verify.text_report import format_report_for_terminal
+from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.verification import verify_change
 
 HELP = _("""Tell whether a change is safe, and whether it slows failover.

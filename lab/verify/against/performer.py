@@ -22,8 +22,8 @@ from lab.rehearsal.run.clients import Session
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.session import first_rehearsal_of_procedure
-from lab.verify.measurement import WITHOUT_FAULT
-from lab.verify.replica import (
+from lab.verify.comparison.measurement import WITHOUT_FAULT
+from lab.verify.replica.trial_replica import (
     make_scenario_without_fault,
     move_database,
     raise_cpu_priority,

@@ -24,8 +24,8 @@ from lab.verify.checks.indexes import find_untried_index_losses, without_invisib
 from lab.verify.checks.passed_over import OwnThings, find_untried_statements
 from lab.verify.checks.schema_versions import LoadedSchema, list_added_statements, to_one_line
 from lab.verify.findings import Finding
-from lab.verify.usage.jobs import read_database_jobs
-from lab.verify.usage.tracker import find_untried_database_jobs
+from lab.verify.replica.usage.jobs import read_database_jobs
+from lab.verify.replica.usage.tracker import find_untried_database_jobs
 
 CHECKSUM_LENGTH = 8
 RENAME = re.compile(rf"(?:ALTER\s+TABLE|RENAME)\s+{OBJECT}\s+(?:RENAME\s+)?TO\s+{OBJECT}", FLAGS)

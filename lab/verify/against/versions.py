@@ -20,6 +20,7 @@ from lab.verify.against.checkouts import ComparedGitCheckout
 from lab.verify.against.git import resolve_commit, run_git, temporary_checkout
 from lab.verify.against.site_versions import find_weaker_checks
 from lab.verify.against.untried import find_untried_jobs, find_untried_schema_changes
+from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.foreign_keys import query_foreign_keys
@@ -32,18 +33,17 @@ from lab.verify.checks.sequences import (
     widen_sequences,
 )
 from lab.verify.checks.timeouts import describe_site_timeouts
-from lab.verify.comparison import SERIES_NAMES
+from lab.verify.comparison.measurement import ORACLE_ERROR
+from lab.verify.comparison.rule import SERIES_NAMES
 from lab.verify.findings import Finding
-from lab.verify.impact import describe_missing_fallbacks, describe_untested_settings
-from lab.verify.measurement import ORACLE_ERROR
-from lab.verify.programme import RehearsalPlan
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.replica.usage.jobs import read_database_jobs
+from lab.verify.selection.impact import describe_missing_fallbacks, describe_untested_settings
+from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.steps.apply import judge_error
 from lab.verify.steps.build import find_schema_gaps, prepare_machine
 from lab.verify.steps.difference import compare_foreign_keys
 from lab.verify.steps.series import measure_steps
 from lab.verify.steps.trial import Step, Trial, describe_error
-from lab.verify.usage.jobs import read_database_jobs
 
 SQL_ERROR = re.compile(rf"{ORACLE_ERROR.pattern}|PLS-\d{{5}}")
 OLDEST_RELEASE = (2, 5, 0)

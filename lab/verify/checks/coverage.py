@@ -13,7 +13,7 @@ from lab.services.dbclient.script import remove_comments
 from lab.site.site import Site
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.findings import Finding
-from lab.verify.leftovers import GONE, ConfigSnapshot, ItemId, SchemaItem, Setting
+from lab.verify.snapshots.leftovers import GONE, ConfigSnapshot, ItemId, SchemaItem, Setting
 
 WORD = re.compile(r"[\w$#]+")
 WRITTEN = re.compile(r'\b(?:INTO|UPDATE|DELETE(?:\s+FROM)?)\s+(?:[\w$#"]+\.)?"?([\w$#]+)')
@@ -64,7 +64,7 @@ def describe_untested_parts(
             yield Finding.not_tried(UNUSED.format(thing.display_name, use))
     names = {thing.name for thing in changed_items if change.playbook and isinstance(thing, Setting)}
     names = {re.sub(r"(?<=\.service) .*", "", name) for name in names}  # a unit stands for all its properties
-    if settings := sorted(name for name in names if not name.startswith("/")):  # for files, see usage/
+    if settings := sorted(name for name in names if not name.startswith("/")):  # for files, see replica/usage/
         yield Finding.not_tried(UNKNOWN.format(COMMA.join(settings)))
 
 

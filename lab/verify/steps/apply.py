@@ -5,12 +5,12 @@ from collections.abc import Iterator, Mapping
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.verify.checks.schema_versions import COLUMN_TOO_NARROW_ERRORS
-from lab.verify.deployment import apply_change, offer_packages_of_change
+from lab.verify.comparison.trial_runs import APPLYING
 from lab.verify.findings import Finding
-from lab.verify.reboots import ServerStateTracker
+from lab.verify.replica.deployment import apply_change, offer_packages_of_change
+from lab.verify.replica.reboots import ServerStateTracker
 from lab.verify.steps.trial import Step, Trial
 from lab.verify.steps.under_load import activate_first_node, blame_unless_overloaded, modify_under_load
-from lab.verify.trial_runs import APPLYING
 
 
 def apply_under_load(trial: Trial) -> Iterator[Finding]:

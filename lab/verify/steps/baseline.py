@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from lab.core.text import _
 from lab.verify.findings import Finding
-from lab.verify.original import OriginalState
-from lab.verify.reboots import ServerStateTracker
+from lab.verify.replica.original import OriginalState
+from lab.verify.replica.reboots import ServerStateTracker
 from lab.verify.steps.series import measure_steps
 from lab.verify.steps.trial import Step, Trial
 

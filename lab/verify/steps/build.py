@@ -10,10 +10,10 @@ from lab.replica.docker.engine import connect
 from lab.replica.docker.lock import lab_lock
 from lab.results.checkers.judge import LEFT_OUT
 from lab.schema.scripts.left_out import SchemaLoad, list_titles
+from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.checks.schema_versions import find_unmet_need
 from lab.verify.findings import Finding
-from lab.verify.replica import temporary_replica
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.replica.trial_replica import temporary_replica
 from lab.verify.steps.trial import Step, Trial
 
 DURATION_NOTE = _("this usually takes {} minutes on two cores, and some more if the images have to be built")

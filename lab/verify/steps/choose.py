@@ -7,11 +7,11 @@ from lab.core.text import SEMICOLON, _
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.cleanup import join_first
-from lab.verify.config_keys import diff_config_keys
+from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.findings import Finding
-from lab.verify.impact import UNTESTED, choose_timing, describe_fallback_gaps
-from lab.verify.impact_table import assess_difference, find_rehearsals, read_impact_table
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.selection.impact import UNTESTED, choose_timing, describe_fallback_gaps
+from lab.verify.selection.impact_table import assess_difference, find_rehearsals, read_impact_table
+from lab.verify.snapshots.config_keys import diff_config_keys
 from lab.verify.steps.fallbacks import may_need_late_fallbacks
 from lab.verify.steps.trial import Step, Trial
 

@@ -5,19 +5,19 @@ from collections.abc import Iterator, Set
 from lab.core.text import COMMA, _
 from lab.provision.connections import connect_as_schema_owner
 from lab.results.checkers.cleanup import join_first
-from lab.verify.changed import describe_difference
+from lab.verify.answer.changed import describe_difference
+from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.checks.coverage import describe_untested_parts
 from lab.verify.checks.empty_tables import find_untried_alters, read_tables
 from lab.verify.checks.foreign_keys import ForeignKey, find_lost_indexes, find_new_keys, query_foreign_keys
 from lab.verify.checks.indexes import find_untried_index_losses, without_invisible_indexes
 from lab.verify.checks.sequences import describe_short_sequences, read_short_sequences, select_inherited
-from lab.verify.config_keys import read_config_keys
 from lab.verify.findings import Finding
-from lab.verify.leftovers import DATABASE_SETTINGS, SchemaItem, snapshot_replica
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.replica.usage.tracker import UsageTracker
+from lab.verify.snapshots.config_keys import read_config_keys
+from lab.verify.snapshots.leftovers import DATABASE_SETTINGS, SchemaItem, snapshot_replica
+from lab.verify.snapshots.trace import NOTHING_DONE
 from lab.verify.steps.trial import Step, Trial
-from lab.verify.trace import NOTHING_DONE
-from lab.verify.usage.tracker import UsageTracker
 
 LOST_INDEX = _("the foreign key {} loses its index: Oracle locks the whole table")
 NO_INDEX = _("a new foreign key has no index, so Oracle locks its table when a parent row is deleted: {}")

@@ -10,18 +10,18 @@ from functools import partial
 from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.rehearsal.hospital import Hospital
+from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.checks.foreign_keys import query_foreign_keys
 from lab.verify.checks.sequences import read_short_sequences, select_inherited, widen_sequences
-from lab.verify.deployment import apply_change, install_emergency_release, offer_packages_of_change
+from lab.verify.comparison.trial_runs import APPLYING
 from lab.verify.findings import Finding, Kind
-from lab.verify.maintenance import simulate_staff
-from lab.verify.replica import make_scenario_without_fault
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.replica.deployment import apply_change, install_emergency_release, offer_packages_of_change
+from lab.verify.replica.maintenance import simulate_staff
+from lab.verify.replica.trial_replica import make_scenario_without_fault
 from lab.verify.steps.apply import judge_error
 from lab.verify.steps.difference import compare_foreign_keys
 from lab.verify.steps.series import measure_with_change
 from lab.verify.steps.trial import Step, Trial, catch_failure
-from lab.verify.trial_runs import APPLYING
 
 
 def rehearse_fallbacks(trial: Trial) -> Iterator[Finding]:

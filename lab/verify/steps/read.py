@@ -10,9 +10,9 @@ from lab.rehearsal.obstacles import find_obstacles
 from lab.site.loader import read_site
 from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.timeouts import describe_long_timeouts
-from lab.verify.deployment import prepare_change
 from lab.verify.findings import Finding
-from lab.verify.impact import describe_missing_fallbacks
+from lab.verify.replica.deployment import prepare_change
+from lab.verify.selection.impact import describe_missing_fallbacks
 from lab.verify.steps.trial import Step, Trial, catch_failure
 
 

@@ -3,13 +3,13 @@
 from collections.abc import Iterator
 
 from lab.core.text import _
-from lab.verify.comparison import ALSO_WITHOUT_CHANGE, CAUSE_AND_PLACE
+from lab.verify.comparison.rule import ALSO_WITHOUT_CHANGE, CAUSE_AND_PLACE
+from lab.verify.comparison.trial_runs import APPLYING
 from lab.verify.findings import Finding
-from lab.verify.reboots import ServerStateTracker
+from lab.verify.replica.reboots import ServerStateTracker
 from lab.verify.steps.series import announce_harm, replica_without_change
 from lab.verify.steps.trial import Step, Trial
 from lab.verify.steps.under_load import blame_unless_overloaded
-from lab.verify.trial_runs import APPLYING
 
 
 def reboot_touched_servers(trial: Trial) -> Iterator[Finding]:

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from lab.core.text import _
 from lab.verify.findings import Finding
-from lab.verify.leftovers import ROWS, SchemaItem, diff_schemas, read_schema
+from lab.verify.snapshots.leftovers import ROWS, SchemaItem, diff_schemas, read_schema
 from lab.verify.steps.series import measure_with_change
 from lab.verify.steps.trial import Step, Trial
 

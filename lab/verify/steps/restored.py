@@ -4,13 +4,13 @@ from collections.abc import Iterator
 
 from lab.core.text import COLON, COMMA, _
 from lab.results.checkers.cleanup import join_first
+from lab.verify.comparison.trial_runs import APPLYING, ROLLING_BACK
 from lab.verify.findings import Finding
-from lab.verify.leftovers import ROWS, SchemaItem, Setting, snapshot_replica
+from lab.verify.snapshots.leftovers import ROWS, SchemaItem, Setting, snapshot_replica
 from lab.verify.steps.reboot import reboot_after
 from lab.verify.steps.roll_back import has_rollback
 from lab.verify.steps.trial import Step, Trial
 from lab.verify.steps.under_load import blame_unless_overloaded
-from lab.verify.trial_runs import APPLYING, ROLLING_BACK
 
 MAX_LEFTOVERS_SHOWN = 10
 STAYS = _("the rollback leaves {}")

@@ -3,14 +3,14 @@
 from collections.abc import Iterator, Mapping
 
 from lab.core.errors import StepFailed
-from lab.verify.comparison import CAUSE_AND_PLACE
-from lab.verify.deployment import roll_back
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.comparison.measurement import ORACLE_ERROR
+from lab.verify.comparison.rule import CAUSE_AND_PLACE
+from lab.verify.comparison.trial_runs import ROLLING_BACK
 from lab.verify.findings import Finding
-from lab.verify.measurement import ORACLE_ERROR
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.replica.deployment import roll_back
 from lab.verify.steps.trial import Step, Trial
 from lab.verify.steps.under_load import activate_first_node, blame_unless_overloaded, modify_under_load
-from lab.verify.trial_runs import ROLLING_BACK
 
 
 def roll_back_under_load(trial: Trial) -> Iterator[Finding]:

@@ -1,4 +1,4 @@
-"""The runs before the change, with it, and in a control, as `comparison.py` asks for them."""
+"""The runs before the change, with it, and in a control, as `comparison/rule.py` asks for them."""
 
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager
@@ -9,18 +9,18 @@ from lab.core.privacy import mask_secrets
 from lab.core.text import Say, _
 from lab.rehearsal.runner import RunResult
 from lab.site.loader import read_site
+from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.checks.sequences import read_short_sequences, widen_sequences
-from lab.verify.comparison import CAUSE_AND_PLACE, SERIES_NAMES, Series, StepComparison
+from lab.verify.comparison.measurement import WITHOUT_FAULT, measure
+from lab.verify.comparison.rule import CAUSE_AND_PLACE, SERIES_NAMES, Series, StepComparison
 from lab.verify.findings import Finding
-from lab.verify.measurement import WITHOUT_FAULT, measure
-from lab.verify.replica import (
+from lab.verify.replica.trial_replica import (
     ComparedReplica,
     TrialReplica,
     make_scenario_without_fault,
     reduce_load,
     temporary_replica,
 )
-from lab.verify.report import ChangeVerificationReport
 from lab.verify.steps.trial import Trial, describe_error
 
 ONLY_A_REPAIR = _("{}. A GO is possible only if the change repairs that. Otherwise press Ctrl-C")

@@ -23,12 +23,12 @@ from dataclasses import dataclass, field
 from lab.core.errors import LabError, StepFailed, TimedOut
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import Say
+from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.findings import Finding
-from lab.verify.original import OriginalState
-from lab.verify.reboots import ServerStateTracker
-from lab.verify.replica import TrialReplica
-from lab.verify.report import ChangeVerificationReport
-from lab.verify.usage.tracker import UsageTracker
+from lab.verify.replica.original import OriginalState
+from lab.verify.replica.reboots import ServerStateTracker
+from lab.verify.replica.trial_replica import TrialReplica
+from lab.verify.replica.usage.tracker import UsageTracker
 
 
 @dataclass(frozen=True)

@@ -12,13 +12,13 @@ from lab.core.text import COLON
 from lab.provision.connections import connect_as_schema_owner, stop_on_denied_logon
 from lab.rehearsal.hospital import Hospital
 from lab.replica.docker.pressure import is_machine_busy
-from lab.verify.comparison import CAUSE_AND_PLACE, OVERLOADED
+from lab.verify.comparison.measurement import measure
+from lab.verify.comparison.rule import CAUSE_AND_PLACE, OVERLOADED
+from lab.verify.comparison.trial_runs import Modification
 from lab.verify.findings import Finding
-from lab.verify.maintenance import measure_time_without_redundancy, simulate_staff
-from lab.verify.measurement import measure
-from lab.verify.replica import make_scenario_without_fault, move_database, run_at_low_priority
+from lab.verify.replica.maintenance import measure_time_without_redundancy, simulate_staff
+from lab.verify.replica.trial_replica import make_scenario_without_fault, move_database, run_at_low_priority
 from lab.verify.steps.trial import Trial, catch_failure
-from lab.verify.trial_runs import Modification
 
 
 def modify_under_load(trial: Trial, name: str, action: Callable[[Mapping[str, str]], None]) -> str:

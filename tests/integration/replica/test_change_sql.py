@@ -16,8 +16,8 @@ from lab.verify.checks.schema_versions import (
     find_unmet_need,
     read_loaded_schema,
 )
-from lab.verify.deployment import apply_change, roll_back, validate_change
-from lab.verify.leftovers import SchemaItem, diff_schemas, find_empty_tables, snapshot_database_schema
+from lab.verify.replica.deployment import apply_change, roll_back, validate_change
+from lab.verify.snapshots.leftovers import SchemaItem, diff_schemas, find_empty_tables, snapshot_database_schema
 
 from .test_exports import MakeSite, count, make_site
 

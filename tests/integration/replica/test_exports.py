@@ -28,7 +28,7 @@ from lab.verify.checks.schema_versions import (
     find_unmet_need,
     read_loaded_schema,
 )
-from lab.verify.deployment import apply_change
+from lab.verify.replica.deployment import apply_change
 from standin.tests.wire.server_thread import ServerThread
 
 MakeSite = Callable[..., SiteDatabase]
@@ -285,7 +285,7 @@ def test_a_change_may_neither_need_nor_break_what_is_left_out(make_site: MakeSit
     }.items():
         script.write_text(sql)
         with (
-            patch("lab.verify.deployment.connect_as_schema_owner", lambda lab: database.connect()),
+            patch("lab.verify.replica.deployment.connect_as_schema_owner", lambda lab: database.connect()),
             pytest.raises(StepFailed, match=error) if error else nullcontext(),
         ):
             apply_change(lab, PlannedProductionChange(sql=read_change_script(script, database.site)))

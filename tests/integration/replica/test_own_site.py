@@ -32,7 +32,7 @@ from lab.site.loader import read_site
 from lab.site.scaffold import EXAMPLE, create_site_folder_from_example, default_settings_for_new_site
 from lab.site.site import DATABASE
 from lab.site.values import SiteWorkloadSettings
-from lab.verify.leftovers import SchemaItem, diff_schemas, snapshot_database_schema
+from lab.verify.snapshots.leftovers import SchemaItem, diff_schemas, snapshot_database_schema
 from lab.workload.config import RateAndTimeouts, WorkloadConfig
 from lab.workload.process import WorkloadProcess
 from standin.tests.wire.server_thread import ServerThread

@@ -10,7 +10,7 @@ from lab.verify.change import migrations
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.change.sql import read_change_script
 from lab.verify.checks.empty_tables import find_untried_alters, read_tables
-from lab.verify.deployment import apply_change, roll_back
+from lab.verify.replica.deployment import apply_change, roll_back
 
 from .test_change_sql import load
 from .test_exports import make_site

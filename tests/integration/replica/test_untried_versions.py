@@ -8,7 +8,7 @@ import pytest
 from lab.verify.against.untried import find_untried_schema_changes
 from lab.verify.checks.schema_versions import check_new_version, read_loaded_schema
 from lab.verify.findings import Finding
-from lab.verify.usage import jobs
+from lab.verify.replica.usage import jobs
 
 from .test_exports import MakeSite, make_site
 

@@ -21,7 +21,7 @@ from lab.results.verdict import Outcome
 from lab.sample.site import SAMPLE
 from lab.site.loader import check_site, read_site
 from lab.site.site import Site
-from lab.verify.replica import make_scenario_without_fault
+from lab.verify.replica.trial_replica import make_scenario_without_fault
 from tests.unit.results.checkers.recorded import recorded
 from tests.unit.site.test_files import make_site
 

@@ -19,7 +19,7 @@ from lab.site.loader import check_site, read_site
 from lab.site.operation import list_bind_names
 from lab.site.scaffold import EXAMPLE, create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.programme import RehearsalPlan
+from lab.verify.selection.programme import RehearsalPlan
 
 OWN_APPLICATION = PROJECT / "tests" / "replica" / "own_application"
 

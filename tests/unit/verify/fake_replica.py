@@ -18,13 +18,13 @@ from lab.core.topology import read_topology
 from lab.rehearsal.run.scenario import Scenario
 from lab.schema.scripts.left_out import SchemaLoad
 from lab.site.loader import read_site
-from lab.verify import reboots
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.text_report import format_report_for_terminal
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.leftovers import ReplicaSnapshot
-from lab.verify.measurement import Measurement
-from lab.verify.programme import RehearsalPlan
-from lab.verify.report import ChangeVerificationReport
-from lab.verify.text_report import format_report_for_terminal
+from lab.verify.comparison.measurement import Measurement
+from lab.verify.replica import reboots
+from lab.verify.selection.programme import RehearsalPlan
+from lab.verify.snapshots.leftovers import ReplicaSnapshot
 from lab.verify.verification import verify_change
 
 SERVERS = ("dbserver-a", "dbserver-b", "appserver-1")

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from lab.health.checks.system import CHECKSUMS, CHECKSUMS_WITHOUT_TRACE
-from lab.verify.usage import access_times
-from lab.verify.usage.access_times import NO_FILE, read, watch
+from lab.verify.replica.usage import access_times
+from lab.verify.replica.usage.access_times import NO_FILE, read, watch
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from lab.cli import main
 from lab.schema.scripts.left_out import SchemaLoad
 from lab.site.loader import read_site
 from lab.verify.checks.schema_versions import LoadedSchema
-from lab.verify.measurement import Measurement
+from lab.verify.comparison.measurement import Measurement
 
 from .fake_replica import replace_everywhere
 from .test_pull_request import commit, site

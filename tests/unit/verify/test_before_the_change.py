@@ -10,8 +10,8 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.provision.sequence_room import Obstacle
 from lab.schema.scripts.left_out import LeftOut, SchemaLoad
 from lab.verify.change.sql import read_change_script
-from lab.verify.measurement import FailureKind, Measurement
-from lab.verify.programme import RehearsalPlan
+from lab.verify.comparison.measurement import FailureKind, Measurement
+from lab.verify.selection.programme import RehearsalPlan
 from tests.unit.verify.fake_replica import PLAN, FakeReplica, fail, replace_everywhere
 
 EMERGENCY = "3.2.1-emergency-server"

@@ -12,7 +12,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.site.loader import read_site
 from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import ChangeFile, PlannedProductionChange, read_planned_change_file
-from lab.verify.impact import (
+from lab.verify.selection.impact import (
     describe_untested_settings,
     rehearsals_for_untested_procedures,
     select_rehearsals_for_change,

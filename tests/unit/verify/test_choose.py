@@ -8,11 +8,11 @@ import pytest
 
 from lab.core.timing import TimingProfile
 from lab.rehearsal.suites.session import collect_rehearsals
-from lab.verify import impact
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.config_keys import parse_config_keys
-from lab.verify.leftovers import ROWS, SchemaItem, Setting
-from lab.verify.measurement import FailureKind, Measurement
+from lab.verify.comparison.measurement import FailureKind, Measurement
+from lab.verify.selection import impact
+from lab.verify.snapshots.config_keys import parse_config_keys
+from lab.verify.snapshots.leftovers import ROWS, SchemaItem, Setting
 from tests.unit.verify.fake_replica import replace_everywhere
 
 DELAY = "nvpair service-check-delay"

@@ -6,9 +6,9 @@ from pathlib import Path
 import pytest
 
 from lab.schema.scripts.export_reader import ExportedStatement
+from lab.verify.answer.comments import drop_comments
+from lab.verify.answer.page import write_decision_html
 from lab.verify.change.sql import SqlScript
-from lab.verify.comments import drop_comments
-from lab.verify.page import write_decision_html
 from tests.unit.verify.test_recorded import read_recording
 
 

@@ -15,15 +15,15 @@ from lab.core.errors import TimedOut
 from lab.core.settings import make_settings
 from lab.rehearsal.run.scenario import Scenario
 from lab.results.checkers.phases import EVENT_NAMES
+from lab.verify.answer.decision import GO, NO_GO
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.text_report import format_report_for_terminal
+from lab.verify.answer.wording import list_advice, list_reasons
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.decision import GO, NO_GO
-from lab.verify.measurement import FailureKind, Measurement
-from lab.verify.programme import RehearsalPlan
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.comparison.measurement import FailureKind, Measurement
+from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.steps import series as steps
 from lab.verify.steps.trial import Step, Trial
-from lab.verify.text_report import format_report_for_terminal
-from lab.verify.wording import list_advice, list_reasons
 
 POWER, FREEZE = (Scenario("3.1-one-node", fault) for fault in ("power-loss", "freeze"))
 PLAN = RehearsalPlan([POWER, FREEZE])

@@ -1,7 +1,7 @@
 """What a change touches and the application does not reach."""
 
 from lab.verify.checks.coverage import find_unused_objects
-from lab.verify.leftovers import GONE, NEW, SchemaItem, Setting
+from lab.verify.snapshots.leftovers import GONE, NEW, SchemaItem, Setting
 
 APPLICATION = "insert into invoices (total) values (billing.price(:x)); select name from open_visits"
 USED = {

@@ -17,8 +17,8 @@ from lab.schema.scripts.left_out import LeftOut, SchemaLoad
 from lab.site.loader import read_site
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
-from lab.verify.deployment import apply_change, install_emergency_release, roll_back
 from lab.verify.findings import Finding
+from lab.verify.replica.deployment import apply_change, install_emergency_release, roll_back
 from tests.unit.verify.fake_replica import fail, replace_everywhere
 
 VARIABLES = {"appservers": {"app_server_workers": 2}}

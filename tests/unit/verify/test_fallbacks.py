@@ -8,13 +8,13 @@ import pytest
 from lab.rehearsal.run.scenario import Scenario
 from lab.site.loader import read_site
 from lab.site.scaffold import EXAMPLE
+from lab.verify.answer.decision import GO, NO_GO, UNDECIDED
+from lab.verify.answer.wording import list_reasons
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import SqlScript
-from lab.verify.decision import GO, NO_GO, UNDECIDED
-from lab.verify.impact import describe_missing_fallbacks, plan_rehearsals
-from lab.verify.measurement import FailureKind, Measurement
-from lab.verify.programme import RehearsalPlan
-from lab.verify.wording import list_reasons
+from lab.verify.comparison.measurement import FailureKind, Measurement
+from lab.verify.selection.impact import describe_missing_fallbacks, plan_rehearsals
+from lab.verify.selection.programme import RehearsalPlan
 from tests.unit.verify.test_comparison import decide
 
 SQL = PlannedProductionChange(sql=SqlScript(Path("a.sql")))

@@ -6,13 +6,13 @@ from pathlib import Path
 import pytest
 
 from lab.core.settings import LabSettings
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.wording import list_advice, list_reasons
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.foreign_keys import ForeignKey, match_keys_with_indexes
 from lab.verify.findings import Finding
-from lab.verify.programme import RehearsalPlan
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.steps.difference import compare_foreign_keys
-from lab.verify.wording import list_advice, list_reasons
 
 INDEXED = ForeignKey("EMPLOYEES", "EMPLOYEES_GRADE_FK", ("GRADE",), has_index=True)
 BARE = replace(INDEXED, has_index=False)

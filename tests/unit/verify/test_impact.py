@@ -5,9 +5,9 @@ import pytest
 from lab.core.settings import ANSIBLE, make_settings
 from lab.core.topology import read_topology
 from lab.rehearsal.suites.session import collect_rehearsals
-from lab.verify.config_keys import diff_config_keys, parse_config_keys
-from lab.verify.impact_table import assess_difference, find_rehearsals, read_impact_table
-from lab.verify.leftovers import SchemaItem, Setting
+from lab.verify.selection.impact_table import assess_difference, find_rehearsals, read_impact_table
+from lab.verify.snapshots.config_keys import diff_config_keys, parse_config_keys
+from lab.verify.snapshots.leftovers import SchemaItem, Setting
 
 TOPOLOGY = read_topology(make_settings("impact"))
 NODE, APP = "dbserver-a", "appserver-1"

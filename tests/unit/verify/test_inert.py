@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from lab.replica.docker.changes import find_files_differing_from_image
-from lab.verify.leftovers import CHANGED, GONE, Setting, diff_servers
+from lab.verify.snapshots.leftovers import CHANGED, GONE, Setting, diff_servers
 
 
 def read_server(folder: Path, path: str, in_image: str | None, now: str, mode: int = 0o644) -> dict:

@@ -8,8 +8,8 @@ from lab.cli import main
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import PROJECT, LabSettings
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.deployment import validate_change
-from lab.verify.impact import change_affects_standby
+from lab.verify.replica.deployment import validate_change
+from lab.verify.selection.impact import change_affects_standby
 
 pytestmark = pytest.mark.slow
 BY_MANAGER = """
@@ -34,7 +34,7 @@ def list_reached_hosts(change: Path) -> str:
 
 def test_an_unknown_group_is_refused_before_anything_is_built(tmp_path: Path, monkeypatch, capfd) -> None:
     monkeypatch.setenv("LAB_RUNS", str(tmp_path / "runs"))
-    monkeypatch.setattr("lab.verify.replica.replicas", None)
+    monkeypatch.setattr("lab.verify.replica.trial_replica.replicas", None)
     change = write_change(tmp_path, "oracle_rac", earlier_plays="- {hosts: appserver-2, tasks: [ping: {}]}\n")
     assert main(["verify", str(change), "--undecided", "0"]) == 2
     first_line = capfd.readouterr().out.splitlines()[0]

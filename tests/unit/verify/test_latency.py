@@ -10,10 +10,10 @@ import pytest
 from lab.plan.limits import Limits
 from lab.rehearsal.runner import RunResult
 from lab.results.verdict import Finding, Outcome, Verdict
-from lab.verify.latency import LatencyComparison, estimate_shift
-from lab.verify.measurement import WITHOUT_FAULT, Measurement, read_measurement
-from lab.verify.page import write_decision_html
-from lab.verify.text_report import format_report_for_terminal
+from lab.verify.answer.page import write_decision_html
+from lab.verify.answer.text_report import format_report_for_terminal
+from lab.verify.comparison.latency import LatencyComparison, estimate_shift
+from lab.verify.comparison.measurement import WITHOUT_FAULT, Measurement, read_measurement
 from tests.stored_values import make_state
 from tests.unit.verify.test_comparison import decide, parse
 

@@ -4,8 +4,8 @@ from unittest.mock import MagicMock
 
 import pytest
 
-from lab.verify.leftovers import ROWS, ReplicaSnapshot, SchemaItem, Setting, diff_servers, find_shrunk_tables
-from lab.verify.original import OriginalState
+from lab.verify.replica.original import OriginalState
+from lab.verify.snapshots.leftovers import ROWS, ReplicaSnapshot, SchemaItem, Setting, diff_servers, find_shrunk_tables
 
 
 @pytest.mark.parametrize(

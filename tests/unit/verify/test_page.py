@@ -6,12 +6,12 @@ from dataclasses import replace
 import pytest
 
 from lab.replica.docker.changes import SaltedHash
-from lab.verify.config_keys import parse_config_keys
+from lab.verify.answer.json_report import format_report_as_json
+from lab.verify.answer.page import write_decision_html
+from lab.verify.answer.wording import list_changed
 from lab.verify.findings import Finding
-from lab.verify.json_report import format_report_as_json
-from lab.verify.leftovers import ROWS, SchemaItem, Setting
-from lab.verify.page import write_decision_html
-from lab.verify.wording import list_changed
+from lab.verify.snapshots.config_keys import parse_config_keys
+from lab.verify.snapshots.leftovers import ROWS, SchemaItem, Setting
 from tests.unit.verify.fake_replica import replace_everywhere
 from tests.unit.verify.test_recorded import read_recording
 

@@ -7,8 +7,13 @@ import pytest
 from lab.core.problems import Code
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.verify.maintenance import can_cluster_fail_over
-from lab.verify.reboots import ServerStateTracker, describe_lost_changes, describe_units_not_started, plan_reboot_rounds
+from lab.verify.replica.maintenance import can_cluster_fail_over
+from lab.verify.replica.reboots import (
+    ServerStateTracker,
+    describe_lost_changes,
+    describe_units_not_started,
+    plan_reboot_rounds,
+)
 
 NODE = '<node online="true" standby="false" maintenance="false" shutdown="false" pending="false"/>'
 STATUS = f'<r><nodes>{NODE * 2}</nodes><group id="g-db"><resource managed="true"/></group><bans></bans></r>'

@@ -20,13 +20,13 @@ from lab.cli import main
 from lab.cli.commands import verify
 from lab.core.settings import PROJECT, LabSettings
 from lab.rehearsal.run.scenario import Scenario
+from lab.verify.answer.decision import NO_GO
+from lab.verify.answer.page import write_decision_html
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.text_report import format_report_for_terminal
+from lab.verify.answer.wording import list_reasons
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.decision import NO_GO
-from lab.verify.page import write_decision_html
-from lab.verify.programme import RehearsalPlan
-from lab.verify.report import ChangeVerificationReport
-from lab.verify.text_report import format_report_for_terminal
-from lab.verify.wording import list_reasons
+from lab.verify.selection.programme import RehearsalPlan
 
 RECORDINGS = Path(__file__).with_name("recorded")
 RECORDED = sorted(path.name.partition(".")[0] for path in RECORDINGS.glob("*.json.xz"))

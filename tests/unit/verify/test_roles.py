@@ -12,8 +12,8 @@ from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import PlannedTask, run_playbook
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.deployment import validate_change
-from lab.verify.reboots import ServerStateTracker
+from lab.verify.replica.deployment import validate_change
+from lab.verify.replica.reboots import ServerStateTracker
 
 COLLECTION = "collections/ansible_collections/clinic/base"
 ROLE = f"{COLLECTION}/roles/banner"

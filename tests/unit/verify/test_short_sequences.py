@@ -9,10 +9,10 @@ import pytest
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.site.loader import read_site
 from lab.site.scaffold import create_site_folder_from_example
+from lab.verify.answer.text_report import format_report_for_terminal
 from lab.verify.change.sql import SqlScript
-from lab.verify.measurement import FailureKind, Measurement
-from lab.verify.programme import RehearsalPlan
-from lab.verify.text_report import format_report_for_terminal
+from lab.verify.comparison.measurement import FailureKind, Measurement
+from lab.verify.selection.programme import RehearsalPlan
 from tests.unit.verify.fake_replica import PLAN, FakeReplica, replace_everywhere
 
 EMERGENCY = "3.2.1-emergency-server"

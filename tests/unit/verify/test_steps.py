@@ -9,10 +9,10 @@ import yaml
 
 from lab.core.errors import StepFailed, TimedOut
 from lab.verify import verification
+from lab.verify.answer.json_report import format_report_as_json
 from lab.verify.checks.empty_tables import Column, Rule, Table
 from lab.verify.findings import Finding
-from lab.verify.json_report import format_report_as_json
-from lab.verify.leftovers import ROWS, SchemaItem
+from lab.verify.snapshots.leftovers import ROWS, SchemaItem
 from lab.verify.steps import roll_back
 from lab.verify.steps.trial import Step
 from tests.unit.verify.fake_replica import KEEPALIVE, FakeReplica, fail, replace_everywhere

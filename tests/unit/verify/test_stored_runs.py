@@ -17,10 +17,10 @@ from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data
 from lab.results.verdict import Finding, Outcome
 from lab.site.loader import read_site
-from lab.verify import measurement
-from lab.verify import replica as replicas
-from lab.verify.leftovers import ReplicaSnapshot
-from lab.verify.trial_runs import APPLYING, ROLLING_BACK
+from lab.verify.comparison import measurement
+from lab.verify.comparison.trial_runs import APPLYING, ROLLING_BACK
+from lab.verify.replica import trial_replica as replicas
+from lab.verify.snapshots.leftovers import ReplicaSnapshot
 from tests.unit.results.checkers.recorded import unpack
 from tests.unit.verify.fake_replica import replace_everywhere
 from tests.unit.verify.test_foreign_keys import BARE

@@ -16,7 +16,7 @@ from lab.verify.checks.tasks import (
     find_upgrades_without_effect,
     require_no_obstacles,
 )
-from lab.verify.deployment import validate_change
+from lab.verify.replica.deployment import validate_change
 
 
 def make_task(module: str, arguments: dict | str) -> PlannedTask:

@@ -2,8 +2,8 @@
 
 from lab.core.settings import ANSIBLE
 from lab.replica.playbook import inspect_playbook
-from lab.verify.deployment import list_ignored_failures, report_ignored_failures
-from lab.verify.trace import find_restarts
+from lab.verify.replica.deployment import list_ignored_failures, report_ignored_failures
+from lab.verify.snapshots.trace import find_restarts
 
 
 def test_a_restart_or_a_move_is_a_trace_and_a_start_on_demand_is_not() -> None:

@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab.verify.usage import tracker
+from lab.verify.replica.usage import tracker
 from tests.unit.verify.fake_replica import FakeReplica
 
 NODES = ("dbserver-a", "dbserver-b")

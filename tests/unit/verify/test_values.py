@@ -9,7 +9,7 @@ from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
 from lab.verify.change.inventory import list_inventory_names, temporary_inventory
 from lab.verify.change.planned import read_planned_change_file
-from lab.verify.deployment import validate_change
+from lab.verify.replica.deployment import validate_change
 
 pytestmark = pytest.mark.slow
 TOPOLOGY = read_topology(LabSettings())

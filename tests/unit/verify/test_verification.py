@@ -18,23 +18,23 @@ from lab.core.wait import wait_until
 from lab.plan.limits import FailoverExpectation
 from lab.results.store import stored_runs
 from lab.site.loader import read_site
-from lab.verify import replica as replicas
 from lab.verify.against import versions
 from lab.verify.against.git import run_git
+from lab.verify.answer.page import write_decision_html
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.text_report import format_report_for_terminal
+from lab.verify.answer.wording import list_reasons
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.change.sql import read_change_script
-from lab.verify.comparison import Series
-from lab.verify.deployment import ansible_task_error_message
+from lab.verify.comparison.rule import Series
+from lab.verify.comparison.trial_runs import APPLYING, ROLLING_BACK, Modification
 from lab.verify.findings import Finding
-from lab.verify.page import write_decision_html
-from lab.verify.programme import RehearsalPlan
-from lab.verify.replica import NICENESS, run_at_low_priority
-from lab.verify.report import ChangeVerificationReport
+from lab.verify.replica import trial_replica as replicas
+from lab.verify.replica.deployment import ansible_task_error_message
+from lab.verify.replica.trial_replica import NICENESS, run_at_low_priority
+from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.steps import build
 from lab.verify.steps import series as steps
-from lab.verify.text_report import format_report_for_terminal
-from lab.verify.trial_runs import APPLYING, ROLLING_BACK, Modification
-from lab.verify.wording import list_reasons
 from tests.unit.verify.test_comparison import POWER, SERVED, decide, make_run, parse
 from tests.unit.verify.test_latency import measured
 

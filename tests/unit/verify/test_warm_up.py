@@ -7,7 +7,7 @@ import pytest
 
 from lab.core.errors import TimedOut
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.verify.replica import wait_for_enough_answers
+from lab.verify.replica.trial_replica import wait_for_enough_answers
 from tests.unit.verify.fake_replica import replace_everywhere
 
 

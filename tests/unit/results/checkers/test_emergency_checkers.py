@@ -6,7 +6,7 @@ import pytest
 
 from lab.results.checkers.judge import CHECKERS, run_checker
 from lab.results.verdict import Outcome
-from lab.verify.measurement import describe_harm
+from lab.verify.comparison.measurement import describe_harm
 from tests.stored_values import make_entry
 from tests.unit.results.checkers.emergency_run import (
     CHANGE,

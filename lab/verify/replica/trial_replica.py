@@ -35,9 +35,9 @@ from lab.results.checkers.checker import CHANGE
 from lab.results.run_data import load_run_data
 from lab.results.timeline import Kind
 from lab.site.site import Site
-from lab.verify.latency import MIN_ANSWERS
-from lab.verify.measurement import WITHOUT_FAULT
-from lab.verify.warm_up import warm_up
+from lab.verify.comparison.latency import MIN_ANSWERS
+from lab.verify.comparison.measurement import WITHOUT_FAULT
+from lab.verify.replica.warm_up import warm_up
 from lab.workload.config import RateAndTimeouts
 
 NICENESS = 10

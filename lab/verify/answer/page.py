@@ -16,12 +16,10 @@ from lab.core.text import _, local, reader_language
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
 from lab.results.store import write_atomically
-from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.comments import drop_comments
-from lab.verify.decision import GO, NO_GO
-from lab.verify.measurement import Measurement
-from lab.verify.report import ChangeVerificationReport
-from lab.verify.text_report import (
+from lab.verify.answer.comments import drop_comments
+from lab.verify.answer.decision import GO, NO_GO
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.text_report import (
     HEAD,
     LATENCY_HEAD,
     comparison_table_rows,
@@ -30,8 +28,10 @@ from lab.verify.text_report import (
     latency_table_rows,
     list_untested_items,
 )
-from lab.verify.trial_runs import ROLLING_BACK
-from lab.verify.wording import list_advice, list_caveats, list_changed, list_reasons
+from lab.verify.answer.wording import list_advice, list_caveats, list_changed, list_reasons
+from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.comparison.measurement import Measurement
+from lab.verify.comparison.trial_runs import ROLLING_BACK
 
 MEANINGS = {
     GO: _("The trial on a copy of the system found no reason to stop this change."),
@@ -46,7 +46,7 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
 
     The page is in the user's language and needs no other files.
     """
-    pages = jinja2.Environment(loader=jinja2.PackageLoader("lab.verify", "."), autoescape=True, finalize=local)
+    pages = jinja2.Environment(loader=jinja2.PackageLoader("lab.verify.answer", "."), autoescape=True, finalize=local)
     tried = (step for step in report.runs.compared if step.after)
     shown = max(tried, key=lambda step: (bool(step.reason_to_reject), bool(step.without_change)), default=None)
     span = math.ceil(max(4, *(seconds or 0 for seconds in shown.medians_s)) + 2) if shown else 0

@@ -9,7 +9,8 @@ from statistics import NormalDist, median
 from typing import Any
 
 from lab.core.text import _
-from lab.verify.comparison import (
+from lab.verify.comparison.measurement import Measurement
+from lab.verify.comparison.rule import (
     MAX_RUNS,
     Runs,
     Series,
@@ -18,7 +19,6 @@ from lab.verify.comparison import (
     needs_reliable_run,
     select_reliable,
 )
-from lab.verify.measurement import Measurement
 
 # Each is a share of the median before, and milliseconds. The larger of the two applies.
 NOISE = (0.2, 20.0)  # two runs of one replica, some minutes apart, may differ by this much

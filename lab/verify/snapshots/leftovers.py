@@ -20,7 +20,7 @@ from lab.results.state_diff import DELETED, Facts, diff_replica_snapshots, list_
 from lab.schema.tables.large_tables import read_group_sums
 from lab.services.emergency.row_hash import read_columns
 from lab.services.emergency.tables import list_transaction_tables
-from lab.verify.inert import name_inert_file
+from lab.verify.snapshots.inert import name_inert_file
 
 ROWS = "ROWS"
 

@@ -14,9 +14,9 @@ from lab.replica.docker.changes import get_file_version
 from lab.results.state_diff import DELETED, Facts
 from lab.site.application import INSTALL_FOLDER
 from lab.verify.findings import Finding
-from lab.verify.leftovers import GONE, ItemId, Setting
-from lab.verify.usage.access_times import CRON_SCRIPT, NO_FILE
-from lab.verify.usage.jobs import AT_JOB, CRON_TABLE, JobRuns, find_idle_database_jobs
+from lab.verify.replica.usage.access_times import CRON_SCRIPT, NO_FILE
+from lab.verify.replica.usage.jobs import AT_JOB, CRON_TABLE, JobRuns, find_idle_database_jobs
+from lab.verify.snapshots.leftovers import GONE, ItemId, Setting
 
 ACCESS_TIMES = Path(__file__).with_name("access_times.py")
 # `useradd` and `passwd` write these together, and at's counter goes with its jobs.

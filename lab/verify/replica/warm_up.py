@@ -15,7 +15,7 @@ from lab.core.wait import wait_until
 from lab.rehearsal.hospital import Hospital
 from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.history import ClientRequestState
-from lab.verify.latency import NOISE
+from lab.verify.comparison.latency import NOISE
 
 PERIOD_S = 15  # two such periods are compared, so a warm-up takes at least twice as long
 MAX_WARM_UP_S = 120

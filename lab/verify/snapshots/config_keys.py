@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from lab.replica.docker.changes import hash_with_salt, without_comments
 from lab.replica.handle import Replica
-from lab.verify.leftovers import Setting
+from lab.verify.snapshots.leftovers import Setting
 
 ConfigKeys = Mapping[Setting, Mapping[str, str]]  # for each file, each key's values or their hash
 FILES = r"/etc/(haproxy/haproxy\.cfg|corosync/corosync\.conf|lab-engine\.env|his/ce\.env|systemd/system[./].*)"

@@ -9,7 +9,9 @@ from dataclasses import dataclass, field, replace
 
 from lab.core.text import _
 from lab.results.checkers.overload import MIN_ADDED_CORES
-from lab.verify.comparison import (
+from lab.verify.comparison.latency import LatencyComparison
+from lab.verify.comparison.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
+from lab.verify.comparison.rule import (
     CAUSE_AND_PLACE,
     FAILED_RUNS,
     MAX_RUNS,
@@ -19,8 +21,6 @@ from lab.verify.comparison import (
     select_reliable,
 )
 from lab.verify.findings import Finding
-from lab.verify.latency import LatencyComparison
-from lab.verify.measurement import ABORT, OUTAGE, WAIT, WITHOUT_FAULT, FailureKind, Measurement
 
 logger = logging.getLogger(__name__)
 APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")

@@ -18,8 +18,18 @@ from lab.replica.images.content import list_ansible_roles_for_group
 from lab.results.state_diff import DELETED, UP
 from lab.site.application import INSTALL_FOLDER
 from lab.verify.change.planned import SITE, PlannedProductionChange
-from lab.verify.config_keys import READABLE_KEY, ConfigKeys, diff_config_keys
-from lab.verify.leftovers import CHANGED, GONE, NEW, PACKAGE_RECORD, ROWS, ItemId, ReplicaSnapshot, SchemaItem, Setting
+from lab.verify.snapshots.config_keys import READABLE_KEY, ConfigKeys, diff_config_keys
+from lab.verify.snapshots.leftovers import (
+    CHANGED,
+    GONE,
+    NEW,
+    PACKAGE_RECORD,
+    ROWS,
+    ItemId,
+    ReplicaSnapshot,
+    SchemaItem,
+    Setting,
+)
 
 FROM_TO = _("{}: from {} to {}")
 ON_SERVERS = _("{} (on {})")

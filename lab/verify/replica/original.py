@@ -14,8 +14,8 @@ from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.empty_tables import Table, read_tables
 from lab.verify.checks.foreign_keys import ForeignKey, query_foreign_keys
 from lab.verify.checks.sequences import ShortSequences, read_short_sequences
-from lab.verify.config_keys import ConfigKeys, read_config_keys
-from lab.verify.leftovers import (
+from lab.verify.snapshots.config_keys import ConfigKeys, read_config_keys
+from lab.verify.snapshots.leftovers import (
     GONE,
     ConfigSnapshot,
     ItemId,
@@ -29,7 +29,7 @@ from lab.verify.leftovers import (
     read_schema,
     snapshot_replica,
 )
-from lab.verify.trace import find_restarts, read_starts
+from lab.verify.snapshots.trace import find_restarts, read_starts
 
 logger = logging.getLogger(__name__)
 

@@ -18,8 +18,8 @@ from lab.replica.playbook import inspect_playbook
 from lab.site.site import Site
 from lab.verify.change.inventory import temporary_inventory
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.impact_table import DATABASE, STANDBY, KnownSetting, find_rehearsals, read_impact_table
-from lab.verify.programme import RehearsalPlan
+from lab.verify.selection.impact_table import DATABASE, STANDBY, KnownSetting, find_rehearsals, read_impact_table
+from lab.verify.selection.programme import RehearsalPlan
 
 UNTESTED = _("no rehearsal here depends on {}; a site can add one in rehearsals/")
 USUAL_GROUPS = (DATABASE, "appservers")  # if it is not known which servers a change reaches

@@ -23,7 +23,7 @@ from lab.replica.docker.facts import RUNNING_SETTINGS, run_script_and_parse_sett
 from lab.replica.images.engines.registry import get_engine
 from lab.results.state_diff import NOTE, UP
 from lab.services.bmc import firmware
-from lab.verify.replica import run_in_parallel
+from lab.verify.replica.trial_replica import run_in_parallel
 
 ServerState = dict[str, str]  # files, units and running settings, by name
 BOOT_STATE = Path(__file__).with_name("boot_state.sh")

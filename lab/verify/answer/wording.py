@@ -7,12 +7,12 @@ from collections.abc import Iterator, Sequence
 from lab.core.privacy import mask_secrets
 from lab.core.text import COLON, COMMA, SEMICOLON, _
 from lab.results.checkers.cleanup import join_first
+from lab.verify.answer.changed import describe_plan
+from lab.verify.answer.decision import GO, NO_GO, Decision, is_accepted
+from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.change.planned import NO_WAY_BACK
-from lab.verify.changed import describe_plan
 from lab.verify.checks.foreign_keys import GENERATED_NAME, ForeignKey
-from lab.verify.decision import GO, NO_GO, Decision, is_accepted
 from lab.verify.findings import Finding, Kind
-from lab.verify.report import ChangeVerificationReport
 
 NOT_TRIED = _("not tried")
 ACCEPTED = _("accepted without a trial: {}")

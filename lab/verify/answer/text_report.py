@@ -9,11 +9,11 @@ from lab.core.text import COLON, COMMA, SEMICOLON, _, local
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.systems.emergency.day import INCLUDED_PROCEDURES
 from lab.results.report.table import wide_console
-from lab.verify.comparison import FENCING_MARGIN_S, SERIES_NAMES, StepComparison, outage_margin_s
-from lab.verify.latency import OperationLatency
-from lab.verify.report import ChangeVerificationReport
-from lab.verify.trial_runs import ROLLING_BACK
-from lab.verify.wording import NOT_TRIED, list_advice, list_reasons, list_untested_parts
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.wording import NOT_TRIED, list_advice, list_reasons, list_untested_parts
+from lab.verify.comparison.latency import OperationLatency
+from lab.verify.comparison.rule import FENCING_MARGIN_S, SERIES_NAMES, StepComparison, outage_margin_s
+from lab.verify.comparison.trial_runs import ROLLING_BACK
 
 HEAD = (_("longest outage or wait"), *SERIES_NAMES.values(), _("runs", context="verify"), "")
 LATENCY_HEAD = (

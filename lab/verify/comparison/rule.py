@@ -11,7 +11,7 @@ from statistics import median
 from typing import Any, Literal
 
 from lab.core.text import COLON, SEMICOLON, _
-from lab.verify.measurement import ABORT, ORACLE_ERROR, OUTAGE, WAIT, FailureKind, Measurement
+from lab.verify.comparison.measurement import ABORT, ORACLE_ERROR, OUTAGE, WAIT, FailureKind, Measurement
 
 Series = Literal["before", "after", "control"]
 Runs = Sequence[Measurement]

@@ -9,13 +9,13 @@ from pathlib import Path
 from lab.core.settings import LabSettings
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.store import create_dated_folder, ensure_private_runs_folder
+from lab.verify.answer.decision import NO_GO, Decision, decide
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.foreign_keys import ForeignKey
-from lab.verify.comparison import StepComparison
-from lab.verify.decision import NO_GO, Decision, decide
+from lab.verify.comparison.rule import StepComparison
+from lab.verify.comparison.trial_runs import TrialRuns
 from lab.verify.findings import Finding
-from lab.verify.programme import RehearsalPlan
-from lab.verify.trial_runs import TrialRuns
+from lab.verify.selection.programme import RehearsalPlan
 
 
 def create_comparison_folder() -> Path:

@@ -2,9 +2,9 @@
 
 import json
 
-from lab.verify.report import ChangeVerificationReport
-from lab.verify.trial_runs import APPLYING, ROLLING_BACK
-from lab.verify.wording import list_accepted, list_advice, list_changed, list_reasons, list_untested_parts
+from lab.verify.answer.report import ChangeVerificationReport
+from lab.verify.answer.wording import list_accepted, list_advice, list_changed, list_reasons, list_untested_parts
+from lab.verify.comparison.trial_runs import APPLYING, ROLLING_BACK
 
 
 def format_report_as_json(report: ChangeVerificationReport) -> str:

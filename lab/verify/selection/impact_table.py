@@ -11,7 +11,7 @@ from lab.core.topology import Topology
 from lab.core.yamlfile import StrictYamlModel, read_and_validate_yaml
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.state_diff import UP, Facts
-from lab.verify.leftovers import ItemId, SchemaItem, Setting
+from lab.verify.snapshots.leftovers import ItemId, SchemaItem, Setting
 
 DATABASE, STANDBY = "dbservers", "standby"
 GROUP_OF_PART = {

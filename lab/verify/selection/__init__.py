@@ -1,0 +1,1 @@
+"""Which rehearsals a change calls for."""
