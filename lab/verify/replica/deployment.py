@@ -1,9 +1,6 @@
 """Static checks, deployment and rollback of a change on a running replica."""
 
-import errno
-import json
 import re
-import shlex
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import Any
@@ -12,14 +9,12 @@ import oracledb
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import StepFailed
-from lab.core.privacy import mask_log
 from lab.core.settings import ANSIBLE, PROJECT, LabSettings, Variables, merge_ansible_group_variables
 from lab.core.text import SEMICOLON, Say, _
 from lab.provision import replicas
 from lab.provision.connections import connect_as_schema_owner
 from lab.provision.hospital import SiteReplica
 from lab.replica.docker.engine import connect
-from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.images.payload import pack_code_for_ansible_role
 from lab.replica.playbook import Event, PlannedTask, inspect_playbook
 from lab.schema.scripts.export_runner import predict_error, run_statements_strictly
@@ -34,15 +29,12 @@ from lab.verify.checks.hidden_effects import find_altered_incomplete_tables, fin
 from lab.verify.checks.passed_over import describe_untried_sql
 from lab.verify.checks.playbooks import PackageReader, check_playbooks
 from lab.verify.checks.repairs import leave_out_old_triggers, list_repairs, require_repairs_compile
-from lab.verify.checks.tasks import MISSING_PROGRAM, require_no_obstacles
+from lab.verify.checks.tasks import require_no_obstacles
 from lab.verify.findings import Finding
+from lab.verify.replica.ansible_events import ansible_task_error_message, list_ignored_failures, list_unrun_parts
 
-DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
 ANSIBLE_ERROR = re.compile(r"\[ERROR\]: ([^\x1b\n]+)")
 OBJECTS = "SELECT object_name FROM user_objects"
-CONNECTION_CLOSED = re.compile(r"(Shared c|C)onnection to \S+ closed\.?")  # the connection's line, not the script's
-LAST_LINES = 5  # of each stream
-GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 
 
 def prepare_change(change: PlannedProductionChange, settings: LabSettings, say: Say) -> None:
@@ -141,42 +133,6 @@ def roll_back(
     return not_applied
 
 
-def ansible_task_error_message(event: Event) -> str:
-    """Return the error message of an Ansible task's event; empty if the task succeeded.
-
-    An SQL*Plus error counts even with exit status 0, unless the task has `failed_when` or `ignore_errors`.
-    """
-    data, failed = event.get("event_data", {}), event["event"] in ("runner_on_failed", "runner_on_unreachable")
-    if guarded := GUARDED.search(json.dumps(data.get("res", {}), default=str)):  # no task may ignore the guard
-        return guarded[0]
-    if data.get("ignore_errors") or not (failed or event["event"] == "runner_on_ok"):
-        return ""
-    task_result = data.get("res", {})
-    for result in [*(item for item in task_result.get("results", ()) if isinstance(item, dict)), task_result]:
-        error = DATABASE_ERROR.search(f"{result.get('stdout', '')}\n{result.get('stderr', '')}")
-        if error and (failed or "failed_when_result" not in result):
-            return error[0]
-        if failed and (result is task_result or result.get("failed")):
-            return _describe_failed_result(result)
-    return ""
-
-
-def _describe_failed_result(result: Mapping[str, Any]) -> str:
-    command = result.get("cmd")
-    # If it cannot start the program, Ansible gives the error's number as `rc`, and no name.
-    if command and result.get("rc") == errno.ENOENT and str(result.get("msg")).startswith("Error executing command"):
-        return MISSING_PROGRAM.format(shlex.split(command)[0] if isinstance(command, str) else command[0])
-    # The answer must begin with the error. `script` and `raw` run on a terminal, which sends theirs to stdout.
-    lines = [*_list_last_lines(result.get("stderr", "")), *_list_last_lines(result.get("stdout", ""))]
-    return " | ".join(lines) or str(result.get("msg") or result).strip().splitlines()[-1]
-
-
-def _list_last_lines(output: object) -> list[str]:
-    masked = mask_log(str(output).replace("\r\n", "\n"))  # all of it, because a mask may need the earlier lines
-    lines = [line for line in map(str.strip, masked.splitlines()) if line and not CONNECTION_CLOSED.fullmatch(line)]
-    return lines[-LAST_LINES:]
-
-
 def usual_ansible_settings(playbook: Path) -> dict[str, str]:
     """Return the environment variables that give a user's playbook the facts, `become` and shell that it expects.
 
@@ -213,7 +169,7 @@ def _run_playbook(
     if all(task.status == "skipped" or task.name == "Gathering Facts" for task in result.tasks):
         todo = _("Check its `hosts` and `when`")
         raise StepFailed(_("No task ran on any server"), where=playbook.name, todo=todo)
-    idle = _list_unrun_parts(events)
+    idle = list_unrun_parts(events)
     message = _("a part of {} ran on no server: {}")
     notes = [Finding.not_tried(message.format(playbook.name, SEMICOLON.join(idle)))] if idle else []
     return [*report_ignored_failures(playbook, ignored, tasks), *notes]
@@ -231,39 +187,6 @@ def report_ignored_failures(
             yield Finding.not_tried(message, _("the task `{}` failed on every server").format(name))
         else:
             yield Finding.needs_acceptance(message, name)
-
-
-def list_ignored_failures(events: list[Event]) -> list[tuple[str, str]]:
-    """List the path and name of the user's tasks that failed wherever they ran, and were allowed to."""
-    failed = []
-    worked = []
-    for event in events:
-        if event["event"] in ("runner_on_ok", "runner_on_failed"):
-            data = event["event_data"]
-            task = (data["task_path"], data["task"])  # a line can hold several tasks
-            result = data.get("res", {})
-            if event["event"] == "runner_on_failed" or all(map(_is_tolerated_error, result.get("results") or [result])):
-                failed.append(task)
-            else:
-                worked.append(task)
-    everywhere = dict.fromkeys(task for task in failed if task not in worked)
-    return [(path, name) for path, name in everywhere if not Path(path).is_relative_to(ANSIBLE)]
-
-
-def _is_tolerated_error(result: object) -> bool:
-    if not isinstance(result, dict) or "failed_when_result" not in result:
-        return False
-    return bool(result.get("rc") or result.get("failed_when_suppressed_exception"))
-
-
-def _list_unrun_parts(events: list[Event]) -> list[str]:
-    def select(*kinds: str) -> list[dict[str, str]]:
-        return [event["event_data"] for event in events if event["event"] in kinds]
-
-    performed = {data["task_path"] for data in select("runner_on_ok", "runner_on_failed")}
-    skipped = (data for data in select("runner_on_skipped") if data["task_path"] not in performed)
-    tasks = (data["task"] for data in skipped if not Path(data["task_path"]).is_relative_to(ANSIBLE))
-    return list(dict.fromkeys([*(data["play"] for data in select("playbook_on_no_hosts_matched")), *tasks]))
 
 
 def _apply_variables(replica: SiteReplica, variables: Variables, change: PlannedProductionChange) -> None:

@@ -19,7 +19,8 @@ from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
 from lab.replica.playbook import ansible_mitogen_env_variables, find_playbook_problem, run_playbook
 from lab.verify.change.planned import PlannedProductionChange
-from lab.verify.replica.deployment import ansible_task_error_message, validate_change
+from lab.verify.replica.ansible_events import ansible_task_error_message
+from lab.verify.replica.deployment import validate_change
 from tests.playbooks import outputs, unguarded
 
 pytestmark = pytest.mark.slow

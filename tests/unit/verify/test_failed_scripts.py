@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab.verify.replica.deployment import ansible_task_error_message
+from lab.verify.replica.ansible_events import ansible_task_error_message
 
 CLOSED = "Shared connection to hospital-dbserver-a closed.\r\n"
 

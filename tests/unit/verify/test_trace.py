@@ -2,7 +2,8 @@
 
 from lab.core.settings import ANSIBLE
 from lab.replica.playbook import inspect_playbook
-from lab.verify.replica.deployment import list_ignored_failures, report_ignored_failures
+from lab.verify.replica.ansible_events import list_ignored_failures
+from lab.verify.replica.deployment import report_ignored_failures
 from lab.verify.snapshots.trace import find_restarts
 
 

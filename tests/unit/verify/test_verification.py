@@ -30,7 +30,7 @@ from lab.verify.comparison.rule import Series
 from lab.verify.comparison.trial_runs import APPLYING, ROLLING_BACK, Modification
 from lab.verify.findings import Finding
 from lab.verify.replica import trial_replica as replicas
-from lab.verify.replica.deployment import ansible_task_error_message
+from lab.verify.replica.ansible_events import ansible_task_error_message
 from lab.verify.replica.trial_replica import NICENESS, run_at_low_priority
 from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.steps import build
