@@ -1,11 +1,12 @@
 """What `lab verify` finds before it makes the change: in the files, and on the new replica."""
 
+from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from lab.core.errors import StepFailed, TimedOut
+from lab.core.errors import LabBusy, StepFailed, TimedOut
 from lab.plan.catalogue import read_emergency_plan
 from lab.provision.sequence_room import Obstacle
 from lab.schema.scripts.left_out import LeftOut, SchemaLoad
@@ -77,3 +78,25 @@ def test_the_change_gets_a_new_replica_if_a_run_without_it_has_lost_data(sound: 
     sound.on_build = lambda: sound.events.append("new data")
     sound.verify()
     assert sound.events[sound.events.index("apply") - 1] == "new data"
+
+
+def test_a_second_comparison_leaves_the_first_ones_replica_alone(sound: FakeReplica, monkeypatch) -> None:
+    replace_everywhere(
+        monkeypatch,
+        lab_lock=lambda _settings: fail(LabBusy("another command runs")),
+        prepare_machine=lambda *_: sound.events.append("remove kept replicas"),
+    )
+    with pytest.raises(LabBusy):
+        sound.verify()
+    assert sound.events == []
+    replace_everywhere(monkeypatch, lab_lock=nullcontext)
+    sound.verify()
+    assert sound.events[:2] == ["remove kept replicas", "build"]
+
+
+def test_the_packages_are_offered_first_and_are_no_part_of_the_change(sound: FakeReplica, monkeypatch) -> None:
+    source = {"/etc/apt/sources.list.d/change.list": "644 root deb"}
+    replace_everywhere(monkeypatch, offer_packages_of_change=lambda *_: sound.servers["appserver-1"].update(source))
+    assert sound.answer().startswith("GO  ")
+    assert sound.servers["appserver-1"] == source
+    assert "reboot appserver-1" not in sound.events

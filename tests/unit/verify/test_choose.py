@@ -1,19 +1,26 @@
 """The rehearsals follow what the change has altered on a fake replica."""
 
+from contextlib import nullcontext
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
+from types import SimpleNamespace
+from unittest.mock import MagicMock
 
 import pytest
 
+from lab.core.errors import StepFailed
 from lab.core.timing import TimingProfile
+from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.verify.change.planned import PlannedProductionChange
+from lab.verify.change.sql import SqlScript
 from lab.verify.comparison.measurement import FailureKind, Measurement
 from lab.verify.selection import impact
 from lab.verify.snapshots.config_keys import parse_config_keys
 from lab.verify.snapshots.leftovers import ROWS, SchemaItem, Setting
-from tests.unit.verify.fake_replica import replace_everywhere
+from lab.verify.steps.trial import catch_failure
+from tests.unit.verify.fake_replica import PLAN, fail, replace_everywhere
 
 DELAY = "nvpair service-check-delay"
 PLAYBOOK = PlannedProductionChange(playbook=Path("play.yml"))
@@ -128,3 +135,37 @@ def test_a_late_fallback_that_loses_data_is_harm(replica, monkeypatch):
     answer = replica.answer(plan=impact.plan_rehearsals(PLAYBOOK))
     assert answer.startswith("NO-GO")
     assert "the merge lost a row" in answer
+
+
+def test_the_late_fallbacks_name_what_the_site_does_not_offer(replica):
+    replica.on_apply = lambda: replica.schema.update({SchemaItem(ROWS, "PRICES"): "5 2"})
+    plan = impact.plan_rehearsals(PLAYBOOK)
+    plan = replace(plan, offered=[item for item in plan.offered if item.procedure != "3.3.1-desktop"])
+    assert "not tried: your site does not offer 3.3.1-desktop" in replica.answer(plan=plan, is_irreversible=True)
+
+
+@pytest.mark.parametrize(
+    ("error", "first"),
+    [("ORA-01441: too big", "NO-GO  a column is too narrow"), ("ORA-00942: no table", "CANNOT TELL")],
+)
+@pytest.mark.parametrize("fields", [{}, {"playbook": None}], ids=["playbook", "only-sql"])
+def test_fallbacks_without_their_change_are_not_rehearsed(replica, fields, error, first):
+    """The change fails only on the fallbacks' replica, so that nothing else prevents a GO."""
+
+    def run_body(body, scenario):
+        failure = catch_failure(lambda: body(MagicMock(replica=replica, disturbance=nullcontext)))
+        return SimpleNamespace(error=failure) if failure else Measurement(outage_s=0.1)
+
+    replica.run_body = run_body
+    replica.on_apply = lambda: replica.events.count("apply") == 1 and fail(StepFailed(error))
+    plan = replace(PLAN, fallbacks=[Scenario("3.2.1-emergency-server", "emergency")])
+    answer = replica.answer(plan=plan, sql=SqlScript(Path("a.sql")), **fields)
+    assert answer.startswith(first)
+    assert "emergency" not in replica.events
+
+
+def test_the_emergency_server_is_rehearsed_with_the_new_release(replica, monkeypatch):
+    replace_everywhere(monkeypatch, install_emergency_release=lambda *_: replica.events.append("install"))
+    plan = replace(PLAN, fallbacks=[Scenario("3.2.1-emergency-server", "emergency")])
+    replica.verify(plan, playbook=None, release=Path())
+    assert replica.events[:4] == ["build", "apply", "install", "emergency"]

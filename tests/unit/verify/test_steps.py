@@ -1,9 +1,11 @@
 """Each safeguard of `lab verify`, seen from the answer, on a fake replica."""
 
 import json
+from contextlib import nullcontext
 from copy import deepcopy
 from unittest.mock import MagicMock
 
+import oracledb
 import pytest
 import yaml
 
@@ -11,6 +13,7 @@ from lab.core.errors import StepFailed, TimedOut
 from lab.verify import verification
 from lab.verify.answer.json_report import format_report_as_json
 from lab.verify.checks.empty_tables import Column, Rule, Table
+from lab.verify.comparison.measurement import ABORT, FailureKind, Measurement
 from lab.verify.findings import Finding
 from lab.verify.snapshots.leftovers import ROWS, SchemaItem
 from lab.verify.steps import roll_back
@@ -237,3 +240,66 @@ def test_a_playbook_and_its_rollback_find_the_database_on_the_first_node(sound: 
     replace_everywhere(monkeypatch, move_database=lambda _replica, node, *_: sound.events.append(f"move to {node}"))
     sound.verify()
     assert [sound.events[sound.events.index(name) - 1] for name in ("apply", "roll back")] == ["move to dbserver-a"] * 2
+
+
+@pytest.mark.parametrize("action", ["on_apply", "on_rollback"])
+def test_a_busy_machine_makes_a_server_that_is_left_off_only_a_doubt(sound: FakeReplica, monkeypatch, action) -> None:
+    replace_everywhere(monkeypatch, is_machine_busy=lambda _name: True)
+    setattr(sound, action, lambda: sound.powered_off.add("appserver-1"))
+    first = sound.answer().splitlines()[0]
+    assert first.startswith("CANNOT TELL  ")
+    assert "appserver-1 is powered off" in first
+
+
+def test_a_busy_machine_does_not_excuse_an_oracle_error_of_the_rollback(sound: FakeReplica, monkeypatch) -> None:
+    replace_everywhere(monkeypatch, is_machine_busy=lambda _name: True)
+    sound.on_rollback = lambda: fail(StepFailed("ORA-00942: no table"))
+    assert sound.answer().startswith("NO-GO  ORA-00942: no table [rolling it back]")
+
+
+def test_a_change_that_fails_with_a_server_off_is_harm(sound: FakeReplica) -> None:
+    sound.on_apply = lambda: (sound.powered_off.add("appserver-1"), fail(StepFailed("unreachable")))
+    assert sound.answer().startswith("NO-GO  appserver-1 is powered off [applying it]")
+
+
+def test_a_run_that_cannot_be_made_with_the_change_is_a_doubt(sound: FakeReplica) -> None:
+    sound.on_rehearsal = lambda _rehearsal: "apply" in sound.events and fail(TimedOut("no answer"))
+    assert sound.answer().startswith("CANNOT TELL  no answer")
+
+
+@pytest.mark.parametrize("run", ["serve_without_fault", "rehearse"])
+def test_rows_that_the_workload_writes_without_the_change_are_no_leftover(sound: FakeReplica, run: str) -> None:
+    visits, work = SchemaItem(ROWS, "VISITS"), getattr(sound, run)
+    sound.on_build = lambda: sound.schema.update({visits: "1 a"})
+    setattr(sound, run, lambda *values: (sound.schema.update({visits: f"{len(sound.events)} b"}), work(*values))[1])
+    answer = sound.answer()
+    assert answer.startswith("GO  ")
+    assert "VISITS" not in answer
+
+
+def test_what_has_changed_is_shown(sound: FakeReplica) -> None:
+    assert "tcp_keepalive_time" in " ".join(sound.verify().changed)
+
+
+def test_response_times_are_measured_again_for_rows_and_for_variables(replica: FakeReplica) -> None:
+    replica.on_apply = lambda: replica.schema.update({SchemaItem(ROWS, "PRICES"): "1 a"})
+    replica.verify(is_irreversible=True)
+    assert replica.events.count("serve") == 2
+    replica.on_apply = lambda: replica.servers["appserver-1"].update({KEEPALIVE: "60"})
+    replica.verify(is_irreversible=True, variables={"appservers": {"app_server_workers": 2}})
+    assert replica.events.count("serve") == 4
+
+
+def test_a_change_after_which_nobody_can_log_on_ends_its_run_at_once(sound: FakeReplica, monkeypatch) -> None:
+    def log_on(_replica):
+        return fail(oracledb.Error("ORA-01017: invalid credential")) if "apply" in sound.events else MagicMock()
+
+    def run_body(body, _scenario):
+        with pytest.raises(StepFailed, match="ORA-01017"):
+            body(hospital)
+        return Measurement(failures={ABORT: (FailureKind.STATE, "ORA-01017: invalid credential")})
+
+    hospital, sound.run_body = MagicMock(disturbance=nullcontext), run_body
+    replace_everywhere(monkeypatch, connect_as_schema_owner=log_on)
+    assert sound.answer().startswith("NO-GO  ORA-01017")
+    hospital.context.health.skip_final_wait.assert_called_once()

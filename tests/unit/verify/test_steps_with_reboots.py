@@ -68,3 +68,14 @@ def test_a_reboot_that_fails_after_the_rollback_counts(late: FakeReplica, monkey
     assert f"{report.decision.answer}  " == first
     [cause] = report.decision.causes
     assert "agent.service does not start after a reboot of dbserver-b [rolling it back: rebooting" in cause.message
+
+
+def test_a_setting_that_changes_by_itself_reboots_no_server(sound: FakeReplica) -> None:
+    def drift() -> None:
+        sound.servers["appserver-1"]["sysctl kernel/counter"] = str(len(sound.events))
+
+    serve, work = sound.serve_without_fault, sound.on_apply
+    sound.serve_without_fault = lambda scenario: (drift(), serve(scenario))[1]
+    sound.on_apply = lambda: (drift(), work())
+    sound.verify()
+    assert [event for event in sound.events if event.startswith("reboot")] == ["reboot dbserver-b"]
