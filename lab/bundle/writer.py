@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.bundle import installer, interpreter, packages, scan
+from lab.core.atomic import open_atomically
 from lab.core.errors import BadInput, MachineNotReady
 from lab.core.installation import SAMPLE_PYTHON
 from lab.core.settings import PROJECT, LabSettings
@@ -54,22 +55,22 @@ def write_archive(target: Path, folder: Path, manifest: Mapping[str, Any]) -> No
     """Pack the folder's files, the installer and the manifest with all checksums. `target` appears only when whole."""
     files = {"__main__.py": Path(installer.__file__)}
     files |= {str(path.relative_to(folder)): path for path in sorted(folder.rglob("*")) if path.is_file()}
-    unfinished, checksums = target.with_name(f".{target.name}.new"), {}
+    checksums = {}
     try:
         # Python before 3.13 cannot run a file in the ZIP64 format.
-        with zipfile.ZipFile(unfinished, "w", allowZip64=False, strict_timestamps=False) as archive:
+        with (
+            open_atomically(target, only_writer=True) as output,
+            zipfile.ZipFile(output, "w", allowZip64=False, strict_timestamps=False) as archive,
+        ):
             for name, path in files.items():
                 archive.write(path, name)
                 with path.open("rb") as file:
                     checksums[name] = installer.compute_checksum(file)
             archive.writestr(installer.MANIFEST, json.dumps({**manifest, "checksums": checksums}, indent=1))
-        unfinished.replace(target)
     except zipfile.LargeZipFile:
         raise BadInput(
             _("A bundle cannot be larger than 2 GB"), todo=_("Carry the application's image with `docker save`")
         ) from None
-    finally:
-        unfinished.unlink(missing_ok=True)
 
 
 def _collect_files(replica: SiteReplica, folder: Path, scratch: Path, say: Say) -> dict[str, Any]:

@@ -11,12 +11,12 @@ import os
 import shutil
 import stat
 import sys
-import threading
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
+from lab.core.atomic import open_atomically
 from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep
@@ -111,24 +111,20 @@ def read_files(folder: Path, names: Iterable[str]) -> dict[str, bytes]:
     return contents
 
 
-def replace_file(path: Path, content: bytes, mode: int = 0o666, *, hand_over: bool = False) -> None:
-    """Replace a file or a link at once. With `hand_over`, sudo's caller gets the file even in a shared folder."""
-    with open_folder(path.parent) as folder:
-        part = folder / f".{path.name}.{threading.get_native_id()}.part"  # two labs may write the same file
-        part.unlink(missing_ok=True)
-        try:
-            with open(part, "wb", opener=lambda _name, flags: _create_file(part, flags, mode)) as file:
-                file.write(content)
-                if hand_over:
-                    give_to_sudo_user(file.fileno())
-        except OSError:  # such as a full disk
-            part.unlink(missing_ok=True)
-            raise
-        try:
-            os.replace(part, folder / path.name)
-        except PermissionError:  # on Windows, a virus scanner keeps a new file open for a moment
-            deliberate_sleep(SCAN_S)
-            os.replace(part, folder / path.name)
+def replace_file(path: Path, content: str | bytes, mode: int = 0o666, *, hand_over: bool = False) -> None:
+    """Replace a file or a link atomically. With `hand_over`, sudo's caller gets the file even in a shared folder."""
+    with open_folder(path.parent) as folder, open_atomically(folder / path.name, mode, publish=_rename) as file:
+        if hand_over or _belongs_to_sudo_user(folder):
+            give_to_sudo_user(file.fileno())
+        file.write(content.encode() if isinstance(content, str) else content)
+
+
+def _rename(source: Path, target: Path) -> None:
+    try:
+        os.replace(source, target)
+    except PermissionError:  # on Windows, a virus scanner keeps a new file open for a moment
+        deliberate_sleep(SCAN_S)
+        os.replace(source, target)
 
 
 def copy_folder(source: Path, destination: Path, skipped: tuple[str, ...] = ()) -> None:
@@ -220,10 +216,14 @@ def _open_subfolder(entry: str, full_path: str, create: bool) -> int:
 def _create_file(entry: Path, flags: int, mode: int) -> int:
     """Create a file in an opened folder, and return its descriptor. In a folder of sudo's caller, it is that user's."""
     descriptor = os.open(entry, flags | os.O_EXCL, mode)
-    owner = _find_sudo_user()
-    if owner and entry.parent.stat().st_uid == owner[0]:
+    if _belongs_to_sudo_user(entry.parent):
         give_to_sudo_user(descriptor)
     return descriptor
+
+
+def _belongs_to_sudo_user(folder: Path) -> bool:
+    owner = _find_sudo_user()
+    return owner is not None and folder.stat().st_uid == owner[0]
 
 
 def _copy_contents(source: Path, destination: Path, skipped: tuple[str, ...]) -> None:

@@ -108,7 +108,7 @@ def keep_application_logs(replica: Replica, folder: Path) -> Iterator[None]:
         for server in servers:
             if log := _read_log(replica, server):
                 text = _decode_and_mask(replica, log.removeprefix(earlier[server]))
-                replace_file(folder / f"{server}.log", text.encode(), 0o600)
+                replace_file(folder / f"{server}.log", text, 0o600)
 
 
 def _read_log(replica: Replica, server: str) -> bytes:

@@ -221,7 +221,7 @@ def _store_error(context: RunContext, error: BaseException) -> BaseException:
         return error
     log = (context.private_folder if folder.run.site else folder.log_folder) / "traceback.txt"
     make_state_folder(log.parent)
-    replace_file(log, traceback.format_exc().encode(), 0o600)
+    replace_file(log, traceback.format_exc(), 0o600)
     masked: Exception
     if isinstance(error, AssertionError | pytest.fail.Exception):
         frames = traceback.extract_tb(error.__traceback__)

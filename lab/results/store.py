@@ -159,13 +159,13 @@ class RunFolderWriter:
         text = json.dumps(self._mask(self.run.to_json()), ensure_ascii=False, indent=1, default=str) + "\n"
         with open_kept_folder(self.path) as folder:
             sign_run_files(folder, key, text)
-        write_atomically(self.path / "run.json", text)
+        replace_file(self.path / "run.json", text)
 
     def write_json(self, name: str, value: Any, indent: int | None = 1) -> None:
         """Replace one JSON file of the run atomically. `indent=None` is much faster for large values."""
         text = json.dumps(value, ensure_ascii=False, indent=indent, default=str) + "\n"
         with self._noting_write_error():
-            write_atomically(self.path / name, text)
+            replace_file(self.path / name, text)
 
 
 @dataclass(frozen=True)
@@ -219,7 +219,7 @@ def ensure_private_runs_folder() -> Path:
 def write_suite_file(name: str, text: str) -> Path:
     """Write a file beside the stored runs, and return its path. It is private even if that folder is shared."""
     path = ensure_private_runs_folder() / name
-    replace_file(path, text.encode(), 0o600, hand_over=True)
+    replace_file(path, text, 0o600, hand_over=True)
     return path
 
 
@@ -325,14 +325,7 @@ def read_verdict_ignoring_signature(path: Path) -> Verdict | None:
 
 def replace_verdict(path: Path, verdict: Verdict) -> None:
     """Replace a stored run's verdict."""
-    write_atomically(
-        path / "verdict.json", json.dumps(verdict.as_dict(), ensure_ascii=False, indent=1, default=str) + "\n"
-    )
-
-
-def write_atomically(path: Path, text: str, mode: int = 0o666) -> None:
-    """Replace a file at once: a reader sees the old text or the new one, never half of it."""
-    replace_file(path, text.encode(), mode)  # Windows must not change the line ends of what is signed
+    replace_file(path / "verdict.json", json.dumps(verdict.as_dict(), ensure_ascii=False, indent=1, default=str) + "\n")
 
 
 def read_stored_run(path: Path, intact: IntactRuns | None = None) -> StoredRun | None:

@@ -18,7 +18,7 @@ def ensure_secret_file(folder: Path, name: str, initial_content: str) -> Path:
     if not path.exists():
         with open_folder(folder) as opened:
             (opened / "secrets").mkdir(exist_ok=True, mode=0o700)
-        replace_file(path, initial_content.encode(), 0o600)
+        replace_file(path, initial_content, 0o600)
     return path
 
 

@@ -7,9 +7,9 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+from lab.core.ownership import replace_file
 from lab.core.settings import LabSettings, runs_root_folder
 from lab.rehearsal.readings.environment import read_git_state
-from lab.results.store import write_atomically
 
 
 def store(kind: str, figures: Mapping[str, Any], settings: LabSettings) -> Path:
@@ -23,7 +23,7 @@ def store(kind: str, figures: Mapping[str, Any], settings: LabSettings) -> Path:
         "git": read_git_state(),
         "machine": machine,
     }
-    write_atomically(path, json.dumps({**circumstances, **figures}, indent=1) + "\n")
+    replace_file(path, json.dumps({**circumstances, **figures}, indent=1) + "\n")
     return path
 
 

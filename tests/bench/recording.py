@@ -12,9 +12,9 @@ from typing import Any
 import click
 
 from lab.core.errors import BadInput
+from lab.core.ownership import replace_file
 from lab.core.settings import PROJECT
 from lab.rehearsal.readings.environment import describe_machine, package_versions, read_git_state
-from lab.results.store import write_atomically
 
 PAGE = PROJECT / "docs/measurements.md"
 CPU_INFO = Path("/proc/cpuinfo")
@@ -59,7 +59,7 @@ def replace_section(name: str, markdown: str) -> None:
     if not end_marker or "<!-- lab bench " in old_section:
         todo = f"Add the line {END_MARKER.strip()} after {start_marker}"
         raise BadInput("This benchmark's section has no end", where=str(PAGE), todo=todo)
-    write_atomically(PAGE, f"{before}{start_marker}\n\n{markdown}\n{END_MARKER}{after}")
+    replace_file(PAGE, f"{before}{start_marker}\n\n{markdown}\n{END_MARKER}{after}")
     click.echo(f"recorded: {PAGE}", err=True)
 
 

@@ -59,6 +59,7 @@ def _programs() -> bytes:
     archive = io.BytesIO()
     with tarfile.open(fileobj=archive, mode="w") as tar:
         tar.add(PROJECT / "lab" / "__init__.py", "lab/__init__.py")
+        tar.add(PROJECT / "lab" / "core" / "atomic.py", "lab/core/atomic.py")
         tar.add(PROJECT / "lab" / "services" / "__init__.py", "lab/services/__init__.py")
         tar.add(
             PROJECT / "lab" / "services" / "array",

@@ -13,6 +13,7 @@ from lab.cli.bilingual import echo, option
 from lab.cli.options import Options, add_common_options
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
+from lab.core.ownership import replace_file
 from lab.core.settings import make_state_folder
 from lab.core.text import NEWLINE, Say, _
 from lab.provision import replicas
@@ -31,7 +32,7 @@ from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.host_probe import find_machine_problems
 from lab.replica.images.standby_trial import StandbySmokeTest
 from lab.replica.images.trial import REPORT, EngineSmokeTest
-from lab.results.store import ensure_private_runs_folder, write_atomically
+from lab.results.store import ensure_private_runs_folder
 from lab.services.emergency.datapump import find_error_lines
 
 PARTLY_READY = 3  # exit status, after which `make rehearse-oracle` goes on
@@ -87,7 +88,7 @@ def command(options: Options, quick: bool, bug_report: bool) -> int:
     lines = list(_format_report_lines(report))
     with suppress(PermissionError):  # the report already says that root is needed
         make_state_folder(replica.settings.state)
-        write_atomically(replica.settings.state / REPORT, json.dumps(report, indent=1) + "\n")
+        replace_file(replica.settings.state / REPORT, json.dumps(report, indent=1) + "\n")
     if "image" in report:
         lines.append(
             _("We know little of how Oracle's own images behave: please send us {}").format(
@@ -194,7 +195,7 @@ def _store_engine_test_results(replica: SiteReplica, smoke_test: EngineSmokeTest
     )
     log = replica.settings.state / ALERT_LOG
     log.parent.mkdir(exist_ok=True)
-    write_atomically(log, smoke_test.log)
+    replace_file(log, smoke_test.log)
     if timeouts:
         changed = {group: {**variables.get(group, {}), **timeouts} for group in GROUPS}
         replica.change_settings(variables={**variables, **changed})

@@ -13,6 +13,7 @@ from lab.cli.output import repeat_first_line_if_scrolled_away, wrap_prose
 from lab.cli.progress import progress
 from lab.core.errors import BadInput, LabError
 from lab.core.installation import require_checkout
+from lab.core.ownership import replace_file
 from lab.core.settings import (
     LabSettings,
     make_settings,
@@ -21,7 +22,6 @@ from lab.core.settings import (
     selected_site_folder,
 )
 from lab.core.text import NEWLINE, _, local
-from lab.results.store import write_atomically
 from lab.site.loader import read_site
 from lab.site.production import apply_production_inventory, production_timeout_variables
 from lab.verify.against.pull_request import select_for_pull_request
@@ -192,7 +192,7 @@ class Verifier:
     def _print_answer(self, report: ChangeVerificationReport) -> int:
         decision, figures = report.decision, format_report_as_json(report)
         page = write_decision_html(report, read_site(selected_site_folder()).title)
-        write_atomically(page.with_suffix(".json"), figures + "\n")
+        replace_file(page.with_suffix(".json"), figures + "\n")
         lines = list(format_report_for_terminal(report))
         lines += repeat_first_line_if_scrolled_away(lines)
         lines.append(local(_("{}  for the change board: {}").format(decision.answer, page)))

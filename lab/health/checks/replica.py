@@ -9,6 +9,7 @@ from http import HTTPStatus
 from statistics import median
 
 from lab.core.capabilities import CAPABILITIES
+from lab.core.ownership import replace_file
 from lab.core.problems import CODES, Code, Problem
 from lab.core.shell import ShellScript
 from lab.core.topology import LAN
@@ -19,7 +20,6 @@ from lab.replica.docker.status import can_appserver_commit_transaction, http_get
 from lab.replica.faults.application_programs import PROGRAMS
 from lab.replica.faults.cables import list_unplugged_networks
 from lab.replica.handle import Replica
-from lab.results.store import write_atomically
 
 HAPROXY = "/etc/haproxy/haproxy.cfg"
 HAPROXY_AS_LOADED = "/run/haproxy/loaded.cfg"
@@ -175,7 +175,7 @@ def check_application_response_time(server: HealthCheckTarget, replica: Replica)
         yield Code.SLOW("COMMIT", seconds)
     elif server.saves_times:
         with suppress(OSError):  # another check writes at the same moment
-            write_atomically(path, json.dumps([*earlier[-COMMITS_KEPT:], seconds]))
+            replace_file(path, json.dumps([*earlier[-COMMITS_KEPT:], seconds]))
 
 
 def _measure_test_commit_seconds(replica: Replica, appserver: str) -> float:

@@ -171,7 +171,7 @@ def record_cluster_events(
         text = replica.exec(log_host, command, timeout=20, check=False).stdout
     except LabError:
         return
-    replace_file(record.folder.log_folder / f"cluster-{log_host}.log", text.encode())
+    replace_file(record.folder.log_folder / f"cluster-{log_host}.log", text)
     recorded: set[str] = set()
     for event in parse_cluster_log(text.splitlines()):
         time, kind = record.from_unix_time(event.time), event.kind

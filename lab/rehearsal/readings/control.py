@@ -11,6 +11,7 @@ from itertools import pairwise
 
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import LabError, StepFailed
+from lab.core.ownership import replace_file
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import COMMA, Say, _, labelled, restored, translations
 from lab.core.wait import wait_until
@@ -28,7 +29,6 @@ from lab.replica.docker.volume import find_image_that_initialised_disks
 from lab.replica.faults import registry
 from lab.results.control import TITLE, ControlResult, can_be_noise, control_result_from_dict
 from lab.results.state_diff import Facts, diff_replica_snapshots
-from lab.results.store import write_atomically
 from lab.services.emergency.accounts import drop_account
 from lab.services.emergency.datapump import (
     COMPLETED_STATUSES,
@@ -66,7 +66,7 @@ def ensure_control_experiment(replica: SiteReplica, say: Say) -> None:
     if read_control_result(replica) == ControlResult():
         result = ControlExperiment(replica, say).run()
         values = result.to_json()
-        write_atomically(replica.settings.control_file, json.dumps({**values, "zh": translations(values)}, indent=1))
+        replace_file(replica.settings.control_file, json.dumps({**values, "zh": translations(values)}, indent=1))
         for line in result.describe():
             say(line)
 

@@ -14,11 +14,11 @@ import httpx
 
 from lab.core.errors import StepFailed
 from lab.core.interruption import cancel_other_threads
+from lab.core.ownership import replace_file
 from lab.core.text import Language, Text, _, local
 from lab.core.wait import wait_until
 from lab.results.details import ReplyCode
 from lab.results.history import ClientRequestState, LedgerFileWriter, LedgerRecord
-from lab.results.store import write_atomically
 from lab.workload.outcome import RequestOutcome, post_and_classify
 
 StepHandler = Callable[[dict[str, Any]], str]
@@ -96,7 +96,7 @@ class ManualStepResponder:
             reply = {"status": "failed", "said": self.describe_error(error)}
         reply["answered_by"] = _("simulated {}").format(request.get("who", "person"))
         self.answers[str(request.get("clause", request_file.name))] = reply
-        write_atomically(reply_file, json.dumps(reply, ensure_ascii=False) + "\n")
+        replace_file(reply_file, json.dumps(reply, ensure_ascii=False) + "\n")
 
 
 @dataclass

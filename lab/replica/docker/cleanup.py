@@ -63,12 +63,13 @@ def remove_leftover_containers(client: docker.DockerClient, settings: LabSetting
 def remove_abandoned_exports_and_folders(client: docker.DockerClient) -> None:
     """Remove the temporary folders and unfinished image exports of killed commands. Those in use are locked."""
     remove_abandoned_folders("lab-")
-    for archive in state_root_folder().glob("cache/payloads/image-*.new"):
+    for part in state_root_folder().glob("cache/payloads/.image-*.tar.part"):
+        archive = part.with_name(part.stem.removeprefix("."))
         with suppress(BlockingIOError, NotFound), archive.with_suffix(".lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             for container in client.containers.list(all=True, filters={"label": f"{EXPORTED_TO}={archive}"}):
                 container.remove(v=True)
-            archive.unlink(missing_ok=True)
+            part.unlink(missing_ok=True)
 
 
 def switch_off_servers(client: docker.DockerClient, topology: Topology) -> int:

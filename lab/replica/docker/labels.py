@@ -12,7 +12,7 @@ CACHE = "lab.cache"
 HASH = "lab.hash"
 BUILT_ON = "lab.built-on"  # the name of the machine on which `lab.root` is a folder
 IDENTITY = "lab.identity"  # distinguishes volumes that had the same name
-EXPORTED_TO = "lab.exported-to"  # the unfinished archive of a container that exists only to be exported
+EXPORTED_TO = "lab.exported-to"  # the archive of a container that exists only to be exported
 BUNDLED_REPOSITORY = "lab-bundled"  # a second tag, because a new label would change the image's id
 
 

@@ -1,7 +1,6 @@
 """The secrets of one lab: made once, kept in one file that only its owner may read."""
 
 import base64
-import os
 import secrets
 from collections.abc import Mapping
 from pathlib import Path
@@ -9,6 +8,7 @@ from typing import Any
 
 import yaml
 
+from lab.core.atomic import write_atomically
 from lab.core.errors import BadInput
 from lab.core.settings import ANSIBLE, LabSettings
 from lab.core.text import _
@@ -46,7 +46,7 @@ def load_or_generate_secrets(settings: LabSettings, bmc_addresses: Mapping[str, 
         stored = {name: value for name, value in stored.items() if name in NAMES - BMC_SECRETS}
     if stored.keys() >= NAMES:
         return stored
-    values = {**_generate_secrets(bmc_addresses), **stored}  # a lab that an earlier version made lacks what is new
+    values = {**_generate_secrets(bmc_addresses), **stored}
     _write_secrets_file(path, values)
     return values
 
@@ -70,13 +70,8 @@ def read_secrets(path: Path) -> Secrets:
 
 def _write_secrets_file(path: Path, values: Secrets) -> None:
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-    temporary = path.with_suffix(".new")
-    temporary.unlink(missing_ok=True)
-    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
-    with os.fdopen(descriptor, "w") as file:
-        file.write("# Generated for this lab alone; `lab down --purge` removes it.\n")
-        yaml.safe_dump(values, file)
-    temporary.rename(path)
+    heading = "# Generated for this lab alone; `lab down --purge` removes it.\n"
+    write_atomically(path, heading + yaml.safe_dump(values), 0o600)
 
 
 def _generate_secrets(bmc_addresses: Mapping[str, str]) -> Secrets:

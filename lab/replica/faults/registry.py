@@ -9,6 +9,7 @@ from functools import partial
 from pathlib import Path
 
 from lab.core.errors import BadInput, LabError, StepFailed, TimedOut, format_valid_choices_hint, suggest_names
+from lab.core.ownership import replace_file
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.boot import wait_for_boot_and_start_services
@@ -24,7 +25,6 @@ from lab.replica.faults.processes import (
 )
 from lab.replica.handle import Replica
 from lab.replica.images.engines.registry import get_engine
-from lab.results.store import write_atomically
 
 logger = logging.getLogger(__name__)
 EFFECT_TIMEOUT_S = 60.0  # until a fault that needs some work takes effect
@@ -78,7 +78,8 @@ def inject(replica: Replica, name: str, host: str, *, send_work: Callable[[str],
             _("{} cannot have {}").format(host, name),
             todo=format_valid_choices_hint(fault.applicable_hosts(replica.topology)),
         )
-    _write_unhealed_faults_file(replica, {*before, (name, host)})
+    if (name, host) not in before:  # or a wait for the disk would come between the servers of one fault
+        _write_unhealed_faults_file(replica, {*before, (name, host)})
     try:
         proof = _inject_fault_and_confirm_effect(replica, fault, host)
     except BadInput:
@@ -211,7 +212,7 @@ def _detect_present_faults(replica: Replica) -> list[tuple[str, str]]:
 def _write_unhealed_faults_file(replica: Replica, fault_host_pairs: set[tuple[str, str]]) -> None:
     path = _unhealed_faults_file_path(replica)
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-    write_atomically(path, json.dumps(sorted(fault_host_pairs)) + "\n")
+    replace_file(path, json.dumps(sorted(fault_host_pairs)) + "\n")
 
 
 def _unhealed_faults_file_path(replica: Replica) -> Path:

@@ -11,6 +11,7 @@ from typing import Any
 
 from docker.errors import APIError, NotFound
 
+from lab.core.atomic import open_atomically
 from lab.core.errors import BadInput
 from lab.core.settings import WORKING_FOLDER, make_state_folder, state_root_folder
 from lab.core.text import _
@@ -50,14 +51,13 @@ def ensure_image_archive(image_id: str) -> Path:
     with archive.with_suffix(".lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not archive.exists():
-            _export_image(image_id, archive.with_suffix(".new"))
-            archive.with_suffix(".new").rename(archive)
+            _export_image(image_id, archive)
     return archive
 
 
 def _export_image(image_id: str, target: Path) -> None:
     name = f"lab-export-{hash_values(target)}"
-    with closing(connect_if_installed()) as client, target.open("wb") as file:
+    with closing(connect_if_installed()) as client, open_atomically(target, only_writer=True) as file:
         with suppress(NotFound):  # a killed command may have left it
             client.api.remove_container(name, v=True)
         labels = {ROOT: str(WORKING_FOLDER), KIND: "export", EXPORTED_TO: str(target)}

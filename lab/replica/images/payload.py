@@ -14,13 +14,13 @@ import subprocess
 import sys
 import tarfile
 import tempfile
-import threading
 from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from lab.core.atomic import write_atomically
 from lab.core.errors import StepFailed
 from lab.core.plugins import DEFAULT_SITE_FOLDER, LOADER_FILES
 from lab.core.settings import PROJECT, make_state_folder, state_root_folder
@@ -47,6 +47,7 @@ PACKAGES = {
 # What a package imports beside itself.
 EXTRA_MODULES = {
     "services/emergency": (
+        "core/atomic.py",
         "core/digest.py",
         "core/errors.py",
         "core/interruption.py",
@@ -54,6 +55,8 @@ EXTRA_MODULES = {
         "core/wait.py",
         "services/dbclient/script.py",
     ),
+    "services/array": ("core/atomic.py",),
+    "services/standby": ("core/atomic.py",),
     "services/scan": tuple(f"standin/src/standin/{name}.py" for name in ("api", "tns/*")),
     "sample/his": ("services/dbclient/*.py", "core/text.py"),
 }
@@ -112,7 +115,7 @@ def pack_code_for_ansible_role(role: str, project: Path = PROJECT) -> AnsibleRol
         _ensure_cache_folder("payloads") / f"lab-{source.name}-{_hash_package_and_its_imports(package, project)}.tar.gz"
     )
     if not tarball.exists():
-        _write_file_atomically(tarball, _pack_package_with_imports(package, project))
+        write_atomically(tarball, _pack_package_with_imports(package, project))
     lock = source / "requirements.lock"
     return AnsibleRoleCodeArchives(role, tarball, ensure_python_libraries_tarball(lock) if lock.exists() else None)
 
@@ -139,13 +142,13 @@ def ensure_python_libraries_tarball(requirements_file: Path) -> Path:
     """
     tarball = _ensure_cache_folder("libraries") / f"{hash_values(requirements_file.read_text())}-{PROCESSOR}.tar.gz"
     if not tarball.exists() and (bundled := BUNDLED_LIBRARIES / tarball.name).exists():
-        _write_file_atomically(tarball, bundled.read_bytes())
+        write_atomically(tarball, bundled.read_bytes())
     if not tarball.exists():
         with tempfile.TemporaryDirectory(prefix="lab-libraries-") as directory:
             root = Path(directory)
             _install_pinned_python_libraries(requirements_file, root)
             files = (path for path in sorted(root.rglob("*")) if path.is_file())
-            _write_file_atomically(
+            write_atomically(
                 tarball, _pack_tarball((f for f in files if f.relative_to(root).parts[0] not in NOT_PACKED), root)
             )
     return tarball
@@ -188,7 +191,7 @@ def ensure_application_tarball(folder: Path, *, with_empty_folders: bool = True)
     version = hash_values(hash_application_folder(folder), with_empty_folders)
     tarball = _ensure_cache_folder("payloads") / f"application-{version}.tar.gz"
     if not tarball.exists():
-        _write_file_atomically(tarball, _pack_application(entries if with_empty_folders else files, folder))
+        write_atomically(tarball, _pack_application(entries if with_empty_folders else files, folder))
     return tarball
 
 
@@ -213,7 +216,7 @@ def write_sql_operations_json_file(operations: Mapping[str, Any]) -> Path:
     text = json.dumps(operations, ensure_ascii=False, indent=1)
     path = _ensure_cache_folder("payloads") / f"own-{hash_values(text)}.json"
     if not path.exists():
-        _write_file_atomically(path, text.encode())
+        write_atomically(path, text)
     return path
 
 
@@ -321,13 +324,6 @@ def _make_tar_entry(path: Path, root: Path) -> tarfile.TarInfo:
     entry.size = path.stat().st_size
     entry.mode = 0o755 if path.stat().st_mode & 0o100 else 0o644
     return entry
-
-
-def _write_file_atomically(path: Path, content: bytes) -> None:
-    """Write a file atomically; another thread may be writing it too."""
-    temporary = path.with_suffix(f".{threading.get_ident()}.new")
-    temporary.write_bytes(content)
-    temporary.rename(path)
 
 
 if __name__ == "__main__":

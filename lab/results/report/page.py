@@ -10,7 +10,7 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.core.errors import RunDataIncomplete
-from lab.core.ownership import read_file
+from lab.core.ownership import read_file, replace_file
 from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
@@ -44,7 +44,6 @@ from lab.results.store import (
     read_unverified_run,
     read_verdict_checking_signature,
     start_order,
-    write_atomically,
 )
 from lab.results.summary import HEADINGS, describe_rate, list_group_outages, summarise_run
 from lab.results.timeline import Kind
@@ -67,7 +66,7 @@ class HeadlineMetric:
 def write_report(directory: Path, run_data: RunData | None = None) -> Path:
     """Write a stored run's `report.html` and return its path. Raises RunDataIncomplete if it has no verdict."""
     path = directory / "report.html"
-    write_atomically(path, render_stored_report(directory, run_data))
+    replace_file(path, render_stored_report(directory, run_data))
     return path
 
 

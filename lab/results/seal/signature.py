@@ -3,7 +3,6 @@
 import base64
 import hashlib
 import os
-import tempfile
 import textwrap
 from contextlib import suppress
 from functools import cache
@@ -13,6 +12,7 @@ from cryptography.exceptions import InvalidSignature, UnsupportedAlgorithm
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, load_ssh_private_key
 
+from lab.core.atomic import write_atomically
 from lab.core.errors import BadInput
 from lab.core.ownership import read_file, replace_file
 from lab.core.settings import make_state_folder, state_root_folder
@@ -71,7 +71,7 @@ def write_file_and_signature(path: Path, content: bytes, key: Key) -> None:
     blob = _encode_ssh_signature(key.public_key().public_bytes_raw(), key.sign(_build_message_to_sign(content)))
     lines = textwrap.fill(base64.b64encode(blob).decode(), 70)
     signature = f"-----BEGIN SSH SIGNATURE-----\n{lines}\n-----END SSH SIGNATURE-----\n"
-    replace_file(Path(f"{path}.sig"), signature.encode())
+    replace_file(Path(f"{path}.sig"), signature)
     replace_file(path, content)
 
 
@@ -96,10 +96,9 @@ def find_signer(content: bytes, signature: bytes) -> str:
 def _create_key_file(path: Path) -> None:
     """Create a key file (mode 0600) atomically; if several processes try, the first one wins."""
     make_state_folder(path.parent)
-    with tempfile.NamedTemporaryFile(dir=path.parent, prefix=".key-", buffering=0) as part, suppress(FileExistsError):
-        part.write(Key.generate().private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption()))
-        os.fsync(part.fileno())
-        os.link(part.name, path)
+    key = Key.generate().private_bytes(Encoding.PEM, PrivateFormat.OpenSSH, NoEncryption())
+    with suppress(FileExistsError):
+        write_atomically(path, key, 0o600, publish=os.link)
 
 
 def _build_message_to_sign(content: bytes) -> bytes:

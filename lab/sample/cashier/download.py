@@ -5,11 +5,12 @@ from __future__ import annotations
 import logging
 from pathlib import Path
 
+from lab.core.atomic import write_atomically
 from lab.core.errors import BadInput, LabError
 from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.keys import parse_public_key
 from lab.sample.cashier.reference_data import OfflineReferenceData, parse_signed_reference_file
-from lab.sample.cashier.versions import delete_old_file_versions, versioned_file_path, write_atomically
+from lab.sample.cashier.versions import delete_old_file_versions, versioned_file_path
 
 log = logging.getLogger(__name__)
 REFERENCE_DATA_FILE = "base.data"

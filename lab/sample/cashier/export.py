@@ -11,6 +11,7 @@ from typing import Any, Protocol
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 
+from lab.core.atomic import write_atomically
 from lab.core.errors import BadInput
 from lab.sample.cashier.audit import Clock, utc_now
 from lab.sample.cashier.reference_data import (
@@ -21,7 +22,7 @@ from lab.sample.cashier.reference_data import (
     PriceItem,
     build_signed_reference_file,
 )
-from lab.sample.cashier.versions import delete_old_file_versions, versioned_file_path, write_atomically
+from lab.sample.cashier.versions import delete_old_file_versions, versioned_file_path
 
 MAX_VERSIONS = 60  # nights: a PC's charges may be imported long after
 ITEMS = """

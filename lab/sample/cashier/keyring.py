@@ -15,6 +15,7 @@ from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from cryptography.hazmat.primitives.kdf.scrypt import Scrypt
 
+from lab.core.atomic import write_atomically
 from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.sample.cashier.refusal import BusinessRuleError
@@ -71,12 +72,7 @@ class PerUserDatabaseKeyFile:
             raise BusinessRuleError("wrong_password", _("User name or password is wrong")) from None
 
     def _save_to_file(self) -> None:
-        new = self.path.with_suffix(".new")
-        with os.fdopen(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600), "w") as stream:
-            json.dump(self._slots, stream)
-            stream.flush()
-            os.fsync(stream.fileno())
-        os.replace(new, self.path)
+        write_atomically(self.path, json.dumps(self._slots), 0o600, only_writer=True)
 
 
 def _derive_key(password: str, salt: bytes, work_factor: int) -> bytes:

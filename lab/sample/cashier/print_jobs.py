@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Protocol
 
+from lab.core.atomic import write_atomically
 from lab.core.errors import wrap_unexpected_error
 from lab.core.text import _
 from lab.sample.cashier.audit import AuditTrail
@@ -53,10 +54,7 @@ class SaveToFolderPrinter:
         """Write the PDF atomically to a new file."""
         try:
             self._folder.mkdir(mode=0o700, exist_ok=True)
-            part = self._folder / f".{name}.part"
-            part.write_bytes(pdf)
-            os.link(part, self._folder / f"{name}.pdf")
-            part.unlink()
+            write_atomically(self._folder / f"{name}.pdf", pdf, publish=os.link)
         except OSError as error:
             raise PrinterFailed(f"{error.strerror}: {error.filename}") from None
 

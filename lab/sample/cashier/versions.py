@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from pathlib import Path
 
 
@@ -12,16 +11,6 @@ def versioned_file_path(newest_file: Path, version: int) -> Path:
     For example, if `newest_file` is base.data, version 1795395600 is base-1795395600.data in the same folder.
     """
     return newest_file.with_stem(f"{newest_file.stem}-{version}")
-
-
-def write_atomically(path: Path, content: bytes) -> None:
-    """Write a file atomically."""
-    new = path.with_suffix(".new")
-    with new.open("wb") as stream:
-        stream.write(content)
-        stream.flush()
-        os.fsync(stream.fileno())
-    os.replace(new, path)
 
 
 def delete_old_file_versions(newest_file: Path, copies_to_keep: int) -> None:

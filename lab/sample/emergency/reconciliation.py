@@ -12,7 +12,7 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import BadInput
-from lab.services.emergency.copies import utc_now, write_file_durably
+from lab.services.emergency.copies import utc_now, write_state_file
 
 FILE = "reconciliation.json"
 STATUS = "SELECT status FROM prescriptions WHERE id = :id"
@@ -87,7 +87,7 @@ def reconcile_manual_dispensing(
     result = DrugReconciliationResult(len(papers), dict(drugs), tuple(differences))
     if signed_by.strip() and not differences:
         result = DrugReconciliationResult(len(papers), dict(drugs), (), signed_by, utc_now().isoformat())
-        write_file_durably(state_folder / FILE, json.dumps(asdict(result), ensure_ascii=False) + "\n")
+        write_state_file(state_folder / FILE, json.dumps(asdict(result), ensure_ascii=False) + "\n")
     return result
 
 

@@ -19,6 +19,7 @@ from collections.abc import Callable, Coroutine
 from pathlib import Path
 from typing import Any
 
+from lab.core.atomic import write_atomically
 from lab.services.array.console import controller_statuses, send_to_owning_controller
 from lab.services.array.export import FuseLunFile
 from lab.services.array.log import log_line
@@ -90,9 +91,7 @@ async def _run_multipath_service(path: Path) -> None:
 
 
 def _write_multipath_report(settings: MultipathSettings, multipath: Multipath, loop_device: str) -> None:
-    temporary = settings.report.with_suffix(".new")
-    temporary.write_text(json.dumps({**multipath.report(), "loop": loop_device}))
-    temporary.replace(settings.report)
+    write_atomically(settings.report, json.dumps({**multipath.report(), "loop": loop_device}))
 
 
 async def _run_management_command(arguments: list[str]) -> None:

@@ -17,6 +17,7 @@ from collections.abc import Iterator
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
+from lab.core.atomic import write_atomically
 from lab.services.array.wire import ArrayError, ReplyStatus
 
 BLOCK = 4096
@@ -67,12 +68,7 @@ class DiskBlockStore:
             return identity
 
     def _save_serial_and_owner(self, identity: DiskSerialAndOwner) -> None:
-        temporary = self._label.with_suffix(".new")
-        with temporary.open("w") as file:
-            json.dump(asdict(identity), file)
-            file.flush()
-            os.fsync(file.fileno())
-        temporary.replace(self._label)
+        write_atomically(self._label, json.dumps(asdict(identity)))
         self.identity = identity
 
     def grant_write_access(self, epoch: int, controller: str) -> bool:

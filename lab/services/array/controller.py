@@ -15,6 +15,7 @@ from collections.abc import Awaitable, Callable
 from dataclasses import asdict
 from typing import Any
 
+from lab.core.atomic import write_atomically
 from lab.services.array.assembly import DiskMissing, LastKnownMetadataVersion, take_over_disks_and_open_mirror
 from lab.services.array.log import log_line
 from lab.services.array.maintenance import SelfRepairingMirror
@@ -77,9 +78,7 @@ class Controller:
         if generation <= self._remembered.generation:
             return
         self._remembered = LastKnownMetadataVersion(generation, epoch)
-        temporary = self.settings.state / f"{NVRAM}.new"
-        temporary.write_text(json.dumps(asdict(self._remembered)))
-        temporary.replace(self.settings.state / NVRAM)
+        write_atomically(self.settings.state / NVRAM, json.dumps(asdict(self._remembered)))
 
     def _on_metadata_changed(self, metadata: ArrayMetadataVersion) -> None:
         self._save_metadata_version_if_newer(metadata.generation, metadata.epoch)

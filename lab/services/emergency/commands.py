@@ -13,8 +13,9 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import Any, BinaryIO
 
+from lab.core.atomic import open_atomically
 from lab.core.errors import StepFailed
 from lab.services.emergency.accounts import drop_account
 from lab.services.emergency.datapump import (
@@ -123,16 +124,12 @@ class MainServerDumpClient:
 
     def fetch(self, dump: DataPumpDumpFile, target: Path) -> None:
         """Download a dump, and keep it only if its size and checksum match. Raises StepFailed."""
-        part = target.with_name(target.name + ".part")
-        try:
-            sent, digest = self._download_and_hash(dump, part)
-            if (size := part.stat().st_size) != dump.size:
+        with open_atomically(target, 0o600, only_writer=True) as file:
+            sent, digest = self._download_and_hash(dump, file)
+            if (size := file.tell()) != dump.size:
                 raise StepFailed("The dump arrived truncated", where=f"{size} of {dump.size} bytes")
             if digest != sent.sha256:
                 raise StepFailed("The dump arrived damaged", where=f"{dump.name}: its checksum differs")
-            part.replace(target)
-        finally:
-            part.unlink(missing_ok=True)
 
     def remove(self, name: str) -> None:
         """Delete a dump on the main server."""
@@ -147,8 +144,8 @@ class MainServerDumpClient:
         """Delete the main server's backups that are older than this one. Raises StepFailed."""
         run_program(self._build_ssh_command("prune", name), self.deadline.remaining_s, "Older backups were not removed")
 
-    def _download_and_hash(self, dump: DataPumpDumpFile, partial_file: Path) -> tuple[DataPumpDumpFile, str]:
-        """Download a dump file from the main server into the temporary file `partial_file`.
+    def _download_and_hash(self, dump: DataPumpDumpFile, file: BinaryIO) -> tuple[DataPumpDumpFile, str]:
+        """Download a dump file from the main server into `file`.
 
         Return a pair: the size and checksum that the main server reported, and the received data's SHA-256.
         """
@@ -161,12 +158,11 @@ class MainServerDumpClient:
         ) as process:
             assert process.stdout is not None
             assert process.stderr is not None
-            with open(partial_file, "wb", opener=_open_with_mode_0600) as file:
-                while piece := process.stdout.read(CHUNK):
-                    file.write(piece)
-                    digest.update(piece)
-                    if file.tell() % STEP_BYTES == 0:
-                        os.fdatasync(file)
+            while piece := process.stdout.read(CHUNK):
+                file.write(piece)
+                digest.update(piece)
+                if file.tell() % STEP_BYTES == 0:
+                    os.fdatasync(file)
             output = process.stderr.read().decode(errors="replace").strip()
         last_line = (output.splitlines() or [f"ssh exited with status {process.returncode}"])[-1]
         if process.returncode:
@@ -333,10 +329,6 @@ def run_program(
         output = f"{result.stdout}\n{result.stderr}".strip() or f"{arguments[0]} exited with status {result.returncode}"
         raise StepFailed(failure_message, where=find_error_cause(output) or output.splitlines()[-1].strip())
     return f"{result.stderr}\n{result.stdout}".strip()
-
-
-def _open_with_mode_0600(path: str, flags: int) -> int:
-    return os.open(path, flags, 0o600)
 
 
 def require_free_space(folder: Path, needed_bytes: int) -> None:

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import json
-import os
 from collections.abc import Collection
 from dataclasses import asdict, dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
+from lab.core.atomic import write_atomically
 from lab.core.errors import BadInput
 from lab.core.text import _
 from lab.services.emergency.settings import EmergencySettings
@@ -223,19 +223,13 @@ def without_checksums(fields: list[tuple[str, Any]]) -> dict[str, Any]:
 
 def write_database_copy_catalog(state_folder: Path, catalog: DatabaseCopyCatalog) -> None:
     """Save the list of database copies to copies.json in the folder `state_folder`, replacing it atomically."""
-    write_file_durably(state_folder / FILE, json.dumps(catalog.as_dict(), indent=1, ensure_ascii=False) + "\n")
+    write_state_file(state_folder / FILE, json.dumps(catalog.as_dict(), indent=1, ensure_ascii=False) + "\n")
 
 
-def write_file_durably(path: Path, text: str) -> None:
-    """Replace a file atomically and durably, with mode 0600."""
+def write_state_file(path: Path, text: str) -> None:
+    """Replace a file that only its owner may read, and create its folder if that is missing."""
     path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
-    temporary = path.with_name(path.name + ".new")
-    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    with os.fdopen(descriptor, "w", encoding="utf-8") as file:
-        file.write(text)
-        file.flush()
-        os.fsync(file.fileno())
-    temporary.replace(path)
+    write_atomically(path, text, 0o600)
 
 
 def find_unused_schema(catalog: DatabaseCopyCatalog, copies_to_keep: int) -> str:

@@ -25,7 +25,7 @@ from lab.services.emergency.copies import (
     read_database_copy_catalog,
     utc_now,
     write_database_copy_catalog,
-    write_file_durably,
+    write_state_file,
 )
 from lab.services.emergency.facts import open_connection
 from lab.services.emergency.own import prepare_copy_with_hospital_sql, read_sequence_restart_values
@@ -217,7 +217,7 @@ def require_emergency_system_closed(settings: EmergencySettings) -> EmergencyAct
 
 def _write_app_settings_and_open_firewall(settings: EmergencySettings, activation: EmergencyActivationRecord) -> None:
     lines = {"HIS_USER": activation.schema, "HIS_EMERGENCY_COPY": activation.moment}
-    write_file_durably(settings.state / APPLICATION, "".join(f"{name}={value}\n" for name, value in lines.items()))
+    write_state_file(settings.state / APPLICATION, "".join(f"{name}={value}\n" for name, value in lines.items()))
     _update_firewall(settings)
 
 
@@ -320,4 +320,4 @@ def _require_declared_emergency(settings: EmergencySettings) -> EmergencyActivat
 
 
 def _save_activation_record(settings: EmergencySettings, activation: EmergencyActivationRecord) -> None:
-    write_file_durably(settings.state / FILE, json.dumps(activation.as_dict(), indent=1, ensure_ascii=False) + "\n")
+    write_state_file(settings.state / FILE, json.dumps(activation.as_dict(), indent=1, ensure_ascii=False) + "\n")

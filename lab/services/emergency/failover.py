@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import hashlib
 import json
-import os
 import re
 import subprocess
 import sys
@@ -15,15 +14,17 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, TextIO
+from typing import Any
 
 import click
 import oracledb
 
+from lab.core.atomic import open_atomically
 from lab.core.errors import BadInput
 from lab.core.plugins import load_plugin
 from lab.services.emergency.business import FAILOVER_SEQUENCE_GAP, EmergencyPlugin
 from lab.services.emergency.checksums import read_plain_rows
+from lab.services.emergency.copies import write_state_file
 from lab.services.emergency.facts import TABLES, open_connection
 from lab.services.emergency.output import print_json, run_command_line
 
@@ -84,22 +85,6 @@ def read_new_primary(settings_file: Path) -> NewPrimary:
     return NewPrimary(**settings, folder=state_file.with_name(f"failover-{state['epoch']}"))
 
 
-@contextmanager
-def _write_private_file(path: Path) -> Iterator[TextIO]:
-    """Write a file with mode 0600, which gets its name only when it is complete and on the disk."""
-    path.parent.mkdir(mode=0o700, exist_ok=True)
-    temporary = path.with_suffix(".new")
-    temporary.touch(mode=0o600)
-    with temporary.open("w", encoding="utf-8") as file:
-        yield file
-        file.flush()
-        os.fsync(file.fileno())
-    temporary.rename(path)
-    folder = os.open(path.parent, os.O_RDONLY)
-    os.fsync(folder)
-    os.close(folder)
-
-
 def _run_as_sysdba(*statements: str) -> list[str]:
     """Run statements in SQL*Plus on this server, and return the output of each. Raises BadInput if it ends early."""
     script = SQLPLUS_SETTINGS + "".join(f"{statement};\nPROMPT {END_MARK}\n" for statement in statements) + "EXIT\n"
@@ -130,8 +115,8 @@ def raise_sequences_once(targets_file: Path) -> dict[str, str]:
     sequences = _read_sequences()
     if not targets_file.exists():
         targets = {name: position + step * FAILOVER_SEQUENCE_GAP for name, (position, step) in sequences.items()}
-        with _write_private_file(targets_file) as file:
-            json.dump({name: target for name, target in targets.items() if '."ISEQ$$' not in name}, file)
+        targets = {name: target for name, target in targets.items() if '."ISEQ$$' not in name}
+        write_state_file(targets_file, json.dumps(targets))
     targets = json.loads(targets_file.read_text())
 
     def list_behind(positions: dict[str, tuple[int, int]]) -> list[str]:
@@ -216,9 +201,14 @@ def save_extra_rows(settings: Path) -> None:
     """
     primary, counts = read_new_primary(settings), dict[str, int]()
     path = primary.folder / "extra-rows.jsonl"
-    with primary.connect() as new, primary.connect(primary.old_primary_dsn) as old, _write_private_file(path) as file:
+    primary.folder.mkdir(mode=0o700, exist_ok=True)
+    with (
+        primary.connect() as new,
+        primary.connect(primary.old_primary_dsn) as old,
+        open_atomically(path, 0o600, only_writer=True) as file,
+    ):
         for table, row in find_extra_rows(old, new):
-            print(json.dumps({"table": table, "row": row}, ensure_ascii=False, default=str), file=file)
+            file.write(json.dumps({"table": table, "row": row}, ensure_ascii=False, default=str).encode() + b"\n")
             counts[table] = counts.get(table, 0) + 1
     print_json({"file": str(path), "rows": counts})
 

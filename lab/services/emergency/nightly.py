@@ -33,7 +33,7 @@ from lab.services.emergency.copies import (
     read_database_copy_catalog,
     utc_now,
     write_database_copy_catalog,
-    write_file_durably,
+    write_state_file,
 )
 from lab.services.emergency.datapump import find_unproved_objects, summarise_errors
 from lab.services.emergency.declaration import read_last_emergency_activation
@@ -236,7 +236,7 @@ class NightlyCopyJob:
             "seconds": self.seconds,
             "failed": failure_message,
         }
-        write_file_durably(self.settings.state / PROGRESS, json.dumps(progress) + "\n")
+        write_state_file(self.settings.state / PROGRESS, json.dumps(progress) + "\n")
 
     def _record_and_send_alarm(self, reason: str) -> None:
         alarm = NightlyCopyAlarm(utc_now().isoformat(), self.stage, reason)

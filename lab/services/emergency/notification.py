@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
-from lab.services.emergency.copies import NightlyCopyAlarm, write_file_durably
+from lab.services.emergency.copies import NightlyCopyAlarm, write_state_file
 from lab.services.emergency.settings import EmergencySettings
 
 FILE = "notice.txt"
@@ -29,9 +29,9 @@ def save_and_send_warnings(settings: EmergencySettings, warnings: list[str]) -> 
 
 
 def _save_and_send(settings: EmergencySettings, text: str) -> None:
-    write_file_durably(settings.state / FILE, text)
+    write_state_file(settings.state / FILE, text)
     if settings.notice and (failure := _run_notification_command(settings.notice, text)):
-        write_file_durably(settings.state / FILE, f"{text}NOT SENT by {settings.notice[0]}: {failure}\n")
+        write_state_file(settings.state / FILE, f"{text}NOT SENT by {settings.notice[0]}: {failure}\n")
 
 
 def read_saved_alarm_message(state_folder: Path) -> str:

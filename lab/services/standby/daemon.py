@@ -15,9 +15,10 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from lab.core.atomic import write_atomically
 from lab.services.standby import link
 from lab.services.standby.site import PROBES, STEPS, BrokerManagedDatabase, run_program
-from lab.services.standby.state import OTHER_SITE, WITNESS, BrokerError, BrokerSettings, Role, write_json_durably
+from lab.services.standby.state import OTHER_SITE, WITNESS, BrokerError, BrokerSettings, Role
 
 INTERVAL_S = 1.0
 ALERT_INTERVAL_S = 5.0
@@ -100,7 +101,9 @@ class BrokerDaemon:
             return self._exchange_epoch(*arguments)
         if (self._settings.site, request_name) == (WITNESS, "store_epochs"):  # to show that it can
             with database.lock:
-                return write_json_durably(Path(self._settings.state_file), self._read_epochs())
+                return write_atomically(
+                    Path(self._settings.state_file), json.dumps(self._read_epochs()), only_writer=True
+                )
         if self._settings.site == WITNESS or request_name not in ("status", "send", *PROBES, *STEPS):
             raise BrokerError(f"Unknown request {request_name!r}")
         if request_name == "status":
@@ -128,7 +131,7 @@ class BrokerDaemon:
             stored = self._read_epochs()
             epochs = stored | {key: max(epoch, stored.get(key, 0)) for key in (configuration_id, caller)}
             if epochs != stored and epoch:
-                write_json_durably(Path(self._settings.state_file), epochs)
+                write_atomically(Path(self._settings.state_file), json.dumps(epochs), only_writer=True)
             other = epochs.get(OTHER_SITE[caller], 0)
             return max(epochs[configuration_id], other if other > epochs[caller] else 0)
 

@@ -20,6 +20,7 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
+from lab.core.atomic import write_atomically
 from lab.services.standby.link import COMMAND_TIMEOUT_S, CONNECT_TIMEOUT_S, call_site
 from lab.services.standby.state import (
     ABANDONED,
@@ -30,7 +31,6 @@ from lab.services.standby.state import (
     BrokerSettings,
     Role,
     SiteState,
-    write_json_durably,
 )
 
 EPOCH_TIMEOUT_S = 1.5  # what a silent standby or witness adds to the start of the primary
@@ -409,4 +409,4 @@ class BrokerManagedDatabase:
         state = replace(self.state, **changes)
         if state.role != Role.PRIMARY:
             self._held.touch()
-        write_json_durably(self._file, asdict(state))
+        write_atomically(self._file, json.dumps(asdict(state)), only_writer=True)

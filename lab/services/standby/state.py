@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-import json
-import os
 from dataclasses import dataclass
 from enum import StrEnum
-from pathlib import Path
 from typing import Any
 
 MAIN, DR, WITNESS = "main", "dr", "witness"  # the pair, the disaster-recovery centre, and the quorum device's server
@@ -86,18 +83,3 @@ class BrokerSettings:
     database_port: int = 1521
     listen: str = ""
     run_folder: str = "/run/lab-standby"
-
-
-def write_json_durably(path: Path, value: Any) -> None:
-    """Replace a JSON file, so that a power loss leaves either the old content or the new."""
-    temporary = path.with_suffix(".new")
-    with temporary.open("w") as file:
-        json.dump(value, file)
-        file.flush()
-        os.fsync(file.fileno())
-    temporary.rename(path)
-    folder = os.open(path.parent, os.O_RDONLY)
-    try:
-        os.fsync(folder)
-    finally:
-        os.close(folder)

@@ -14,10 +14,10 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from lab.core.errors import LabBusy, LabError, LabNotRunning, StepFailed
+from lab.core.ownership import replace_file
 from lab.core.settings import LabSettings
 from lab.core.text import Language, _, restored, translations
 from lab.core.wait import wait_until
-from lab.results.store import write_atomically
 
 REPLY_TIMEOUT_S = 600.0
 MODULE, EXERCISE_MODULE = "lab.training.drills", "lab.training.exercises"  # an exercise has a drill in it
@@ -102,7 +102,7 @@ class DrillState:
         """Merge values into drill.json."""
         self.folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         with _WRITE_LOCK:
-            write_atomically(self.folder / "drill.json", to_bilingual_json({**self.read_drill_json(), **values}) + "\n")
+            replace_file(self.folder / "drill.json", to_bilingual_json({**self.read_drill_json(), **values}) + "\n")
 
     def log_event(self, kind: str, where: str = "", what: str = "", at: float = 0.0) -> None:
         """Append an event, by default with the current time. This is safe across processes."""
@@ -120,7 +120,7 @@ class DrillState:
         calls, heard = [event for event in self.events() if event.kind in NOTIFICATION_KINDS], self.folder / "heard"
         read_count = int(heard.read_text()) if heard.exists() else 0
         if len(calls) > read_count:
-            write_atomically(heard, str(len(calls)))
+            replace_file(heard, str(len(calls)))
         return calls[read_count:]
 
     def read_all_events_and_log_access(self) -> list[DrillTimelineEvent]:
@@ -168,7 +168,7 @@ class DrillState:
         """Send a request to the drill's process and return its answer. Raise LabNotRunning, LabBusy or StepFailed."""
         self.require_running_drill()
         name = f"{time.time_ns()}-{os.getpid()}"
-        write_atomically(
+        replace_file(
             self.requests_folder / f"{name}.ask.json",
             json.dumps({"clause": name, "what": what, "detail": detail}) + "\n",
         )

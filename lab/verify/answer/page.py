@@ -11,11 +11,11 @@ from statistics import mean
 import jinja2
 
 from lab.core.errors import RunDataIncomplete
+from lab.core.ownership import replace_file
 from lab.core.privacy import mask_script
 from lab.core.text import _, local, reader_language
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
-from lab.results.store import write_atomically
 from lab.verify.answer.comments import drop_comments
 from lab.verify.answer.decision import GO, NO_GO
 from lab.verify.answer.report import ChangeVerificationReport
@@ -80,7 +80,7 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
         if shown
         else [],
     )
-    write_atomically(path := report.folder / "decision.html", page)
+    replace_file(path := report.folder / "decision.html", page)
     return path
 
 

@@ -15,6 +15,7 @@ import docker
 from docker.models.containers import Container
 from docker.types import Mount
 
+from lab.core.atomic import open_atomically
 from lab.core.errors import StepFailed
 from lab.core.settings import state_root_folder
 from lab.core.shell import ShellScript
@@ -96,9 +97,8 @@ def _download_repository(
         apt = stack.enter_context(temporary_apt_config()) if packages else None
         access = {"volumes": [*apt.bind_mounts], "environment": apt.environment} if apt else {}
         container = stack.enter_context(run_in_temp_container(client, image, script, mounts=mounts, **access))
-        with archive.with_suffix(".partial").open("wb") as file:
+        with open_atomically(archive, only_writer=True) as file:
             file.writelines(container.get_archive(str(REPOSITORY))[0])
-    archive.with_suffix(".partial").replace(archive)
 
 
 def read_package_lists(archive: Path) -> PackageLists:

@@ -86,11 +86,11 @@ def test_flyway_fails_with_an_error_on_standard_output(monkeypatch: pytest.Monke
 
 
 def test_only_abandoned_folders_and_exports_are_removed(vendor: Path) -> None:
-    archive, client, container = state_root_folder() / "cache/payloads/image-1.new", Mock(), Mock()
+    archive, client, container = state_root_folder() / "cache/payloads/.image-1.tar.part", Mock(), Mock()
     client.containers.list.return_value = [container]
     archive.parent.mkdir(parents=True)
     archive.touch()
-    with temporary_locked_folder("lab-locust-") as used, archive.with_suffix(".lock").open("w") as lock:
+    with temporary_locked_folder("lab-locust-") as used, archive.with_name("image-1.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         abandoned = shutil.copytree(used, vendor.with_name("lab-locust-killed"))
         remove_abandoned_exports_and_folders(client)

@@ -172,7 +172,7 @@ def test_a_listener_on_another_servers_address_stops_a_switchover_before_it_clos
 
 
 def test_a_witness_that_cannot_store_is_named_and_stops_no_switchover(sites: Sites) -> None:
-    (sites.root / WITNESS / "state.new").mkdir()
+    (sites.root / WITNESS / ".state.part").mkdir()
     assert [problem[:2] for problem in find_problems(sites.broker.examine_both_sites())] == [(WITNESS, "witness-lost")]
     sites.broker.switchover(DR)
 

@@ -85,3 +85,10 @@ def test_the_emergency_program_finds_its_plugin_in_its_payload(tmp_path: Path) -
 
 def test_tests_of_a_role_do_not_count() -> None:
     assert "tests" in content.IGNORED
+
+
+@pytest.mark.parametrize("module", ["array.__main__", "array.controller", "standby.daemon"])
+def test_a_program_without_libraries_imports_from_its_payload_alone(module: str, tmp_path: Path) -> None:
+    packed = payload._pack_package_with_imports(f"services/{module.partition('.')[0]}", PROJECT)
+    subprocess.run(["tar", "-xz"], input=packed, cwd=tmp_path, check=True)
+    subprocess.run([sys.executable, "-S", "-c", f"import lab.services.{module}"], cwd=tmp_path, env={}, check=True)

@@ -88,7 +88,7 @@ def test_a_run_killed_while_it_is_sealed_is_unfinished_and_not_forged(monkeypatc
             raise SystemExit
 
     folder = write(SHORT)
-    monkeypatch.setattr(store, "write_atomically", killed)
+    monkeypatch.setattr(store, "replace_file", killed)
     with pytest.raises(SystemExit):
         folder.save_verdict_and_sign(VERDICT)
     assert verify_run_signature(folder.path) == RunSignatureCheckResult()
