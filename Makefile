@@ -1,4 +1,5 @@
-# Every target sets up what it needs; none needs another command before it. `make help` lists them.
+# Every target sets up what it needs; none needs another command before it. `make help` lists them,
+# but for the parts of the tests, which are in .github/CONTRIBUTING.md.
 SHELL := /bin/bash
 .SHELLFLAGS := -eu -o pipefail -c
 .DEFAULT_GOAL := help
@@ -104,33 +105,30 @@ check: privileges $(DEVELOPS) ## After `make test`, before a pull request: lint,
 test-images: docker $(DEVELOPS)
 	@$(BIN)/python -m tests.images
 
-test-unit: $(DEVELOPS) ## The tests that need nothing but Python
+test-unit: $(DEVELOPS)
 	@$(BIN)/pytest $(SIDE_BY_SIDE) $(UNIT)
 
 test-slow-unit: $(DEVELOPS)
 	@$(BIN)/pytest $(SIDE_BY_SIDE) -m "slow and not (thorough or style)" $(UNIT)
 
-test-clients: $(DEVELOPS) ## Real clients against the stand-in, the disk array and a cashier's PC as processes
+test-clients: $(DEVELOPS)
 	@$(BIN)/pytest $(SIDE_BY_SIDE) $(CLIENTS)
 
-test-containers: docker $(DEVELOPS) ## Single containers: the stand-in's image, faults, the lab's own care for the machine
+test-containers: docker $(DEVELOPS)
 	@$(BIN)/pytest --timeout 1800 $(CONTAINERS)
 
-test-replica: docker $(DEVELOPS) ## A replica's servers, each as its role has made it, then whole rehearsals on it
+test-replica: docker $(DEVELOPS)
 	@$(BIN)/pytest --timeout 3600 --durations 10 $(REPLICA)
 
-test-standin: docker $(DEVELOPS) ## All of the stand-in's tests, the drivers' own whole; before a change of lab/standin is done
+test-standin: docker $(DEVELOPS)
 	@$(BIN)/pytest -m "" $(SIDE_BY_SIDE) $(STANDIN) tests/integration/sample/his tests/integration/replica tests/integration/services/dbclient
 	@$(BIN)/pytest -m "" tests/machine/test_standin_*.py
-
-test-setups: docker $(DEVELOPS) ## The default suite with RAC's timing, a site's application, a DBA's export, and the double of XE; goes on where it was stopped
-	@$(BIN)/python -m tests.setups $(SETUPS)
 
 .PHONY: box
 box: $(READY) ## Build Vagrant boxes in dist/, with a new bundle inside or with BUNDLE=FILE; PROVIDERS="libvirt virtualbox"
 	@bash .ci/box/build "$(BUNDLE)"
 
-test-vm: ## Run the lab in a stock Debian: ARGS="programs trixie" (default), "docker forky", "bundle trixie", "array trixie" or "kernel bookworm"
+test-vm:
 	@bash tests/vm/run $(or $(ARGS),programs trixie)
 
 # tests/tiers.py refuses skips, takes one case of each long table, and omits what has passed.
@@ -138,9 +136,9 @@ TIER = $(BIN)/pytest -p tests.tiers -m ""
 SHARD ?= 1/1
 SLICE = --group $(subst /, --splits ,$(SHARD))
 
-.PHONY: test-images test-slow-unit all-local all-replica all-rehearsals all-setups
+.PHONY: test-images test-slow-unit all-local all-replica all-rehearsals
 test-all: $(DEVELOPS) ## Every test, with one case of each long table (or CASES=all); takes hours, and goes on where it was stopped. SHARD=2/8 runs a part
-	@$(MAKE) --no-print-directory -j 1 --keep-going $(if $(filter 1/%,$(SHARD)),lint all-local all-setups) all-replica all-rehearsals
+	@$(MAKE) --no-print-directory -j 1 --keep-going $(if $(filter 1/%,$(SHARD)),lint all-local test-setups) all-replica all-rehearsals
 
 # The thorough ones of these tests mostly wait, so each processor takes two.
 all-local: docker $(DEVELOPS)
@@ -149,8 +147,8 @@ all-local: docker $(DEVELOPS)
 all-replica: docker $(DEVELOPS)
 	@$(TIER) -v --timeout 3600 $(SLICE) $(REPLICA)
 
-all-setups: docker $(DEVELOPS)
-	@$(BIN)/python -m tests.setups --resume
+test-setups: docker $(DEVELOPS)
+	@$(TIER) -v -s -k "$(SETUPS)" tests/setups.py
 
 all-rehearsals: export LAB_NAME = rehearsals
 all-rehearsals: export LAB_RUNS = $(CURDIR)/.lab/test-runs/$(RELEASE)

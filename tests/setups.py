@@ -1,13 +1,10 @@
 """`make test-setups`: the default suite in each set-up that we recommend, through the commands that a user types.
 
-A call goes on where the last one stopped: a rehearsal that has passed is not repeated, even after a new commit.
-When all have passed, the next call begins anew, and so does a new version. Name set-ups as arguments to run only those.
-With `--resume`, which `make test-all` gives, a complete pass still counts where `tests/tiers.py` would count it.
+Each set-up is one test, so `tests/tiers.py` omits those that have passed.
 """
 
 import json
 import os
-import shlex
 import shutil
 import subprocess
 import sys
@@ -16,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import docker
+import pytest
 
 from lab.core.settings import PROJECT, make_state_folder, state_root_folder
 from lab.results.store import list_runs_in_folder
@@ -23,7 +21,7 @@ from lab.results.verdict import Outcome
 from tests import dba_site
 from tests.oracle_double import EDITIONS, build_double
 from tests.replica.test_login_application import write_site
-from tests.tiers import VERSION, identify_code
+from tests.tiers import VERSION
 
 LAB = [sys.executable, "-m", "lab.cli"]
 
@@ -46,7 +44,6 @@ class Setup:
 def make_site_with_standby(folder: Path) -> dict[str, str]:
     """Write a site whose own application has two programs on each server."""
     site = folder / "clinic"
-    shutil.rmtree(site, ignore_errors=True)
     write_site(site)
     with (site / "site.yml").open("a", encoding="utf-8") as file:
         file.write("standby: true\n")
@@ -82,46 +79,25 @@ def list_open_tests(planned: list[dict[str, str]], runs: Path) -> list[str]:
     return [row["test"] for row in planned if not has_passed.get((row["procedure"], row["trigger"], row["target"]))]
 
 
-def run_setup(name: str, folder: Path) -> bool:
-    """Run what has not yet passed in a set-up, remove its replica, and return whether all has passed now."""
+@pytest.mark.thorough
+@pytest.mark.catalogue
+@pytest.mark.timeout(4 * 3600)
+@pytest.mark.parametrize("name", SETUPS)
+def test_the_default_suite_passes(name: str) -> None:
     setup = SETUPS[name]
+    folder = state_root_folder() / "test-runs" / "setups" / VERSION / name
     runs = folder / "runs"
+    shutil.rmtree(folder, ignore_errors=True)  # an earlier run must not stand in for a missing one
     make_state_folder(folder)
-    environment = os.environ | {"LAB_NAME": name, "LAB_RUNS": str(runs), "LAB_SITE": ""} | setup.prepare(folder)
+    environment = os.environ | {"LAB_NAME": name, "LAB_RUNS": str(runs), "LAB_SITE": "", "PYTEST_ADDOPTS": ""}
+    environment |= setup.prepare(folder)
     planned = json.loads(subprocess.check_output([*LAB, "rehearse", "--list", "--json"], env=environment))
-    # If only something around the rehearsals has failed, such as `lab doctor`, the command still needs one of them.
-    tests = list_open_tests(planned, runs) or [planned[0]["test"]]
-    print(f"{name}: {len(tests)} of {len(planned)} rehearsals to run, in {runs}", flush=True)
-    deselect = [f"--deselect={row['test']}" for row in planned if row["test"] not in tests]
+    assert planned
+    print(f"{name}: {len(planned)} rehearsals to run, in {runs}", flush=True)
     try:
-        status = subprocess.call(setup.command, env=environment | {"PYTEST_ADDOPTS": shlex.join(deselect)})
+        subprocess.check_call(setup.command, env=environment)
         for command in setup.afterwards:
-            status = status or subprocess.call(command, env=environment, cwd=folder)
+            subprocess.check_call(command, env=environment, cwd=folder)
     finally:
         subprocess.call([*LAB, "down"], env=environment)
-    return status == 0 and not list_open_tests(planned, runs)
-
-
-def main(names: list[str], *, resume: bool = False) -> int:
-    """Run these set-ups, or all. Return 0 if they have passed, 1 if not, and 2 for an unknown name."""
-    if unknown := set(names) - SETUPS.keys():
-        print(f"setups: There is no set-up {min(unknown)!r}. Use {', '.join(SETUPS)}", file=sys.stderr)
-        return 2
-    root = state_root_folder() / "test-runs" / "setups" / VERSION
-    passed = {name: root / name / "passed" for name in SETUPS}
-    if all(path.exists() for path in passed.values()):
-        is_same_code = all(path.read_text() == identify_code(PROJECT) for path in passed.values())
-        if not (resume and (is_same_code or os.environ.get("KEEP_PASSES"))):
-            print(f"All set-ups passed last time. Deleting those runs in {root}, and beginning anew")
-            shutil.rmtree(root)
-    chosen = names or list(SETUPS)
-    for name in chosen:
-        if not passed[name].exists() and run_setup(name, root / name):
-            passed[name].write_text(identify_code(PROJECT))
-    for name, path in passed.items():
-        print(f"{name}: passed, finished on {path.read_text()}" if path.exists() else f"{name}: has not passed")
-    return 0 if all(passed[name].exists() for name in chosen) else 1
-
-
-if __name__ == "__main__":
-    sys.exit(main([word for word in sys.argv[1:] if word != "--resume"], resume="--resume" in sys.argv))
+    assert list_open_tests(planned, runs) == []

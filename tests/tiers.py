@@ -1,4 +1,4 @@
-"""The pytest plugin behind `make test-all`: `pytest -p tests.tiers -m ""`.
+"""The pytest plugin behind `make test-all` and `make test-setups`: `pytest -p tests.tiers -m ""`.
 
 It fails a skip that is not listed here, takes one case of each long table, and omits what has passed on this very code.
 `CASES=all` takes every case. With `KEEP_PASSES=yes`, passes on earlier commits of this version count too.
@@ -19,7 +19,7 @@ from lab.core.topology import NO_ENCRYPTION
 
 # What installing a Debian package cannot change.
 ALLOWED_SKIPS = (NO_ENCRYPTION.en, "needs actionlint, which conda-forge has")
-LIVE = ("tests/hosts/", "tests/machine/", "tests/rehearsals/", "tests/replica/")
+LIVE = ("tests/hosts/", "tests/machine/", "tests/rehearsals/", "tests/replica/", "tests/setups.py")
 WITHOUT_RECORDS = (".", ":!tests/rehearsals/durations.json", ":!tests/unit/verify/recorded")
 VERSION = version(DISTRIBUTION)
 CACHE_KEY = f"tiers/outcomes-{VERSION}"

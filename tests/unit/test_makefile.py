@@ -1,6 +1,7 @@
 """No target of the Makefile needs another command before it, even on a machine without Docker."""
 
 import os
+import re
 import sys
 from pathlib import Path
 from subprocess import check_output, run
@@ -11,7 +12,7 @@ from lab.core.settings import PROJECT
 
 WITH_CONTAINERS = [
     *("test-images", "test-containers", "test-replica", "test-standin", "test-setups"),
-    *("all-local", "all-replica", "all-setups"),
+    *("all-local", "all-replica"),
 ]
 
 
@@ -36,3 +37,11 @@ def test_an_unusable_docker_stops_make_with_one_line():
     assert done.returncode == 2
     reason, _ = done.stderr.splitlines()  # the second line is make's own
     assert "Docker" in reason or "root" in reason  # without root, that is the first cause
+
+
+def test_help_shows_three_test_targets_and_the_guide_the_others():
+    shown = check_output(["make", "--no-print-directory", "help"], cwd=PROJECT, text=True)
+    assert re.findall(r"^(?:test|check|all)\S*", shown, re.MULTILINE) == ["test", "check", "test-all"]
+    guide = (PROJECT / ".github/CONTRIBUTING.md").read_text()
+    targets = re.findall(r"^((?:test|all)-[a-z-]+):", (PROJECT / "Makefile").read_text(), re.MULTILINE)
+    assert [name for name in targets if f"{name}`" not in guide] == []
