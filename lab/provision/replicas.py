@@ -7,11 +7,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
+from importlib.metadata import version
 from pathlib import Path
 from typing import Any
 
 from lab.core import settings as lab_settings
 from lab.core.errors import LabNotRunning
+from lab.core.settings import DISTRIBUTION
 from lab.core.text import Say, _, labelled
 from lab.provision.application_servers import temporarily_stop_application, wait_for_application
 from lab.provision.diagnosis import explain_timeout_with_connect_string
@@ -82,6 +84,7 @@ def up(replica: SiteReplica, progress: Say = ignore_progress_message, *, new_dat
     """Build missing images, start stopped servers, and wait until the replica can commit transactions.
 
     Existing data are kept. If `new_data` is true, data from a different build are replaced.
+    A replica of another release is always replaced.
 
     Raises:
         LabError: The replica cannot be built or started.
@@ -90,6 +93,9 @@ def up(replica: SiteReplica, progress: Say = ignore_progress_message, *, new_dat
     with lab_lock(replica.settings), convert_docker_errors():
         with _timed(seconds, "prepare"):
             replica.connect_to_docker(progress)
+            if _is_of_another_release(replica):
+                progress(_("another release of the lab made this replica, so it is made again with the initial data"))
+                down(replica, progress=progress)
             _prepare_machine(replica, progress)
         with _timed(seconds, "images"):
             disks = list_volume_names_for_server_type(replica.topology, "disk")
@@ -117,6 +123,8 @@ def reset(
     """
     seconds: dict[str, float] = {}
     with lab_lock(replica.settings), convert_docker_errors():
+        if _is_of_another_release(replica):
+            return up(replica, progress)
         if after_failure:
             keep_server_logs(replica.topology, get_engine(replica.settings.engine).command_by_database_action["log"])
             _forget_data(replica)
@@ -287,10 +295,16 @@ def _check_machine(replica: SiteReplica, progress: Say, servers_to_start: int) -
 
 def _save_image_tags(replica: SiteReplica, images: LabDockerImageTags) -> None:
     """Save the current Docker image tags in images.json. If they have changed, delete outdated images."""
-    record = json.dumps({"hosts": images.hosts, "golden": images.golden})
+    record = json.dumps({"hosts": images.hosts, "golden": images.golden, "release": version(DISTRIBUTION)})
     if not _tags_file(replica).exists() or _tags_file(replica).read_text() != record:
         _tags_file(replica).write_text(record)
         remove_obsolete_images(replica.client, replica.settings, images.all_tags())
+
+
+def _is_of_another_release(replica: SiteReplica) -> bool:
+    with suppress(OSError, ValueError):
+        return bool(json.loads(_tags_file(replica).read_text()).get("release") != version(DISTRIBUTION))
+    return False
 
 
 def _read_image_tags(replica: SiteReplica) -> tuple[dict[str, str], str]:

@@ -235,7 +235,7 @@ NEWER = "insert into sys.bootstrap$ values ('999_newer.sql')"
         ("echo 99 >/opt/oracle/oradata/standin/PG_VERSION", "is one of PostgreSQL 99; use the image that made it"),
         (
             f'cd /opt/oracle/bin && ./dbstart && ./dbsql "{NEWER}" && ./dbstop'.replace("$", "\\$"),
-            "newer than this image",
+            "is of another version (999_newer.sql)",
         ),
     ],
 )

@@ -28,36 +28,21 @@ PRIVILEGES = (
     "UNLIMITED TABLESPACE",
 )
 
-# Scripts of earlier versions that are gone: later ones make all that is still wanted.
-RETIRED = frozenset(
-    {
-        "050_sessions.sql",
-        "110_dictionary.sql",
-        "140_distributed.sql",
-        "220_vectors.sql",
-        "330_dictionary_code.sql",
-        "350_type_names.sql",
-        "397_zoned_conversions.sql",
-        "500_calls_in_queries.sql",
-        "900_dictionary_names.sql",
-    }
-)
 
-
-class NewerDictionary(Exception):
-    """The database was made or opened by a newer stand-in; use that one."""
+class UnknownDictionary(Exception):
+    """The database was made or opened by a stand-in with other scripts; use that one."""
 
 
 def bootstrap(dsn: str, password: str) -> bool:
-    """Apply what is missing; True when anything was. Raises NewerDictionary.
+    """Apply what is missing; True when anything was. Raises UnknownDictionary.
 
     password: of SYS and SYSTEM, used only when they are made."""
     scripts = {one.name: one for one in resources.files("standin.pg").joinpath("sql").iterdir()}
     with psycopg.connect(dsn, autocommit=True) as connection:
         applied = _applied(connection)
-        if unknown := applied - scripts.keys() - RETIRED:
-            text = f"the database's dictionary is newer than this image ({min(unknown)}): use a newer image"
-            raise NewerDictionary(text)
+        if unknown := applied - scripts.keys():
+            text = f"the database's dictionary is of another version ({min(unknown)}): use the image that made it"
+            raise UnknownDictionary(text)
         missing = sorted(name for name in scripts.keys() - applied if name.endswith(".sql"))
         for name in missing:
             _apply(connection, name, scripts[name].read_text(encoding="utf-8"))

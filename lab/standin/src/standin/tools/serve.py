@@ -14,7 +14,7 @@ import standin.pg  # noqa: F401  (loaded now, while the database recovers)
 from standin import config
 from standin.__main__ import CANNOT_START
 from standin.__main__ import main as serve
-from standin.pg.bootstrap import NewerDictionary, bootstrap
+from standin.pg.bootstrap import UnknownDictionary, bootstrap
 
 RECOVERY_SECONDS = 100.0
 INTERVAL = 0.05  # each attempt costs the recovery a process
@@ -41,7 +41,7 @@ def main(path: str) -> int:
     # SYS and SYSTEM get a random password until resetPassword gives them one.
     try:
         bootstrap(dsn, secrets.token_hex(16))
-    except NewerDictionary as error:
+    except UnknownDictionary as error:
         print(f"standin: {error}", file=sys.stderr)
         return CANNOT_START
     return serve(["--config", path])

@@ -2,17 +2,13 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Iterator
 from contextlib import contextmanager
-from importlib import resources
 
 import psycopg
 import pytest
 
-from standin.pg.bootstrap import RETIRED, NewerDictionary, bootstrap
-from standin.sql.catalog import package_of
-from standin.sql.shapes import DeclaredCursor, ParameterShape
+from standin.pg.bootstrap import UnknownDictionary, bootstrap
 
 VALIDATORS = "SELECT lanname, lanvalidator::regproc::text FROM pg_language WHERE lanname IN ('sql', 'plpgsql')"
 ROUTINES = """SELECT p.oid, p.oid::regprocedure::text, l.lanname FROM pg_proc p JOIN pg_language l ON l.oid = p.prolang
@@ -68,29 +64,6 @@ def applied(dsn: str, script: str) -> Iterator[None]:
             session.execute("DELETE FROM sys.bootstrap$ WHERE version = %s", (script,))
 
 
-@pytest.mark.parametrize("script", sorted(RETIRED))
-def test_a_script_that_is_gone_is_known(postgres_dsn: str, script: str) -> None:
-    with applied(postgres_dsn, script):
-        assert not bootstrap(postgres_dsn, "manager")
-
-
 def test_a_script_that_is_not_known_is_refused(postgres_dsn: str) -> None:
-    with applied(postgres_dsn, "999_newer.sql"), pytest.raises(NewerDictionary, match="999_newer"):
+    with applied(postgres_dsn, "999_newer.sql"), pytest.raises(UnknownDictionary, match="999_newer"):
         bootstrap(postgres_dsn, "manager")
-
-
-def test_a_package_of_an_earlier_version_is_described_anew(connection: psycopg.Connection[tuple[object, ...]]) -> None:
-    opener = '"his"."zz_old.c$open"'
-    made = f'CREATE OR REPLACE FUNCTION {opener}("low" numeric) AS $$BEGIN\nOPEN "cursor$" FOR SELECT 1;\nEND$$'
-    cursors = {"c": {"parameters": [["low", "numeric", None]], "opener": opener, "shape": None}}
-    nothing = dict.fromkeys(("types", "variables", "routines", "exceptions"), {})
-    old = json.dumps({**nothing, "initial": ["PERFORM 1;"], "cursors": cursors, "made": [made]})
-    connection.execute("INSERT INTO package$ (owner, name, description) VALUES ('his', 'zz_old', %s)", (old,))
-    script = resources.files("standin.pg").joinpath("sql", "500_package_descriptions.sql")
-    connection.execute(script.read_bytes())
-    row = connection.execute("SELECT description FROM package$ WHERE name = 'zz_old'").fetchone()
-    assert row is not None
-    assert isinstance(row[0], dict)
-    package = package_of("his", "zz_old", row[0])
-    assert package.initial == ["PERFORM 1"]
-    assert package.cursors == {"c": DeclaredCursor((ParameterShape("low", "numeric"),), opener, None, "SELECT 1")}
