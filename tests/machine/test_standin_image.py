@@ -85,9 +85,8 @@ def test_the_health_check_fails_when_the_database_is_frozen_or_gone(standin):
     assert standin.run("healthcheck.sh").returncode == 1
     assert standin.run("/opt/oracle/bin/dbkill").returncode == 0
     assert standin.run("/opt/oracle/bin/dbprobe").returncode == 7
-    assert standin.run("/opt/oracle/bin/dbstatus").stdout == "closed\n"
     assert standin.run("/opt/oracle/bin/dbstart").returncode == 0
-    assert standin.run("/opt/oracle/bin/dbstatus").stdout == "open\n"
+    assert standin.run("/opt/oracle/bin/dbprobe").returncode == 0
 
 
 @pytest.mark.parametrize(

@@ -11,7 +11,8 @@ import oracledb
 from lab.sample.emergency.activation import EMERGENCY_SOURCE
 from lab.services.emergency.copies import utc_now
 
-BEFORE, DURING, AFTER = PERIODS = ("before", "during", "after")
+DURING = "during"
+PERIODS = ("before", DURING, "after")
 QUARTER = timedelta(minutes=15)  # every time zone offset is a multiple of this
 NOW = "SELECT TO_CHAR(SYSTIMESTAMP, 'YYYY-MM-DD HH24:MI:SS') FROM dual"
 TAKEN = """

@@ -142,11 +142,6 @@ class ValidRunCriteria:
         return bool(limits_from_dict(require(run.run.limits, "run.json: limits")).list_limits_looser_than(allowed))
 
 
-def clause_ids_passed_in_run(run: StoredRun) -> set[str]:
-    """Return the ids of the emergency plan's clauses that the run tested successfully."""
-    return set(dict(ClauseProver(read_emergency_plan()).find_proved_clauses(run)))
-
-
 def group_by_procedure(statuses: Sequence[ClauseRehearsalStatus]) -> dict[str, list[ClauseRehearsalStatus]]:
     """Group the rehearsal statuses of the emergency plan's clauses by the id of their procedure.
 

@@ -11,7 +11,7 @@ from .errors import ProtocolError
 from .packets import DATA_HEADER, HEADER, MAX_SMALL_PACKET, DataFlag, Packet, PacketType, packet
 
 MIN_SDU, MAX_SDU = 512, 2 * 1024 * 1024
-_SDU_OFFSET, _LENGTH_OFFSET, _LARGE_SDU_OFFSET = 14, 24, 58
+_LENGTH_OFFSET, _LARGE_SDU_OFFSET = 24, 58
 _FIXED_PART = 62
 _FLAGS_OFFSET, _REDIRECTED = 5, 0x04
 _WITH_DESCRIPTOR = 0x02  # without this flag, JDBC takes all data of a REDIRECT for the address (ORA-18951)
