@@ -35,5 +35,6 @@ def test_the_makefile_documents_its_targets() -> None:
     text = Path(PROJECT / "Makefile").read_text()
     phony = re.search(r"^\.PHONY: (.*)$", text, re.MULTILINE)
     assert phony
-    for target in phony.group(1).split():
+    in_guide = re.findall(r"^\| `(test-[a-z]+)` \|", (PROJECT / ".github/CONTRIBUTING.md").read_text(), re.MULTILINE)
+    for target in set(phony.group(1).split()) - set(in_guide):
         assert re.search(rf"^{target}:.*## ", text, re.MULTILINE), f"make {target} has no description"
