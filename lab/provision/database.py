@@ -203,9 +203,7 @@ class SiteDatabase:
     def read_schema_load(self) -> SchemaLoad:
         """Read how the schema was loaded, and what is left out. Raises StepFailed."""
         with self.connect() as connection, connection.cursor() as cursor:
-            if load := read_schema_load(cursor):
-                return load
-        raise StepFailed(_("An earlier release of the lab has loaded this schema"), todo=_("Run `lab reset`"))
+            return read_schema_load(cursor)
 
     def check_operations(self, say: Say) -> None:
         """Test each transaction in the site's operations/ folder, then run the queries in its checks/ folder.

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import oracledb
 
+from lab.core.errors import StepFailed
 from lab.core.text import _
 from lab.schema.scripts.export_runner import run_exported_statements
 from lab.schema.scripts.invalid_objects import find_invalid_objects
@@ -61,11 +62,11 @@ def store_schema_load(cursor: oracledb.Cursor, load: SchemaLoad) -> None:
         cursor.execute(WRITE_PART, [f"load-{start:012}", text[start : start + PART_BYTES]])
 
 
-def read_schema_load(cursor: oracledb.Cursor) -> SchemaLoad | None:
-    """Read the record, or return None if an earlier release has loaded the schema. Raises oracledb.Error."""
+def read_schema_load(cursor: oracledb.Cursor) -> SchemaLoad:
+    """Read the record. Raises oracledb.Error, and StepFailed if somebody has deleted its rows."""
     text = "".join(part for (part,) in cursor.execute(READ_PARTS))
     if not text:
-        return None
+        raise StepFailed(_("The record of how the schema was loaded is gone"), todo=_("Run `lab reset`"))
     values = json.loads(text)
     left_out, rejected = ([LeftOut(**item) for item in values[name]] for name in ("left_out", "rejected"))
     return SchemaLoad(left_out, rejected, values["tables"])
