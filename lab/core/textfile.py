@@ -25,11 +25,12 @@ STRAY_BYTE = re.compile("[\udc80-\udcff]")
 NOT_ASCII = re.compile(r"[^\0-\x7f]")
 # The rest describes text that was decoded as UTF-8. Only a character of two bytes is easily one of GBK too.
 LONG_CHARACTER = "[\u0800-\ud7ff\ue000-\uffff\U0001f000-\U0001ffff]"  # Chinese, for example
-ACCENTS = "(?<=[a-z])[à-ž]++|(?<![à-ž])[à-ž]++(?=[a-z])|(?<=[A-Z])[éü]"
-ACCENTS_AND_SIGNS = re.compile(f"{ACCENTS}|[°±²µμ£§®]|©(?= )|(?<=[a-z0-9])³")
+ACCENTS = "(?<=[a-z])[à-ž\u0300-\u0328]++|(?<![à-ž])[à-ž]++(?=[a-z])|(?<=[A-Z])[éü]"
+ACCENTS_AND_SIGNS = re.compile(f"{ACCENTS}|[°±²µμ]|[©£§](?=[ 0-9A-Z])|(?<=[a-z0-9])[³®]")
 UTF8_WORD = re.compile(rf"(?<![^\0-\x7f])(?:{LONG_CHARACTER}{{2,}}+|{ACCENTS})(?![^\0-\x7f])")
-# Not Latin, Greek, Cyrillic, Hebrew or Arabic. No word begins with the last letter, whose bytes are 女 in GBK.
-NO_ALPHABET = re.compile(r"[^\0-žƠơƯưǍ-ǜȘ-ț\u0300-\u030cΆ-ώЀ-џҐґ\u05d0-\u05ea\u060c-\u06d5]|(?<![A-Z])Ů")
+ALPHABETS = "\0-\x7f\xa0-žƠơƯưǍ-ǜȘ-ț\u0300-\u030c\u0327\u0328Ά-ώЀ-џҐґ\u05d0-\u05ea\u060c-\u06d5"  # Latin to Arabic
+# No word begins with Ů, a cedilla or an ogonek. Their bytes are 女, 抬 and 台 in GBK.
+NO_ALPHABET = re.compile(f"[^{ALPHABETS}]|(?<![A-Za-z])[Ů\u0327\u0328]")
 
 
 def read_user_file(
@@ -40,7 +41,10 @@ def read_user_file(
     """Read a small file, and decode it with `decode_text`, which explains the arguments. Raises BadInput."""
     if len(content := read_bytes(path, MAX_BYTES + 1)) > MAX_BYTES:
         raise BadInput(_("The file is larger than {} MB").format(MAX_MEGABYTES), where=str(path))
-    return decode_text(content, str(path), find_encoding, select)
+    text = decode_text(content, str(path), find_encoding, select)
+    if line := _find_line(re.compile("\0"), [text], text):  # only the data of an export may have this character
+        raise _describe_stray_byte(line, UTF8, str(path))
+    return text
 
 
 def read_bytes(path: Path, size: int = -1) -> bytes:
@@ -84,7 +88,7 @@ def _decode(content: bytes, codec: str, where: str) -> str:
         text = content.decode(codec, "surrogateescape")
     except UnicodeDecodeError as error:  # UTF-16 has no stray bytes: all that follows one is shifted
         raise _describe_stray_byte(content.count(b"\n", 0, error.start) + 1, UTF8, where) from None
-    if "\0" in text[:200]:  # UTF-32, or UTF-16 without a byte order mark
+    if "\0" in text[:2]:  # UTF-32, or UTF-16 without a byte order mark
         raise _describe_stray_byte(1, UTF8, where)
     return text.lstrip("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
 

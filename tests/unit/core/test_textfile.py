@@ -46,7 +46,14 @@ def test_gbk_is_read_where_it_is_declared(tmp_path):
 
 
 @pytest.mark.parametrize(
-    "content", [TEXT.encode("gbk"), "café\n".encode("cp1252"), "secret".encode("utf-16-le"), "secret".encode("utf-32")]
+    "content",
+    [
+        TEXT.encode("gbk"),
+        "café\n".encode("cp1252"),
+        "secret".encode("utf-16-le"),
+        "secret".encode("utf-32"),
+        "医a".encode("utf-16-le"),
+    ],
 )
 def test_another_encoding_is_named_as_the_cause(tmp_path, content):
     with pytest.raises(BadInput, match="encoding is not UTF-8"):

@@ -21,9 +21,26 @@ from tests.unit.site.test_saved_files import OPERATION, save_site
 
 GBK_SITE = "character_set: ZHS16GBK"
 HEADING = "-- 文件已创建\r\nprompt 2020年\r\n/* 导出 */\r\n".encode("gbk")
-VALID_UTF8_TOO = ["状态", "住院", "女", "医院", "药品", "小时", "X片", "未知", "癔病"]  # in GBK
+VALID_UTF8_TOO = ["状态", "住院", "女", "3台", "医院", "药品", "小时", "X片", "未知", "癔病"]  # in GBK
 SOUND = ["Müller", "café", "Lü", "Ärzte", "Łódź", "Dvořák", "Иванов", "я и он", "Αθήνα", "שלום", "مستشفى"]
-SOUND += ["住院", "女士", "β受体", "37 °C", "µg", "μg", "3×4", "±0.5", "m³", "© 2020", "°", "🙂"]
+SOUND += [
+    "住院",
+    "女士",
+    "β受体",
+    "37 °C",
+    "µg",
+    "μg",
+    "3×4",
+    "±0.5",
+    "m³",
+    "© 2020",
+    "£5",
+    "Oracle®",
+    "garc\u0327on",
+    "a\0b",
+    "°",
+    "🙂",
+]
 
 
 def read(folder: Path, content: bytes, settings: str = "") -> list[str]:
@@ -54,7 +71,7 @@ def test_gbk_that_is_valid_utf8_is_read_only_where_it_is_declared(tmp_path, word
 
 
 @pytest.mark.parametrize("settings", ["", GBK_SITE])
-@pytest.mark.parametrize("word", ["未", "毛", "3楼", "ALT酶", "谢谢", "鲁", "藥品"])
+@pytest.mark.parametrize("word", ["未", "毛", "3楼", "ALT酶", "谢谢", "鲁", "庐", "藥品", "職"])
 def test_text_that_fits_both_encodings_or_neither_is_refused(tmp_path, word, settings):
     content = insert(word).encode("gbk")
     with pytest.raises(BadInput, match=r"Line 1 is one text in UTF-8 and another in GBK.*with a BOM"):
