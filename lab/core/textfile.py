@@ -20,6 +20,7 @@ MAX_MEGABYTES = 4
 MAX_BYTES = MAX_MEGABYTES * 2**20
 UTF8 = "utf-8"
 GBK = "gb18030"  # it includes GBK
+DOUBLE_BYTE = ("big5", "shift_jis", "euc", "cp9")  # how the names of the other East Asian codecs begin
 BYTE_ORDER_MARKS = {codecs.BOM_UTF8: UTF8, codecs.BOM_UTF16_LE: "utf-16", codecs.BOM_UTF16_BE: "utf-16"}
 STRAY_BYTE = re.compile("[\udc80-\udcff]")
 NOT_ASCII = re.compile(r"[^\0-\x7f]")
@@ -96,7 +97,7 @@ def _decode(content: bytes, codec: str, where: str) -> str:
 def _choose_codec(text: str, declared: str) -> str:
     """Return the codec of a text that was decoded as UTF-8, or "" if it is ambiguous."""
     # The everyday characters of the encoding that can be mistaken for UTF-8. One with single bytes cannot.
-    rival = "gb2312" if declared in ("", GBK) else declared if "中".encode(declared, "ignore") else "ascii"
+    rival = "gb2312" if declared in ("", GBK) else declared if declared.startswith(DOUBLE_BYTE) else "ascii"
     if STRAY_BYTE.search(text):
         is_mixed = not all(_is_valid(word, rival) for word in UTF8_WORD.findall(text))
         return UTF8 if is_mixed or not declared else declared

@@ -173,6 +173,11 @@ def test_a_change_outside_the_site_has_the_selected_sites_encoding(tmp_path, mon
     assert read_change_script(tmp_path / "change.sql", site).statements[0].sql == insert("状态")
 
 
+def test_big5_that_is_valid_utf8_is_read_as_declared(tmp_path):
+    content = b"COMMENT ON TABLE t IS '\xcc\xac'"
+    assert read(tmp_path, content, "encoding: Big5") == [content.decode("big5")] != [content.decode()]
+
+
 def test_utf16_that_was_cut_is_refused(tmp_path):
     with pytest.raises(BadInput, match="line 2"):
         read(tmp_path, "COMMIT;\nCOMMIT;".encode("utf-16")[:-1])
