@@ -16,7 +16,7 @@ from lab.plan.servers import list_replica_servers, select_servers
 from lab.provision.sequence_room import Obstacle
 from lab.rehearsal.suites.coverage import coverage_claimed_by_tests
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.results.checkers.judge import CHECKERS
+from lab.results.checkers.judge import GENERAL_CHECKERS, find_checker
 from lab.services.emergency.merge_script import MERGE_SCRIPT
 from lab.site.counters import COUNTERS_SCRIPT
 from lab.site.operation import read_client_operation_file
@@ -84,7 +84,7 @@ def describe_procedures(site: Site, rehearsals: Sequence[Rehearsal], obstacles: 
 
 def find_unknown_accepted_checkers(names: Sequence[str]) -> Iterator[str]:
     """Yield a message for each name in `accept_unchecked` of site.yml that is no checker of a site."""
-    known = [name for name, checker in CHECKERS.items() if not checker.sample]
+    known = list(GENERAL_CHECKERS)
     for name in names:
         if name not in known:
             error = BadInput(_("there is no checker {!r}").format(name), todo=suggest_names(name, known))
@@ -125,5 +125,5 @@ def _find_procedure_problems(procedure: Procedure) -> Iterator[str]:
             clause, procedure.id
         )
     named = {name for names in procedure.checks.values() for name in names}
-    for name in sorted(named - CHECKERS.keys()):
+    for name in sorted(name for name in named if not find_checker(name)):
         yield _("there is no checker {!r}").format(name)

@@ -14,6 +14,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput, format_valid_choices_hint
+from lab.core.plugins import PrivacyPlugin, find_package, load_plugin
 from lab.core.text import _
 
 DISTRIBUTION = "failover-lab"
@@ -45,7 +46,7 @@ class LabSettings:
         subnet: An IPv4 network of /20 or larger, which is split into the lab's /24 networks.
         size: How much hospital data is generated.
         variables: For each host group, values that override the Ansible inventory's variables.
-        site: The folder with the hospital's configuration. It is empty for the sample hospital.
+        site: The folder with the hospital's configuration. It is empty for the default site.
         addresses: Server or service name -> the last octet of its LAN address, to override the default.
         standby: Whether the replica has the second site, with the standby database.
         keep_standby: Whether the user asked for that site. If not, a rehearsal that does not need it removes it.
@@ -67,6 +68,11 @@ class LabSettings:
     def data_allowance_s(self) -> int:
         """How much longer the lab waits for a step that reads or copies all data. The plan's limits do not change."""
         return ALLOWANCE_S_PER_GIB * self.data_gib
+
+    @property
+    def may_hold_real_data(self) -> bool:
+        """Whether the replica can hold data of real patients, which the lab must mask."""
+        return load_plugin(PrivacyPlugin, find_package(self.site)).real_data
 
     @property
     def state(self) -> Path:

@@ -8,10 +8,8 @@ from typing import Annotated, Any
 from pydantic import Field, create_model
 
 from lab.core.capabilities import EngineCapabilities
-from lab.core.plugins import load_plugin
 from lab.core.timing import TimingProfile
 from lab.core.yamlfile import Count, Seconds, StrictYamlModel, validate_as_type
-from lab.plan.areas import BusinessOperationsPlugin
 from lab.plan.traits import Traits
 
 
@@ -41,7 +39,7 @@ class Limits:
         failed_attempts: How many attempts may fail after a fault. None means no limit.
         takeover: Whether a database failover is `required`, `forbidden` or `allowed`.
         min_operations: The minimum number of acknowledged operations, for each kind and each server.
-        operations: The kinds of operation that must have run.
+        operations: The kinds of operation that must have run. A rehearsal gets all those of its site.
         servers: The application servers that must have served requests.
         sample_gap_s: The maximum time between two checks of which node has the database open.
         move_s: The maximum time from redirecting a client (or from an idle one's next request) until it is served.
@@ -71,7 +69,7 @@ class Limits:
     failed_attempts: int | None = None
     takeover: FailoverExpectation = FailoverExpectation.ALLOWED
     min_operations: int = 3
-    operations: tuple[str, ...] = tuple(load_plugin(BusinessOperationsPlugin).paths)
+    operations: tuple[str, ...] = ()
     servers: tuple[str, ...] = ("appserver-1", "appserver-2")
     sample_gap_s: float = 2.0
     move_s: float = 15.0

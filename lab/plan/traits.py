@@ -30,6 +30,7 @@ class Traits(StrictYamlModel):
     inpatients_wait: Literal["", "emergency", "offline"] = Field("", description="The fallback that they may not use.")
     waits_for_backlog: bool = Field(False, description="Simulated staff confirm it when the clients have caught up.")
     states_limit: StatedLimit = Field("", description="The limit whose default value is in the clause's text.")
+    addressed_as: dict[str, str] = Field({}, description="The role under which its clauses also address a department.")
     own_limits: tuple[str, ...] = Field((), description="The time limits that only its own checkers measure.")
 
 

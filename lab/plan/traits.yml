@@ -19,7 +19,10 @@
 3.2.1-P: {site_script: merge}
 3.2.1-R: {inpatients_wait: emergency}
 3.3.1-*: {own_limits: [wait_s]}
-3.3.1-desktop: {starts_in_planned_stop: 0, drill_needs: departments}
+3.3.1-desktop:
+  starts_in_planned_stop: 0
+  drill_needs: departments
+  addressed_as: {laboratory: departments, imaging: departments, function-examination: departments}
 4.2-departments: {drill_needs: departments}
 4.2.10-2: {inpatients_wait: offline}
 # A switchover mounts the standby with the primary's control files, and then starts it. A failover ends with a switchover.

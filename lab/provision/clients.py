@@ -32,7 +32,6 @@ from lab.services.dbclient.refusals import (
 )
 from lab.services.dbclient.settings import HisSettings
 from lab.site.operation import KEY
-from lab.workload.__main__ import main
 from lab.workload.arrivals import PatientArrivalGenerator
 from lab.workload.client_pool import (
     END_OF_VISIT,
@@ -42,6 +41,7 @@ from lab.workload.client_pool import (
     SendRequestCallback,
     Visit,
 )
+from lab.workload.clients import main
 from lab.workload.config import WorkloadConfig
 from lab.workload.executor import RequestExecutor
 from lab.workload.ledger import ClientRequestLogWriter

@@ -26,6 +26,7 @@ from lab.provision.binds import (
     make_alias,
     resolve_aliases,
 )
+from lab.provision.desks import build_workload_options
 from lab.provision.effects import PROGRESS, OperationEffects
 from lab.provision.locustfile import require_locustfile_works
 from lab.provision.reach import (
@@ -327,7 +328,7 @@ class SiteDatabase:
         config = {**self.make_client_config(), "logon": self.logon_config}
         if self.build_locust_config:
             config["locust"] = asdict(self.build_locust_config())
-        return "lab.provision.clients", {"servers": self.server_addresses(), "own": config}
+        return "lab.provision.clients", build_workload_options(self.server_addresses(), config)
 
     def emergency_workload_config(
         self, server: str, dsn: str, schema: str, password: str
@@ -341,7 +342,7 @@ class SiteDatabase:
         if self.build_locust_config:
             url = f"http://{dsn.partition(':')[0]}"
             config["locust"] = asdict(replace(self.build_locust_config(), servers={server: url}))
-        return "lab.provision.clients", {"servers": {server: dsn}, "own": config}
+        return "lab.provision.clients", build_workload_options({server: dsn}, config)
 
     def server_addresses(self) -> dict[str, str]:
         """Return the database DSN or application URL of each server that the clients use, by server name."""

@@ -12,9 +12,21 @@ import httpx
 
 from lab.core.topology import Topology
 from lab.plan.areas import PROBE_PATH
+from lab.results.history import LOCUST
 from lab.site.site import DATABASE, Site
 
 NOT_REDIRECTED = "application"  # the host in the URL of SQL clients that use their configured database
+
+
+def build_workload_options(servers: Mapping[str, str], own: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the values of `WorkloadConfig` for a site's clients, whose settings are `own`."""
+    every_visit = {
+        server: [name for name, spec in own["operations"].items() if server in spec["at"]] for server in servers
+    }
+    for server in own.get("locust", {}).get("servers", ()):
+        if server in servers:
+            every_visit[server].append(LOCUST)
+    return {"servers": servers, "own": own, "every_visit": every_visit, "has_lookups": bool(own.get("lookups"))}
 
 
 def route_through_appservers(
@@ -34,7 +46,7 @@ def route_through_appservers(
         "dsn": options["servers"][DATABASE],
         "databases": {host.addresses["lan"]: standby for host in remote},
     }
-    return {"servers": {home: f"http://{hosts[home].addresses['lan']}" for home in homes}, "own": own}
+    return build_workload_options({home: f"http://{hosts[home].addresses['lan']}" for home in homes}, own)
 
 
 @dataclass

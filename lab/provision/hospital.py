@@ -1,4 +1,4 @@
-"""The interface to a hospital's database and clients, for the sample and for your site."""
+"""The interface to a hospital's database and clients."""
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
@@ -122,19 +122,6 @@ class HospitalDatabase(Protocol):
         """
 
 
-@dataclass(frozen=True)
-class DatabasePlugin(Plugin):
-    """A plug-in with which a hospital supplies its own implementation of `HospitalDatabase`.
-
-    Attributes:
-        database: A function that creates the object. It receives the replica, the site, the
-            database's DSN and the application servers' URLs.
-    """
-
-    module = "database"
-    database: Callable[[Replica, Site, str, Mapping[str, str]], HospitalDatabase]
-
-
 class SiteReplica(Replica):
     """A replica with the site that it is built for. Both properties raise BadInput if the site is invalid."""
 
@@ -162,7 +149,7 @@ def make_hospital_database(
     site, dsn = read_site(replica.settings.site), dsn or f"{replica.topology.service_addresses['db_vip']}:1521/XEPDB1"
     servers = replica.topology.group("appservers")
     addresses = addresses or {host.name: f"http://{host.addresses['lan']}" for host in servers}
-    return site.load_site_plugin(DatabasePlugin(make_default_hospital_database)).database(replica, site, dsn, addresses)
+    return site.load_plugin(DatabasePlugin).database(replica, site, dsn, addresses)
 
 
 def make_default_hospital_database(
@@ -201,3 +188,16 @@ def make_default_hospital_database(
         build_locust_config=locust,
         create_tables=create,
     )
+
+
+@dataclass(frozen=True)
+class DatabasePlugin(Plugin):
+    """A plug-in with which a hospital supplies its own implementation of `HospitalDatabase`.
+
+    Attributes:
+        database: A function that creates the object. It receives the replica, the site, the
+            database's DSN and the application servers' URLs.
+    """
+
+    module = "database"
+    database: Callable[[Replica, Site, str, Mapping[str, str]], HospitalDatabase] = make_default_hospital_database

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from lab.core import settings as lab_settings
-from lab.core.errors import LabNotRunning
+from lab.core.errors import BadInput, LabNotRunning
 from lab.core.settings import DISTRIBUTION
 from lab.core.text import Say, _, labelled
 from lab.provision.application_servers import temporarily_stop_application, wait_for_application
@@ -84,7 +84,7 @@ def up(replica: SiteReplica, progress: Say = ignore_progress_message, *, new_dat
     """Build missing images, start stopped servers, and wait until the replica can commit transactions.
 
     Existing data are kept. If `new_data` is true, data from a different build are replaced.
-    A replica of another release is always replaced.
+    Without it, a replica of another release is refused.
 
     Raises:
         LabError: The replica cannot be built or started.
@@ -94,6 +94,9 @@ def up(replica: SiteReplica, progress: Say = ignore_progress_message, *, new_dat
         with _timed(seconds, "prepare"):
             replica.connect_to_docker(progress)
             if _is_of_another_release(replica):
+                if not new_data:
+                    todo = _("Run `lab reset`, which replaces its data")
+                    raise BadInput(_("Another release of the lab made this replica"), todo=todo)
                 progress(_("another release of the lab made this replica, so it is made again with the initial data"))
                 down(replica, progress=progress)
             _prepare_machine(replica, progress)
@@ -124,7 +127,7 @@ def reset(
     seconds: dict[str, float] = {}
     with lab_lock(replica.settings), convert_docker_errors():
         if _is_of_another_release(replica):
-            return up(replica, progress)
+            return up(replica, progress, new_data=True)
         if after_failure:
             keep_server_logs(replica.topology, get_engine(replica.settings.engine).command_by_database_action["log"])
             _forget_data(replica)
@@ -244,7 +247,7 @@ def prepare_image_store(replica: SiteReplica, progress: Say = ignore_progress_me
 def _follow_size_of_data(replica: SiteReplica, progress: Say) -> bool:
     """Try a new schema on a temporary server, and store its size. Return whether the LUN must be made again."""
     site = read_site(replica.settings.site)
-    if site.package or site.application.get("creates_schema"):  # their tables do not come from schema/
+    if not site.schema or site.application.get("creates_schema"):  # their tables do not come from schema/
         return False
     gib = read_measured_gib(site, replica.settings.engine)
     if gib is None:

@@ -415,7 +415,7 @@ class Hospital:
 
     @property
     def _staff(self) -> StaffSimulationPlugin:
-        return self.replica.site.load_site_plugin(StaffSimulationPlugin())
+        return self.replica.site.load_plugin(StaffSimulationPlugin)
 
 
 RehearsalBody = Callable[[Hospital], object]

@@ -50,8 +50,7 @@ def watch_application(context: RunContext) -> AbstractContextManager[None]:
 def keep_logs(context: RunContext) -> AbstractContextManager[None]:
     """Store the log of the site's own application, if any, in the run's private folder."""
     replica, folder = context.replica, context.private_folder
-    has_application = replica.settings.site and replica.site.application
-    return keep_application_logs(replica, folder) if has_application else nullcontext()
+    return keep_application_logs(replica, folder) if replica.site.application else nullcontext()
 
 
 @contextmanager

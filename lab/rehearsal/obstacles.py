@@ -15,8 +15,6 @@ from lab.site.site import Site
 
 def find_obstacles(site: Site) -> list[Obstacle]:
     """List the obstacles of the procedures that the site has kept. Raises BadInput if its plan is invalid."""
-    if site.package:
-        return []
     procedures = read_emergency_plan(site_plan=site.folder / "plan").procedures
     obstacles = [*find_short_sequences(site, predict_room(site)), *_find_steps_without_person(site)]
     obstacles += find_owner_obstacles(site)

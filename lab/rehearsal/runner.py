@@ -64,7 +64,7 @@ def rehearse(
     """Run a test body on the hospital's running replica, judge the run, and store it with its report.
 
     Runs with the same `session` share their clients. A failed assertion gives `fail`; a crash gives `unknown`,
-    with a traceback in the run's logs, or for a site in its private folder. Raises LabBusy while another one runs.
+    with a traceback in the run's logs, or with real data in a private folder. Raises LabBusy while another one runs.
     """
     __tracebackhide__ = True
     replica, problem = hospital.replica, None
@@ -162,6 +162,8 @@ def list_waiting_servers(plan: EmergencyPlan, topology: Topology) -> dict[str, l
 def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWriter:
     database, limits = get_engine(replica.settings.engine), scenario.limits.for_timing(scenario.timing)
     restart_s = scenario.control.restart_allowance_s if scenario.control else 0
+    site, workload, plan_limits = replica.site, replica.site.workload, scenario.plan_limits
+    own = plan_limits and site.limits_with_site_overrides(plan_limits, scenario.procedure, scenario.clauses)
     run = RunMetadata(
         procedure=scenario.procedure,
         trigger=scenario.trigger_with_timing,
@@ -170,7 +172,8 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
         engine=replica.settings.engine,
         lab=replica.settings.name,
         limits=limits.with_engine_allowance(database.capabilities, scenario.traits, restart_s).as_dict(),
-        plan_limits=scenario.plan_limits.as_dict() if scenario.plan_limits else {},
+        plan_limits=plan_limits.as_dict() if plan_limits else {},
+        site_limits=own.as_dict() if own else None,
         clauses=list(scenario.clauses),
         owed=required_runbook_steps(scenario),
         versions=package_versions(),
@@ -185,17 +188,13 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
         standby=replica.settings.standby,
         must_wait=list_waiting_servers(read_emergency_plan(), replica.topology),
         control=scenario.control,
+        site=replica.settings.site,
+        package=site.package,
+        real_data=replica.settings.may_hold_real_data,
+        hospital=site.title,
+        accept_unchecked=list(site.accept_unchecked),
+        locustfile=Locustfile(users=workload.users, has_keys=bool(workload.kept)) if workload else None,
     )
-    if replica.settings.site:
-        site = replica.site
-        run = replace(
-            run, site=replica.settings.site, hospital=site.title, accept_unchecked=list(site.accept_unchecked)
-        )
-        if site.workload:
-            run = replace(run, locustfile=Locustfile(users=site.workload.users, has_keys=bool(site.workload.kept)))
-        if scenario.plan_limits:
-            own = site.limits_with_site_overrides(scenario.plan_limits, scenario.procedure, scenario.clauses)
-            run = replace(run, site_limits=own.as_dict())
     return create_run_folder(run, scenario.runs)
 
 
@@ -215,11 +214,11 @@ def _store_error(context: RunContext, error: BaseException) -> BaseException:
     folder, say = context.record.folder, context.record.say
     message = describe_error(context.replica, error)
     if isinstance(error, LabError):
-        problem = message if folder.run.site else error.format_one_line()
+        problem = message if folder.run.may_hold_real_data else error.format_one_line()
         folder.update_run_json(lambda run: replace(run, problem=problem))
         say(problem)
         return error
-    log = (context.private_folder if folder.run.site else folder.log_folder) / "traceback.txt"
+    log = (context.private_folder if folder.run.may_hold_real_data else folder.log_folder) / "traceback.txt"
     make_state_folder(log.parent)
     replace_file(log, traceback.format_exc(), 0o600)
     masked: Exception
@@ -237,4 +236,4 @@ def _store_error(context: RunContext, error: BaseException) -> BaseException:
         folder.update_run_json(lambda run: replace(run, crash=crash))
         say(_("the rehearsal crashed: {}; see {}").format(type(error).__name__, log))
         masked = RuntimeError(crash)
-    return masked.with_traceback(error.__traceback__) if folder.run.site else error
+    return masked.with_traceback(error.__traceback__) if folder.run.may_hold_real_data else error

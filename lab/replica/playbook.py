@@ -95,7 +95,7 @@ def run_playbook(
     log = settings.state / "logs" / f"{name}.log"
     log.parent.mkdir(parents=True, exist_ok=True)
     logger.info("running %s; its output goes to %s", path, log)
-    collector = _TaskEventCollector(on_event, has_site=bool(settings.site))
+    collector = _TaskEventCollector(on_event, real_data=settings.may_hold_real_data)
     with (
         defer_keyboard_interrupt() as stop,
         tempfile.TemporaryDirectory(prefix="lab-ansible-", ignore_cleanup_errors=True) as private,
@@ -178,8 +178,8 @@ def _read_playbook_in_subprocess(
 class _TaskEventCollector:
     """An ansible-runner event handler that collects the results of a playbook's tasks."""
 
-    def __init__(self, on_event: OnEvent | None, *, has_site: bool) -> None:
-        self._has_site = has_site
+    def __init__(self, on_event: OnEvent | None, *, real_data: bool) -> None:
+        self._real_data = real_data
         self._on_event, self._tasks = on_event, list[AnsibleTaskResult]()
 
     def __call__(self, event: Event) -> bool:
@@ -188,7 +188,7 @@ class _TaskEventCollector:
         if kind.startswith("runner_on_"):
             logger.debug("%s: %s: %s", data.get("host"), kind.removeprefix("runner_on_"), data.get("task"))
         if kind.startswith("runner_on_") and kind not in ("runner_on_start",):
-            self._tasks.append(_parse_task_result(kind, data, has_site=self._has_site))
+            self._tasks.append(_parse_task_result(kind, data, real_data=self._real_data))
         if self._on_event is not None:
             self._on_event(event)
         return False
@@ -198,7 +198,7 @@ class _TaskEventCollector:
         return PlaybookResult(status, tuple(self._tasks), failed, log)
 
 
-def _parse_task_result(kind: str, data: dict[str, Any], *, has_site: bool) -> AnsibleTaskResult:
+def _parse_task_result(kind: str, data: dict[str, Any], *, real_data: bool) -> AnsibleTaskResult:
     answer = data.get("res") or {}
     status = {"runner_on_failed": "failed", "runner_on_unreachable": "unreachable", "runner_on_skipped": "skipped"}.get(
         kind, "changed" if answer.get("changed") else "ok"
@@ -206,7 +206,7 @@ def _parse_task_result(kind: str, data: dict[str, Any], *, has_site: bool) -> An
     if status == "failed" and data.get("ignore_errors"):
         status = "ok"
     message = _describe_failure(answer) if status in ("failed", "unreachable") else ""
-    if message and has_site:
+    if message and real_data:
         message = _mask_output_of_own_task(message, data)
     start, end = _iso_to_unix_seconds(data.get("start")), _iso_to_unix_seconds(data.get("end"))
     return AnsibleTaskResult(

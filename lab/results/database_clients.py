@@ -24,8 +24,8 @@ def describe_database_clients(runs: Iterable[RunMetadata]) -> list[str]:
                 notes.append(_describe_application(run.pool or ConnectionPools()))
             else:
                 notes.append(_describe_lab_client(client.timeouts_s))
-        if run.parameters and not run.database_clients:  # an older run; the sample has never had another client
-            notes.append(UNKNOWN_CLIENT if run.site else _describe_lab_client({}))
+        if run.parameters and not run.database_clients:  # an older run
+            notes.append(UNKNOWN_CLIENT)
     return list(dict.fromkeys(notes))
 
 

@@ -18,6 +18,7 @@ from lab.results.checkers.availability import (
     compute_availability,
 )
 from lab.results.checkers.checker import DRILL, WITH_PEOPLE, get_run_purpose
+from lab.results.checkers.plugin import load_run_hooks
 from lab.results.checkers.procedure import ESCALATION_PHASES
 from lab.results.metadata import KIND_NAMES, NOT_COMPARED, Departure
 from lab.results.run_data import RunData
@@ -225,14 +226,14 @@ def _describe_seconds(run_data: RunData, name: str) -> Text:
 
 
 def _select_findings(run_data: RunData) -> Iterator[PlanFinding]:
-    """Yield the findings about what the run rehearsed. Those about the whole plan concern only the sample."""
-    excluded = run_data.run.excluded
+    """Yield the findings about what the run rehearsed. Those about the whole plan concern only its author."""
+    excluded, is_author = run_data.run.excluded, load_run_hooks(run_data).wrote_plan
     rehearsed = _list_rehearsed_ids(run_data)
     for finding in read_plan_findings():
         subjects = tuple(name for name in finding.subjects if name not in excluded)
-        if (finding.subjects or run_data.run.site) and rehearsed.isdisjoint(subjects):
+        if (finding.subjects or not is_author) and rehearsed.isdisjoint(subjects):
             continue
-        title = labelled(_("In the sample's plan"), finding.title) if run_data.run.site else finding.title
+        title = finding.title if is_author else labelled(_("In the sample's plan"), finding.title)
         if reworded := [name for name in subjects if name in run_data.run.reworded]:
             title = _("{} (check whether your wording of {} closes this gap)").format(title, COMMA.join(reworded))
         yield replace(finding, title=title, subjects=subjects)

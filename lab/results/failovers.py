@@ -9,9 +9,8 @@ from dataclasses import dataclass, replace
 from decimal import Decimal
 from math import inf
 
-from lab.core.plugins import load_plugin
 from lab.results.checkers.checker import has_procedure_or_step_with_prefix
-from lab.results.checkers.plugin import CheckersPlugin
+from lab.results.checkers.plugin import load_run_hooks
 from lab.results.details import OldPrimaryDetail
 from lab.results.history import ClientRequestState, LedgerRecord, first_success_per_keyed_operation
 from lab.results.run_data import RunData
@@ -102,6 +101,7 @@ def idempotency_key_for_reentry(key: str) -> str:
 def money_amount_of_operation(run_data: RunData, acknowledgement: LedgerRecord) -> Decimal | None:
     """Return the money, in yuan, that a successful operation paid or refunded.
 
-    Return None if the run used a hospital's own schema, from which the lab cannot read amounts.
+    Return None if the site does not tell the lab how to read amounts.
     """
-    return None if run_data.run.site else load_plugin(CheckersPlugin).money(acknowledgement.response or {})
+    money = load_run_hooks(run_data).money
+    return money(acknowledgement.response or {}) if money else None

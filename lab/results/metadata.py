@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from lab.core.errors import RunDataIncomplete
+from lab.core.plugins import DEFAULT_SITE
 from lab.core.text import Text, _
 from lab.core.timing import TimingProfile
 from lab.plan.departures import DepartureKind
@@ -13,6 +14,7 @@ from lab.results.control import ControlResult
 from lab.results.records import ALWAYS_WRITTEN, Record, invalid_value_error
 
 MEASURE = "measure"  # the purpose, and the procedure, of a run of `lab measure`
+SCHEMA_WITH_PACKAGE = 9  # run.json's `schema` since which it has `package` and `real_data`
 NOT_COMPARED = "not compared"
 KIND_NAMES: dict[str, Text] = {
     DepartureKind.WAIT: _("wait shortened"),
@@ -166,7 +168,9 @@ class RunMetadata(Record):
         plan_hash: The hash of the emergency plan.
         configuration: A hash for each part of the configuration; see `lab.provision.configuration`.
         seed: The seed of the clients' random choices.
-        site: The site's folder; empty for the sample hospital.
+        site: The site's folder; empty for the default site.
+        package: The package with the site's plug-ins; see `plugin_package`.
+        real_data: Whether the database could hold data of real patients; see `may_hold_real_data`.
         purpose: `drill`, `exercise`, `soak`, `mishaps`, `change` or `measure`; empty for a rehearsal.
         wanted: The names of all rehearsals in the run's suite, on every machine.
         hospital: The site's title.
@@ -224,6 +228,8 @@ class RunMetadata(Record):
     configuration: Mapping[str, str] | None = None
     seed: int | None = None
     site: str = ""
+    package: str = ""
+    real_data: bool | None = None
     purpose: str = ""
     wanted: Sequence[str] = ()
     hospital: str = ""
@@ -263,6 +269,22 @@ class RunMetadata(Record):
     def timing_profile(self) -> TimingProfile:
         """The timing profile. Runs of earlier versions have the default one."""
         return TimingProfile.RAC if self.timing == TimingProfile.RAC else TimingProfile.DEFAULT
+
+    @property
+    def plugin_package(self) -> str:
+        """The package whose plug-ins judge the run. Before schema 9, only a run of the default site had one."""
+        return DEFAULT_SITE if self._is_older_without_site else self.package
+
+    @property
+    def may_hold_real_data(self) -> bool:
+        """Whether the run's data must be masked: always, unless the run is known to have had invented ones."""
+        if self.real_data is None:
+            return not (self.schema and self._is_older_without_site)
+        return self.real_data
+
+    @property
+    def _is_older_without_site(self) -> bool:
+        return self.schema < SCHEMA_WITH_PACKAGE and not self.site and self.purpose != MEASURE
 
     @property
     def required_steps(self) -> RequiredSteps:
@@ -349,7 +371,9 @@ def parse_valid_metadata(values: Mapping[str, Any]) -> RunMetadata:
     with suppress(RunDataIncomplete):
         return parse_metadata(values)
     invalid = list_invalid_keys(values)
-    return RunMetadata.from_json({key: value for key, value in values.items() if key not in invalid})
+    return RunMetadata.from_json(
+        {key: value for key, value in values.items() if key not in invalid} | {"real_data": True}
+    )
 
 
 def list_invalid_keys(values: Mapping[str, Any]) -> list[str]:

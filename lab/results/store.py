@@ -37,7 +37,7 @@ from lab.results.verdict import Verdict, verdict_from_dict
 
 # 2: the ledger has an end; 3: state.json and digests; 4: comparisons of copies; 5: new primaries; 6: used_by;
 # 7: commit_bursts; 8: a site's binds are aliases, and its messages are masked
-SCHEMA = 8
+SCHEMA = 9
 SCHEMA_WITH_MASKS = 8
 LATEST = "latest"  # a link to the newest run; an upload or a copy may have made it a folder
 FINISHED = "finished"
@@ -137,8 +137,8 @@ class RunFolderWriter:
                 _replace_symlink(link, self.path)
 
     def _mask(self, values: Any) -> Any:
-        """Mask the messages of a site's run. The sample's patients are invented."""
-        return mask_stored_values(values) if self.run.site else values
+        """Mask the messages, unless the run is known to have only invented data."""
+        return mask_stored_values(values) if self.run.may_hold_real_data else values
 
     def _add_chinese_translations(self) -> None:
         if chinese := translations([self.run.to_json(), *(entry.to_json() for entry in self.timeline)]):

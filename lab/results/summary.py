@@ -250,12 +250,12 @@ def _was_transport_stopped(run_data: RunData, time: float) -> bool:
 
 
 def describe_rate(run: RunMetadata) -> str:
-    """Return the run's rate of patients and probes in words, or "" if it is not stored. A site has its own clients."""
+    """Return the run's rate of patients and probes in words, or "" if it is not stored. Only areas get patients."""
     pace = run.parameters.pace if run.parameters else {}
     if not pace.get("probe_interval") or run.purpose in WITH_PEOPLE:
         return ""
     probes = 1 / pace["probe_interval"]
-    if run.site:
+    if not (run.parameters and run.parameters.groups):
         return _("{:.3g} probes a second at each server").format(probes)
     message = _("each server gets a patient every {:.2g} s, and {:.3g} probes a second")
     return message.format(1 / pace["visits_per_second"], probes)

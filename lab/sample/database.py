@@ -12,8 +12,9 @@ from lab.plan.areas import HospitalArea
 from lab.replica.docker.secrets import read_secrets
 from lab.replica.handle import Replica
 from lab.results.run_state import TableRows
+from lab.sample import PACKAGE
 from lab.sample.his.audit import Row, diff_snapshots_with_related_rows, rows_for_final_state_file
-from lab.sample.operations import PATHS, REFERENCES
+from lab.sample.operations import COMMON_OPERATIONS, PATHS, REFERENCES
 from lab.sample.writes import (
     CASCADING_KEYS,
     DELETE_TRIGGERS,
@@ -51,7 +52,7 @@ class SampleDatabase:
     @property
     def account(self) -> tuple[str, str]:
         """The schema's owner, and the password."""
-        return "HIS", self.password
+        return self.site.owner, self.password
 
     def prepare_schema(self, say: Say, *, recreate_outdated: bool) -> None:
         """Do nothing, because the sample hospital's schema and data already exist on the shared storage."""
@@ -69,14 +70,13 @@ class SampleDatabase:
         `home_servers` names the application servers whose clients are simulated. None means all servers.
         """
         chosen = self.addresses if home_servers is None else home_servers
-        areas = {name: HospitalArea(self.areas[name]) for name in chosen}
-        return "lab.workload", {"servers": {name: self.addresses[name] for name in chosen}, "areas": areas}
+        return _make_workload({name: self.addresses[name] for name in chosen}, self.areas)
 
     def emergency_workload_config(
         self, server: str, dsn: str, schema: str, password: str
     ) -> tuple[str, dict[str, Any]]:
         """Return the Python module name and the settings for simulating clients of the emergency server."""
-        return "lab.workload", {"servers": {server: f"http://{dsn.partition(':')[0]}"}}
+        return _make_workload({server: f"http://{dsn.partition(':')[0]}"}, {server: HospitalArea.OUTPATIENT})
 
     def allowed_row_changes(self, connection: oracledb.Connection) -> PossibleRowChanges:
         """Return the rules that say which rows the simulated clients may update or delete.
@@ -91,7 +91,7 @@ class SampleDatabase:
 
     def tables_changed_by_activation(self, connection: oracledb.Connection) -> set[str]:
         """Return the names of the tables that may change when a database copy becomes the emergency system."""
-        emptied = list_transaction_tables(connection)
+        emptied = list_transaction_tables(connection, PACKAGE)
         with connection.cursor() as cursor:  # a schema change may add tables that follow these
             followers = cursor.execute(CASCADING_KEYS).fetchall()
             for table, body in cursor.execute(DELETE_TRIGGERS).fetchall():
@@ -145,6 +145,12 @@ class SampleDatabase:
     def final_rows(self, before: Snapshot, after: Snapshot) -> Mapping[str, Sequence[Row]]:
         """Return the rows written between two snapshots, and all invoices and refunds."""
         return rows_for_final_state_file(after, since=before)
+
+
+def _make_workload(servers: Mapping[str, str], serves: Mapping[str, str]) -> tuple[str, dict[str, Any]]:
+    areas = {name: HospitalArea(serves[name]) for name in servers}
+    every_visit = {name: COMMON_OPERATIONS[area] for name, area in areas.items()}
+    return "lab.sample.clients", {"servers": servers, "areas": areas, "every_visit": every_visit, "has_lookups": True}
 
 
 def sample_database(replica: Replica, site: Site, dsn: str, addresses: Mapping[str, str]) -> SampleDatabase:

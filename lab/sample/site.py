@@ -1,15 +1,12 @@
-"""The sample hospital as a site: the one that the plan's files speak of."""
+"""The sample hospital's releases and settings."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.core.settings import DEFAULT_NAME, PROJECT, RESOURCES
+from lab.core.settings import PROJECT, RESOURCES, LabSettings
 from lab.core.text import _
-from lab.sample.forms import FORMS
-from lab.sample.operations import PATHS
-from lab.site.operation import MAX_INTERVAL_S, ClientOperation
 from lab.site.site import Site
 
 PROGRAMS = (
@@ -55,15 +52,15 @@ class GitCheckoutReleaseFiles:
         return {}
 
 
-SAMPLE = Site(
-    folder=RESOURCES,
-    name=DEFAULT_NAME,
-    owner="HIS",
-    title=_("Sample Hospital"),
-    # Its own clients decide when each is sent, and with which body.
-    operations=tuple(ClientOperation(name, every=MAX_INTERVAL_S, binds={}) for name in PATHS),
-    package="lab.sample",
-    releases=GitCheckoutReleaseFiles(),
-    printed_forms=FORMS,
-    more_features=("departments", "standby"),
-)
+def use_inventory_as_it_is(site: Site, stored: LabSettings) -> LabSettings:
+    """Return a lab's settings without the overrides that earlier experiments stored: the inventory has all values.
+
+    Raises:
+        BadInput: The lab was built from a site folder that no longer exists.
+    """
+    if stored.site:
+        raise BadInput(
+            _("Lab {!r} belongs to {}, which is gone").format(stored.name, stored.site),
+            todo=_("Name its new place with --site"),
+        )
+    return replace(stored, variables={}, addresses={})

@@ -11,10 +11,10 @@ import httpx
 
 from lab.core.text import Text, _
 from lab.plan.areas import HospitalArea
+from lab.sample.clients.patients import RandomRequestBodyBuilder
 from lab.sample.his.pages import desks
 from lab.sample.his.pages.form import DepartmentPage, DepartmentWebForm, FormField
 from lab.sample.operations import PATHS
-from lab.sample.workload.patients import RandomRequestBodyBuilder
 from lab.training.exercises.workplace import PatientTask, RunOperation, Values, WaitingPatient
 
 FILES = ("/pages/desk.js", "/pages/desk.css")

@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from lab.core.capabilities import DEFAULT_CHARACTER_SET
 from lab.core.connect_review import DEFAULT_RTO_S
 from lab.core.errors import BadInput, suggest_names
-from lab.core.plugins import load_plugin
+from lab.core.plugins import DEFAULT_SITE_FOLDER, find_package, load_plugin
 from lab.core.settings import LabSettings, load_lab_settings, select_site_from_stored_settings, selected_site_folder
 from lab.core.suffixes import find_file, list_by_suffix
 from lab.core.text import COLON, _
@@ -54,13 +54,12 @@ _reused_sites: dict[Path, Site] = {}
 
 
 def read_site(folder: Path | str | None) -> Site:
-    """Load a hospital's configuration from `folder`, or the built-in sample hospital if `folder` is None.
+    """Load a hospital's configuration from `folder`, or the default site if there is no `folder`.
 
     Raises:
         BadInput: The configuration is invalid. The message describes the first error.
     """
-    if not folder:
-        return load_plugin(SitePlugin).site
+    folder = folder or DEFAULT_SITE_FOLDER
     if site := _reused_sites.get(Path(folder).resolve()):
         return site
     loader = _SiteLoader(Path(folder).resolve())
@@ -148,6 +147,10 @@ class _SiteLoader:
     _creates_schema: bool = False
     _merge_header: MergeHeader = field(default_factory=MergeHeader)
 
+    @property
+    def _hooks(self) -> SitePlugin:
+        return load_plugin(SitePlugin, find_package(self.folder))
+
     def load_site(self) -> Site:
         self._refuse_notepad_suffixes()
         values = self._read_site_yml()
@@ -176,7 +179,8 @@ class _SiteLoader:
             workload=workload,
             connection=connection,
             folder=self.folder,
-            **{"name": "", "owner": "", "title": values.get("name", ""), **values},
+            **{"name": "", "owner": "", "title": self._hooks.title or values.get("name", ""), **values},
+            package=find_package(self.folder),
             schema=schema,
             schema_statements=tuple(statements),
             operations=tuple(self._load_operations()),
@@ -274,7 +278,7 @@ class _SiteLoader:
             and path.suffix.lower() != ".log"
             and (path.is_symlink() or not path.is_dir())
         ]
-        if not paths and not self._creates_schema:
+        if not (paths or self._creates_schema or self._hooks.has_schema):
             self._list_required_files("schema", [".sql", DUMP, ".enc"], _("the scripts that create your tables"))
         for path in sort_schema_files(self.folder / "schema", set(paths) - list_skipped_migrations(paths)):
             with self._record_errors_for_file("/".join(path.parts[depth:])):
@@ -367,9 +371,10 @@ class _SiteLoader:
         self.problems += [message.format(path.relative_to(self.folder)) for path in sorted(unknown)]
 
     def _load_operations(self) -> Iterator[ClientOperation]:
+        yield from self._hooks.operations
         if (self.folder / LOCUSTFILE).exists():
             yield ClientOperation(LOCUST, MAX_INTERVAL_S, {})
-        elif not any(problem.startswith(LOCUSTFILE) for problem in self.problems):
+        elif not self._hooks.operations and not any(problem.startswith(LOCUSTFILE) for problem in self.problems):
             self._list_required_files("operations", [".sql"], _("your application's transactions, one per file"))
         first_paths: dict[str, Path] = {}
         for path in list_by_suffix(self.folder / "operations", ".sql"):

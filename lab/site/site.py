@@ -1,6 +1,6 @@
 """The description of a site: its schema, operations, features and limits."""
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from string import ascii_uppercase
@@ -8,8 +8,8 @@ from typing import Any, Protocol, final
 
 from lab.core.capabilities import CAPABILITIES, DEFAULT_CHARACTER_SET
 from lab.core.errors import BadInput
-from lab.core.plugins import DEFAULT_SITE, P, Plugin, load_plugin
-from lab.core.settings import LabSettings, merge_ansible_group_variables, validate_settings
+from lab.core.plugins import P, Plugin, load_plugin
+from lab.core.settings import LabSettings, Variables, merge_ansible_group_variables, validate_settings
 from lab.core.text import Text, _
 from lab.core.timing import TimingProfile
 from lab.core.topology import read_topology
@@ -33,7 +33,7 @@ from lab.site.connection import SiteConnection
 from lab.site.counters import COUNTERS_SCRIPT, CounterScript
 from lab.site.dump_file import is_data_pump_file_name
 from lab.site.operation import ClientOperation
-from lab.site.values import SiteWorkloadSettings
+from lab.site.values import APPLICATION_ACCOUNT, SPARE_ACCOUNT, SiteWorkloadSettings
 
 # What a rehearsal may need -> how a site gets it.
 FEATURES = {
@@ -114,11 +114,7 @@ class Site:
         application: The `application` section of site.yml; empty if the site has no application.
         workload: The settings of the locustfile, if the site has one. It counts as one of the `operations`.
         connection: The connect string of the site's clients, if site.yml has one.
-        package: The Python package with the site's plug-ins. Only a site that is written in Python
-            sets this attribute and the attributes below.
-        releases: The object that lists and deploys the files of an application release.
-        printed_forms: Paper forms in addition to the forms derived from the operations.
-        more_features: Feature names in addition to the features derived from the operations.
+        package: The Python package with the site's plug-ins; empty if it has none.
     """
 
     folder: Path
@@ -153,13 +149,14 @@ class Site:
     workload: SiteWorkloadSettings | None = None
     connection: SiteConnection | None = None
     package: str = ""
-    releases: ApplicationReleaseFiles = FolderReleaseLayout()
-    printed_forms: Forms = field(default_factory=dict)
-    more_features: tuple[str, ...] = ()
 
-    def load_site_plugin(self, default: P) -> P:
-        """Load the site's plug-in of the same class as `default`. Return `default` if the site has no package."""
-        return load_plugin(type(default), self.package) if self.package else default
+    def load_plugin(self, plugin_class: type[P]) -> P:
+        """Return the site's hooks of this class."""
+        return load_plugin(plugin_class, self.package)
+
+    @property
+    def _hooks(self) -> SitePlugin:
+        return self.load_plugin(SitePlugin)
 
     @property
     def application_settings(self) -> SiteApplicationSettings | None:
@@ -175,7 +172,11 @@ class Site:
             "paper": self.paper_forms_by_role,
             "standby": self.standby,
         }
-        return {name for name, supported in support.items() if supported} | set(self.more_features)
+        return {name for name, supported in support.items() if supported} | set(self._hooks.features)
+
+    def has_script(self, name: str) -> bool:
+        """Return whether the site has its own `opening` of the emergency server, or its own `merge`."""
+        return bool({"opening": self.opening, "merge": self.merge}[name]) or name in self._hooks.scripts
 
     @property
     def character_set_sql(self) -> str:
@@ -222,7 +223,7 @@ class Site:
             fields = tuple(Text(bind, bind) for bind in operation.binds)
             title = operation.title or operation.name
             forms.setdefault(operation.paper, []).append(PaperForm(letter, Text(title, title), fields, FORMS_AN_HOUR))
-        return {**self.printed_forms, **forms}
+        return {**self._hooks.printed_forms, **forms}
 
     def list_sql_by_file(self) -> dict[str, str | None]:
         """Return the SQL that runs against the schema, by file. It is None for an application's, which is unknown."""
@@ -263,15 +264,19 @@ class Site:
     def supports_fault(self, fault: str, *, in_drill: bool = False) -> bool:
         """Return whether the named fault can be injected into this hospital's replica.
 
-        Some faults work only with the sample hospital, or with two programs on each application server.
-        In a drill, the desks of a site without an application depend on the sample's programs, through their health.
+        Some faults need clients of the lab's own application, or two programs on each application server.
+        In a drill, the desks of a site without an application depend on the lab's, through its health.
         Raises BadInput if the fault name is unknown.
         """
         if "ce01" in fault.split("-") and (own := self.application_settings) and "01" not in own.program_numbers:
             return False
         definition = get_fault_by_name(fault, self.folder)
-        stops_desks = in_drill and not self.application and not definition.needs_work
-        return not definition.sample_only or self.package == DEFAULT_SITE or stops_desks
+        if not definition.sample_only:
+            return True
+        if self.application:
+            return False
+        misses_account = "dbserver" in definition.fits and self.owner == APPLICATION_ACCOUNT
+        return self.has_http_operations or (in_drill and not definition.needs_work and not misses_account)
 
     def choose_limits(self, planned: Limits, procedure: str, clauses: Sequence[str] = ()) -> dict[str, SiteLimit]:
         """Return the values of site.yml that replace the plan's limits `planned` in a rehearsal, by name.
@@ -312,32 +317,37 @@ class Site:
 
     def list_release_files(self, release: Path | None = None) -> dict[str, Path]:
         """List the files of an application release (default: the current one) by relative name."""
-        return self.releases.list_release_files(self, release)
+        return self._hooks.releases.list_release_files(self, release)
 
     def ansible_variables_for_release(self, release: Path) -> dict[str, Any]:
         """Return the Ansible variables that install the application version in the folder `release`.
 
         Raises BadInput if the site has no application.
         """
-        return self.releases.deployment_variables(self, release)
+        return self._hooks.releases.deployment_variables(self, release)
 
     def apply_to_settings(self, stored: LabSettings) -> LabSettings:
         """Return a lab's stored settings, updated with the site's engine, addresses and Ansible variables.
 
-        The site's subnet is used only if the lab has the name that is given in site.yml.
-
         Raises:
             BadInput: The resulting settings are invalid.
         """
-        if self.package == DEFAULT_SITE:
-            return _clear_setting_overrides(stored)
+        return self._hooks.configure(self, stored)
+
+    def _apply_site_file(self, stored: LabSettings) -> LabSettings:
+        """Return the settings with the values of site.yml. Its subnet is only for the lab that has its name."""
         schemas = dict.fromkeys(("logical_backup_schema", "dump_source_schema"), self.owner)
         application = self._build_application_variables()
-        variables = {
+        variables: Variables = {
             "dbservers": {**schemas, "db_cluster_timing_overrides": dict(self.cluster)},
             **dict.fromkeys(("appservers", "spares") if application else (), application),
             "emergency": application | self._build_emergency_variables(),
         }
+        if self.owner == APPLICATION_ACCOUNT:
+            moved = dict.fromkeys(("appservers", "spares"), {"app_server_database_user": SPARE_ACCOUNT})
+            variables = merge_ansible_group_variables(
+                moved | {"dbservers": {"his_schema_owner": SPARE_ACCOUNT}}, variables
+            )
         connect = self.connection.build_ansible_variables() if self.connection else {}
         return validate_settings(
             replace(
@@ -365,28 +375,34 @@ class Site:
         statements = {operation.name: operation.statements for operation in self.sql_operations}
         sql = HospitalEmergencySql(LEDGER, statements, self.opening, self.character_set_sql, self.merge)
         file = write_sql_operations_json_file(asdict(sql))
-        return {"emergency_server_owner": self.owner, "emergency_server_own": str(file)}
+        return {
+            "emergency_server_owner": self.owner,
+            "emergency_server_own": str(file),
+            "emergency_server_package": self.package,
+        }
 
 
 @dataclass(frozen=True)
 class SitePlugin(Plugin):
-    """A plug-in through which a Python package provides its `Site` configuration."""
+    """What a site has as Python code, in place of files in its folder.
+
+    Attributes:
+        title: The hospital's name, if it must be in both languages.
+        has_schema: Whether the roles create its tables, so that it needs no `schema/`.
+        operations: Its operations besides those in `operations/`.
+        scripts: What it needs no script in `emergency/` for; see `Site.has_script`.
+        features: Its features besides those that follow from its files; see FEATURES.
+        printed_forms: Its paper forms besides those of its operations.
+        releases: The object that lists and deploys the files of an application release.
+        configure: The function behind `Site.apply_to_settings`.
+    """
 
     module = "site"
-    site: Site
-
-
-def _clear_setting_overrides(stored: LabSettings) -> LabSettings:
-    """Return the settings without the variable and address overrides that earlier experiments stored.
-
-    The default site needs no overrides, because all its values are in the inventory.
-
-    Raises:
-        BadInput: The lab was built from a site folder that no longer exists.
-    """
-    if stored.site:
-        raise BadInput(
-            _("Lab {!r} belongs to {}, which is gone").format(stored.name, stored.site),
-            todo=_("Name its new place with --site"),
-        )
-    return replace(stored, variables={}, addresses={})
+    title: str = ""
+    has_schema: bool = False
+    operations: tuple[ClientOperation, ...] = ()
+    scripts: tuple[str, ...] = ()
+    features: tuple[str, ...] = ()
+    printed_forms: Forms = field(default_factory=dict)
+    releases: ApplicationReleaseFiles = FolderReleaseLayout()
+    configure: Callable[[Site, LabSettings], LabSettings] = Site._apply_site_file

@@ -21,12 +21,15 @@ from lab.core.yamlfile import (
     validate_as_type,
 )
 from lab.plan.limits import FIELDS
+from lab.replica.burst_table import ACCOUNT as BURST_ACCOUNT
 from lab.site.application import SiteApplicationSettings
 
 TIMINGS = load_yaml_unvalidated(ANSIBLE / "roles" / "db_cluster" / "vars" / "main.yml")["__db_cluster_timings"]["lab"]
 MAX_ROWS = 100_000
-# accounts of the sample's application and of the database itself
-RESERVED_ACCOUNTS = ("HIS", "SYS", "SYSTEM", "PUBLIC")
+# The lab's own application runs where a site brings none, and answers the health checks of the application servers.
+APPLICATION_ACCOUNT = "HIS"
+SPARE_ACCOUNT = "LAB_HIS"  # the application's account at a site that has taken that name
+RESERVED_ACCOUNTS = (SPARE_ACCOUNT, BURST_ACCOUNT, "SYS", "SYSTEM", "PUBLIC")
 
 
 def _make_setting_validator(name: str) -> AfterValidator:

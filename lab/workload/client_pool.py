@@ -10,7 +10,6 @@ from itertools import cycle
 from math import inf
 from typing import Any, Protocol
 
-from lab.core.plugins import Plugin
 from lab.core.wait import deliberate_sleep_async
 from lab.workload.arrivals import PatientArrivalGenerator
 from lab.workload.config import RateAndTimeouts, RedirectClientsMessage, UseProgramMessage, WorkloadConfig
@@ -263,11 +262,3 @@ class ClientPool:
 
 
 PoolFactory = Callable[[WorkloadConfig, ClientRequestLogWriter, AsyncExitStack], Awaitable[Sequence[ClientGroup]]]
-
-
-@dataclass(frozen=True)
-class WorkloadPlugin(Plugin):
-    """The plug-in whose function `create_pools` creates the simulated clients of the sample hospital."""
-
-    module = "workload"
-    create_pools: PoolFactory

@@ -1,16 +1,14 @@
 """The workload's configuration and control messages."""
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict, dataclass, field, fields, replace
 from enum import StrEnum
 from typing import Any
 
 from lab.core.errors import BadInput
-from lab.core.plugins import load_plugin
 from lab.core.text import _
-from lab.plan.areas import PROBE_INTERVAL_S, BusinessOperationsPlugin, HospitalArea
-from lab.results.history import LOCUST
+from lab.plan.areas import PROBE_INTERVAL_S, HospitalArea
 
 FULL_RATE = 1.0  # visits a second
 MIN_LOAD_SHARE = 0.25  # fewer probes could not show a pause of one second
@@ -80,8 +78,10 @@ class WorkloadConfig(WorkloadControlMessage):
         epoch: The value of `time.monotonic()` when the run began.
         history: The path of the ledger, the file that logs all requests and responses.
         run: A prefix that makes the idempotency keys of this run unique.
-        areas: The hospital area that each application server serves. The default is outpatient.
-        own: The client settings of a user-defined site. If given, they replace `areas`.
+        areas: The hospital area that each application server serves, if the site's clients belong to areas.
+        every_visit: The operations that are sure to be sent to each server.
+        has_lookups: Whether the clients have read requests.
+        own: Further settings, for the site's module.
         probed: Whether to send availability probes and read requests too.
     """
 
@@ -92,26 +92,14 @@ class WorkloadConfig(WorkloadControlMessage):
     seed: int = 1
     pace: RateAndTimeouts = field(default_factory=RateAndTimeouts)
     areas: Mapping[str, HospitalArea] = field(default_factory=dict)
+    every_visit: Mapping[str, Sequence[str]] = field(default_factory=dict)
+    has_lookups: bool = False
     own: Mapping[str, Any] = field(default_factory=dict, repr=False)  # with a password
     probed: bool = False
 
-    def hospital_area_of(self, server: str) -> HospitalArea:
-        """Return the hospital area that an application server serves."""
-        return HospitalArea(self.areas.get(server, HospitalArea.OUTPATIENT))
-
     def client_group(self, server: str) -> str:
-        """Return the name of the group of clients that use this application server.
-
-        The name is the hospital area, such as `outpatient`. For a user-defined site it is always `own`.
-        """
-        return "own" if self.own else str(self.hospital_area_of(server))
-
-    def operations_in_every_visit(self, server: str) -> tuple[str, ...]:
-        """Return the names of the operations that every simulated patient visit sends to this server."""
-        if self.own:
-            requests = [LOCUST] if server in self.own.get("locust", {}).get("servers", ()) else []
-            return (*requests, *(name for name, spec in self.own["operations"].items() if server in spec["at"]))
-        return load_plugin(BusinessOperationsPlugin).common[self.hospital_area_of(server)]
+        """Return the name of the group of clients that use this server: its area, or `own` if it has none."""
+        return str(self.areas.get(server, "own"))
 
 
 @dataclass(frozen=True)

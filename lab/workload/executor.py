@@ -10,9 +10,8 @@ from typing import Any
 
 import httpx
 
-from lab.core.plugins import load_plugin
 from lab.core.wait import deliberate_sleep_async
-from lab.plan.areas import PROBE_PATH, READ_ATTEMPTS, BusinessOperationsPlugin
+from lab.plan.areas import PROBE_PATH, READ_ATTEMPTS
 from lab.results.checkers.user_outages import HANGING_S
 from lab.results.history import PROBE, READ, ClientRequestState, LedgerRecord
 from lab.workload.config import RateAndTimeouts
@@ -36,8 +35,8 @@ class RequestExecutor:
     client: httpx.AsyncClient
     ledger: ClientRequestLogWriter
     pace: RateAndTimeouts
+    paths: Mapping[str, str]
     in_flight: int = 0
-    paths: Mapping[str, str] = field(default_factory=lambda: load_plugin(BusinessOperationsPlugin).paths)
     _slots: asyncio.Semaphore = field(default_factory=lambda: asyncio.Semaphore(MAX_PARALLEL_WRITES))
 
     def switch_server(self, server: str, url: str) -> None:

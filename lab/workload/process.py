@@ -49,14 +49,15 @@ class WorkloadProcess:
 
     Attributes:
         log: The file that receives the standard error of the process.
+        module: The site's module that runs the clients.
         used: A map from each client group's original server to the server that the group uses now.
         on_write_error: Receives the error if the process could not write its ledger. It then stops.
     """
 
     config: WorkloadConfig
     log: Path
+    module: str
     used: dict[str, str] = field(default_factory=dict)
-    module: str = "lab.workload"
     on_write_error: Callable[[str], None] = lambda _error: None
     _write_error: str = ""
     _process: subprocess.Popen[bytes] | None = None
@@ -175,7 +176,7 @@ class WorkloadProcess:
             (server, operation)
             for home, server in self.used.items()
             if server in servers
-            for operation in self.config.operations_in_every_visit(home)
+            for operation in self.config.every_visit.get(home, ())
         }
 
     def raise_if_exited(self) -> None:

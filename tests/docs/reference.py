@@ -25,8 +25,9 @@ from lab.plan.oracle_notes import NOT_RUN, read_oracle_notes
 from lab.rehearsal.run.targets import Target
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.results.checkers.checker import CheckerCategory
-from lab.results.checkers.judge import CHECKERS
+from lab.results.checkers.judge import GENERAL_CHECKERS
 from lab.site.values import SiteFile
+from tests.sample_site import CHECKERS
 
 Blocks = Iterator[str]  # paragraphs, headings and tables in Markdown
 Schema = dict[str, Any]
@@ -125,7 +126,7 @@ def describe_checkers() -> Blocks:
             if checker.heading is category:
                 notes = {
                     f"Plan: {checker.clause}.": bool(checker.clause),
-                    "Sample only.": checker.sample,
+                    "Sample only.": name not in GENERAL_CHECKERS,
                     "Also in drills.": checker.drills,
                     "Timed.": checker.timed,
                 }

@@ -13,9 +13,9 @@ from lab.core.settings import PROJECT
 from lab.core.yamlfile import json_schema
 from lab.plan.oracle_notes import read_oracle_notes
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.results.checkers.judge import CHECKERS
 from lab.site.values import SiteFile
 from tests.docs.reference import GENERATED, renew_page
+from tests.sample_site import CHECKERS
 
 DOCS = PROJECT / "docs"
 TRANSLATED = ["tutorial.md", "findings.md", *sorted(f"how-to/{page.name}" for page in DOCS.glob("how-to/*.md"))]

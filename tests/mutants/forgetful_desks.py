@@ -4,7 +4,8 @@ import asyncio
 from collections import Counter as Tally
 from typing import Any
 
-from lab.workload.__main__ import main
+from lab.sample.clients.client_pools import create_client_pools
+from lab.workload.clients import main
 from lab.workload.executor import RequestExecutor
 from lab.workload.outcome import RequestOutcome
 
@@ -21,4 +22,4 @@ async def forget(self: RequestExecutor, operation: str, key: str, body: dict[str
 RequestExecutor._post = forget  # type: ignore[method-assign]
 
 if __name__ == "__main__":
-    asyncio.run(main())
+    asyncio.run(main(create_client_pools))

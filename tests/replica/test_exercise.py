@@ -24,12 +24,12 @@ from lab.provision.hospital import SiteReplica
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
 from lab.results.store import read_verdict_checking_signature
-from lab.sample.site import SAMPLE
 from lab.training.exercises.folder import FILE, ExerciseFolder
 from lab.training.exercises.launcher import exercise_process_state, stop_exercise_and_wait
 from lab.training.exercises.server import bind_web_server_socket
 from tests.conftest import say
 from tests.replica.exercise_load import PATIENTS, load
+from tests.sample_site import SAMPLE
 
 CHROMIUM = shutil.which("chromium")
 pytestmark = [pytest.mark.lab, pytest.mark.thorough, pytest.mark.timeout(3600)]

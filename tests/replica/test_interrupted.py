@@ -125,7 +125,7 @@ def test_a_ledger_that_cannot_be_written_gives_unknown(lab: SiteReplica, start: 
     process = start("3.1-one-node", "--trigger", "kill-database", "--target", "active")
     wait_said(tmp_path, process, "kill-database on")
     children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
-    (clients,) = (pid for pid in children if b"lab.workload" in Path(f"/proc/{pid}/cmdline").read_bytes())
+    (clients,) = (pid for pid in children if b"lab.sample.clients" in Path(f"/proc/{pid}/cmdline").read_bytes())
     resource.prlimit(int(clients), resource.RLIMIT_FSIZE, (1, 1))
     assert process.wait(300) == 2, (tmp_path / "said").read_text()
     (run,) = stored_runs()

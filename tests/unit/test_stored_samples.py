@@ -17,9 +17,9 @@ from lab.results import store, verdict
 from lab.results.run_data import hash_run_data, load_run_data
 from lab.results.seal.runs import ORIGINAL, SEAL, sign_run_files
 from lab.results.seal.signature import Key, fingerprint, write_file_and_signature
-from lab.sample.site import SAMPLE
 from lab.training.dossier.manifest import write_manifest
 from lab.training.exercises.folder import ExerciseFolder
+from tests.sample_site import SAMPLE
 from tests.unit.training.dossier.forgeries import values
 
 pytestmark = pytest.mark.slow

@@ -24,7 +24,7 @@ from lab.site.loader import read_site
 def command(options: Options, standby: bool | None) -> None:
     """Build, start or repair the replica."""
     settings = options.settings_for_new_lab()
-    if standby is False and settings.site and read_site(settings.site).standby:  # the next command would add it again
+    if standby is False and read_site(settings.site).standby:  # the next command would add it again
         raise BadInput(_("Your site has a standby"), todo=_("Write `standby: false` in site.yml first"))
     replica = SiteReplica(replace(settings, standby=True, keep_standby=True) if standby else settings)
     with progress(quiet=options.json) as say:

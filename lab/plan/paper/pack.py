@@ -2,8 +2,7 @@
 
 import io
 import re
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Sequence
 from itertools import accumulate
 from math import ceil
 
@@ -15,7 +14,6 @@ from reportlab.pdfgen.canvas import Canvas
 
 from lab.core.errors import BadInput
 from lab.core.fonts import register_chinese_pdf_font
-from lab.core.plugins import Plugin, load_plugin
 from lab.core.text import _, local
 from lab.plan.catalogue import EmergencyPlan
 from lab.plan.clause import Clause, ClauseKind, Language, Text
@@ -31,20 +29,6 @@ RANGE = re.compile(r"([A-Z]\d\d)(\d+)-[A-Z]\d\d(\d+)")
 ROLE_CARD, STEPS = (_("Role card"), _("Desktop emergency system (3.3.1, 4.2)"))
 
 
-@dataclass(frozen=True)
-class DepartmentExtraRolePlugin(Plugin):
-    """The plug-in that says which additional staff role each department has in the emergency plan.
-
-    A department's printed checklist shows its own duties and the duties of this additional role.
-
-    Attributes:
-        shared_role: The name of the additional role, by department name.
-    """
-
-    module = "paper"
-    shared_role: Mapping[str, str]
-
-
 def list_department_duties(plan: EmergencyPlan, department: str, forms: Forms) -> list[Clause]:
     """Return the plan clauses that tell a department what to do while it works without the servers.
 
@@ -54,7 +38,7 @@ def list_department_duties(plan: EmergencyPlan, department: str, forms: Forms) -
     if department not in forms:
         todo = _("Use one of {}").format(", ".join(forms))
         raise BadInput(_("No paper pack for {!r}").format(department), todo=todo)
-    roles = {department, load_plugin(DepartmentExtraRolePlugin).shared_role.get(department, department)}
+    roles = {department, *(plan.traits(name).addressed_as.get(department, department) for name in PROCEDURES)}
     kinds = (ClauseKind.STEP, ClauseKind.DUTY)
     clauses = [clause for name in PROCEDURES for clause in plan.procedure(name).clauses]
     return [clause for clause in clauses if clause.who in roles and clause.kind in kinds and not clause.struck]

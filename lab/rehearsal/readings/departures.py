@@ -22,6 +22,7 @@ from lab.plan.procedure import Procedure
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.results.checkers.checker import WITH_PEOPLE, get_run_purpose
+from lab.results.checkers.plugin import load_run_hooks
 from lab.results.departures import LimitSource
 from lab.results.details import FaultDetail, ReplyCode
 from lab.results.metadata import NOT_COMPARED, Departure, RunMetadata
@@ -93,7 +94,7 @@ def _list_known_departures(
 def _select_entries(plan: EmergencyPlan, run_data: RunData, subject: str) -> Iterator[DepartureEntry]:
     for entry in plan.own_departures.get(subject, plan.departures.get(subject, ())):
         is_recorded = not entry.if_recorded or run_data.timeline_entries(entry.if_recorded)
-        if is_recorded and not (entry.sample_only and run_data.run.site):
+        if is_recorded and (not entry.sample_only or load_run_hooks(run_data).wrote_plan):
             yield entry
 
 

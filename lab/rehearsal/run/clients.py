@@ -169,7 +169,7 @@ class Clients:
             **options,
         )
         parameters = WorkloadParameters(run=run, pace=vars(self.scenario.pace), groups=dict(config.areas))
-        reads = config.probed and (not config.own or bool(config.own.get("lookups")))
+        reads = config.probed and config.has_lookups
         folder.update_run_json(lambda run: replace(run, parameters=parameters, reads=reads))
         load = self.replica.database.read_schema_load()
         left_out = list_titles(load.left_out)

@@ -12,8 +12,8 @@ from lab.replica.handle import Replica
 
 
 def mask_test_message(replica: Replica, message: str, files: Iterable[str | Path]) -> str:
-    """Mask a test's message. For a site, only the words of these source files and the names of servers stay."""
-    if not replica.settings.site:
+    """Mask a test's message. With real data, only the words of these source files and the names of servers stay."""
+    if not replica.settings.may_hold_real_data:
         return mask_patient_data(message)
     source = list(replica.topology.hosts)
     for file in files:
@@ -22,8 +22,8 @@ def mask_test_message(replica: Replica, message: str, files: Iterable[str | Path
 
 
 def describe_error(replica: Replica, error: BaseException) -> str:
-    """Return the error's message as it may be shown and stored. The sample's patients are invented."""
-    if not replica.settings.site:
+    """Return the error's message as it may be shown and stored."""
+    if not replica.settings.may_hold_real_data:
         return str(error)
     files = [frame.filename for frame in traceback.extract_tb(error.__traceback__)]
     if not isinstance(error, LabError):

@@ -17,7 +17,7 @@ from lab.replica.images.engines.oracle import read_image_digest
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.trial import REPORT
 from lab.results.checkers.checker import CheckerCategory
-from lab.results.checkers.judge import CHECKERS, group_findings_by_category
+from lab.results.checkers.judge import find_checker, group_findings_by_category
 from lab.results.checkers.overload import OVERLOAD
 from lab.results.control import ControlResult
 from lab.results.verdict import Finding, Outcome
@@ -108,6 +108,6 @@ def _find_cause(category: CheckerCategory, finding: Finding, result: RunResult) 
         if result.verdict.finding_of_checker("steady-state") and not result.verdict.figures["operations"]:
             return Cause.CONFIGURATION
         return Cause.TIME if isinstance(result.error, TimedOut) else Cause.OWN_SQL
-    if category is CheckerCategory.OUTAGE or (finding.checker in CHECKERS and CHECKERS[finding.checker].timed):
+    if category is CheckerCategory.OUTAGE or ((checker := find_checker(finding.checker)) and checker.timed):
         return Cause.TIME
     return {CheckerCategory.DATA: Cause.DATA, CheckerCategory.CLEANUP: Cause.CONFIGURATION}.get(category, Cause.OTHER)

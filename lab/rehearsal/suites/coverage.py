@@ -6,14 +6,14 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
-from lab.core.plugins import DEFAULT_SITE
 from lab.core.settings import runs_root_folder, selected_site_folder
 from lab.core.text import Language, _, local
 from lab.plan.catalogue import NO_STANDBY, EmergencyPlan
 from lab.plan.clause import Clause, ClauseKind
 from lab.rehearsal.readings.departures import find_unproved_clauses
 from lab.rehearsal.run.scenario import Scenario
-from lab.results.checkers.judge import CHECKERS
+from lab.results.checkers.judge import GENERAL_CHECKERS, find_checker
+from lab.results.checkers.plugin import CheckersPlugin
 from lab.results.run_data import RunData, load_run_outline
 from lab.results.store import FINISHED, StoredRun, list_unverified_runs, read_stored_runs
 from lab.results.timeline import Kind
@@ -63,15 +63,15 @@ def coverage_claimed_by_tests(
 def _list_clause_checkers(plan: EmergencyPlan, clause: str, site: Site) -> tuple[str, ...]:
     """Return the names of the checkers that verify a clause at this site, or none if its effect is not checked there.
 
-    Another hospital does not get the sample's checkers. That a step has run cannot take their place.
+    A site does not get the checkers of another. That a step has run cannot take their place.
     """
     procedure, script = plan.procedures[plan.clause(clause).procedure], plan.traits(clause).site_script
-    names = [name for name in procedure.checks.get(clause, ()) if name in CHECKERS]
+    names = [name for name in procedure.checks.get(clause, ()) if find_checker(name)]
     if site.workload and ("failover-losses" in names or (not site.workload.kept and NEED_KEYS.intersection(names))):
         return ()  # their result for a locustfile is "not checked"
-    if site.package != DEFAULT_SITE and not {"opening": site.opening, "merge": site.merge}.get(script, True):
+    if script in ("opening", "merge") and not site.has_script(script):
         return ()  # only the site's own script can perform these steps
-    usable = [name for name in names if site.package == DEFAULT_SITE or not CHECKERS[name].sample]
+    usable = [name for name in names if name in GENERAL_CHECKERS or name in site.load_plugin(CheckersPlugin).checkers]
     return () if usable == ["steps-in-order"] != names else tuple(usable)
 
 

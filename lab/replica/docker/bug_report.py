@@ -25,6 +25,7 @@ from lab.core.settings import runs_root_folder
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.secrets import read_secrets
+from lab.results.metadata import parse_metadata
 from lab.results.store import SCHEMA_WITH_MASKS
 
 # Files are chosen by name: the secrets, ledgers and table contents in the same folders stay out.
@@ -99,13 +100,13 @@ def _without_output_of_site(log: str) -> str:
 
 def _collect_logs(topology: Topology, db_log_command: str) -> Iterator[tuple[str, str]]:
     yield "machine.txt", f"{platform.platform()}\nPython {platform.python_version()}\n{topology.settings.engine}\n"
-    has_site, state, root = bool(topology.settings.site), topology.settings.state, runs_root_folder()
+    real_data, state, root = topology.settings.may_hold_real_data, topology.settings.state, runs_root_folder()
     for name, text in _read_files(state, STATE_FILES):
-        yield f"lab/{name}", _without_output_of_site(text) if has_site and name.endswith(".log") else text
+        yield f"lab/{name}", _without_output_of_site(text) if real_data and name.endswith(".log") else text
     runs = sorted(filter(Path.is_dir, root.glob("*/2*")), key=lambda run: run.name)
-    if not (runs and _is_unmasked_run_of_site(runs[-1])):  # these files are about the newest runs
+    if not (runs and _may_show_real_data(runs[-1])):  # these files are about the newest runs
         yield from ((f"runs/{name}", text) for name, text in _read_files(root, SUITE_FILES))
-    for run in (run for run in runs if not _is_unmasked_run_of_site(run)):
+    for run in (run for run in runs if not _may_show_real_data(run)):
         folder = f"runs/{run.relative_to(root)}"
         yield from ((f"{folder}/{name}", text) for name, text in _read_files(run, RUN_FILES))
         with suppress(ValueError, LookupError, TypeError):  # a damaged or unfinished run
@@ -114,11 +115,12 @@ def _collect_logs(topology: Topology, db_log_command: str) -> Iterator[tuple[str
     yield from _read_server_logs(topology, db_log_command)
 
 
-def _is_unmasked_run_of_site(run: Path) -> bool:
-    with suppress(ValueError, LookupError, TypeError):
-        values = json.loads(_read_log(run / "run.json"))
-        return bool(values["site"] and (values["schema"] < SCHEMA_WITH_MASKS or _has_readable_keys(run)))
-    return False
+def _may_show_real_data(run: Path) -> bool:
+    """Return whether the run may show real data. So may one whose run.json cannot be read."""
+    with suppress(ValueError, LookupError, TypeError, LabError):
+        stored = parse_metadata(json.loads(_read_log(run / "run.json")))
+        return stored.may_hold_real_data and (stored.schema < SCHEMA_WITH_MASKS or _has_readable_keys(run))
+    return True
 
 
 def _has_readable_keys(run: Path) -> bool:
@@ -144,6 +146,7 @@ def _read_server_logs(topology: Topology, db_log_command: str) -> Iterator[tuple
         try:
             result = run_in_container(host.container, ["sh", "-c", SERVER_LOGS.format(db_log_command)], check=False)
             log = result.stdout or result.stderr
-            yield f"servers/{host.name}.log", _without_output_of_site(log) if topology.settings.site else log
+            log = _without_output_of_site(log) if topology.settings.may_hold_real_data else log
+            yield f"servers/{host.name}.log", log
         except (LabError, OSError) as error:
             yield f"servers/{host.name}.log", f"not read: {error}"

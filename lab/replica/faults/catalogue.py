@@ -1,10 +1,9 @@
-"""Finds the faults: a file here, of a plug-in or in a site's `faults/` defines one as FAULT, or several as FAULTS."""
+"""Finds the faults: a file here or in a site's `faults/` defines one as FAULT, or several as FAULTS."""
 
 import re
 import sys
 import traceback
 from collections.abc import Mapping
-from dataclasses import dataclass
 from functools import cache
 from importlib import import_module
 from pathlib import Path
@@ -12,19 +11,11 @@ from types import ModuleType
 
 import lab.replica.faults
 from lab.core.errors import BadInput
-from lab.core.plugins import Plugin, load_plugin
+from lab.core.plugins import DEFAULT_SITE
 from lab.core.settings import selected_site_folder
 from lab.core.text import Language, _, labelled, local
 from lab.replica.docker.servers import SERVER_REQUIREMENTS
 from lab.replica.faults.fault import Fault, RepairerRole
-
-
-@dataclass(frozen=True)
-class FaultsPlugin(Plugin):
-    """A plugin that supplies a Python package of extra faults that work only with the sample hospital."""
-
-    module = "faults"
-    package: ModuleType
 
 
 def load_fault_definitions(site: Path | str | None = None) -> Mapping[str, Fault]:
@@ -49,8 +40,11 @@ def fault_title(name: str) -> str:
 
 @cache
 def _load_all_faults(site: Path | None) -> Mapping[str, Fault]:
-    files = _load_package_faults(lab.replica.faults) | _load_package_faults(load_plugin(FaultsPlugin).package)
-    files |= {path: _load_site_faults(path) for path in (_list_python_files(site / "faults") if site else ())}
+    # Every replica has the default site's application, and so its faults.
+    files = _load_package_faults(lab.replica.faults) | _load_package_faults(import_module(f"{DEFAULT_SITE}.faults"))
+    for path in _list_python_files(site / "faults") if site else ():
+        if path not in files:
+            files[path] = _load_site_faults(path)
     by_name: dict[str, Fault] = {}
     for path, faults in files.items():
         for fault in faults:
@@ -70,7 +64,7 @@ def list_module_faults(module: ModuleType) -> list[Fault]:
 
 
 def _load_package_faults(package: ModuleType) -> dict[Path, list[Fault]]:
-    files = _list_python_files(Path(package.__path__[0]))
+    files = _list_python_files(Path(package.__path__[0]).resolve())
     return {path: list_module_faults(import_module(f"{package.__name__}.{path.stem}")) for path in files}
 
 

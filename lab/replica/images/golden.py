@@ -52,7 +52,7 @@ class GoldenImageBuilder:
     def tag(self) -> str:
         """Return the tag of the Docker image that holds the initial database files.
 
-        The tag contains a hash of the database software, the schema, the data size and the passwords.
+        The tag contains a hash of the database software, the schema and its owner, the data size and the passwords.
         """
         roles = list_ansible_roles_for_group(PLAYBOOK, GROUP)
         content = hash_values(
@@ -60,17 +60,22 @@ class GoldenImageBuilder:
             hash_ansible_roles_and_playbook(roles, PLAYBOOK),
             [hash_code_installed_by_ansible_role(role) for role in roles],
             self.settings.size,
+            self._owner,
             [self.secrets["oracle_password"], self.secrets["his_password"]],
             self.topology.lun_size_bytes,
         )
         return f"lab-{self.settings.name}-oradata:{content}"
+
+    @property
+    def _owner(self) -> str:
+        return str(self.topology.group(GROUP)[0].vars.get("his_schema_owner", ""))
 
     def _build_image(self, tag: str) -> None:
         self.say(_("creating the hospital's database"))
         with self.temporary_volume() as volume:
             with self.temporary_server(volume) as name:
                 self.create_database(name)
-                self.load_schema_and_data(name)
+                self.load_schema_and_data(name, self._owner)
                 run_in_container(name, [*ON_A_VOLUME, "lab-engine", "stop"], timeout=120)
                 run_in_container(name, [*ON_A_VOLUME, "lab-storage", "detach"], timeout=60)
             settings = self.settings

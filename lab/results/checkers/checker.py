@@ -51,7 +51,6 @@ class Checker:
         name: The checker's id, if it differs from the function's name.
         scope: How much of a run the check needs.
         headline: A function that picks from a finding what it adds to the run's own figures.
-        sample: Whether the check applies only to the sample hospital.
     """
 
     check: Check
@@ -64,7 +63,6 @@ class Checker:
     name: str = ""
     scope: Scope = Scope.CLIENTS
     headline: Headline | None = None
-    sample: bool = False
 
     def __call__(self, run_data: RunData) -> Finding:
         """Run the check on a stored run."""
@@ -72,8 +70,6 @@ class Checker:
 
     def applies(self, run_data: RunData) -> bool:
         """Return whether this checker applies to the run."""
-        if self.sample and run_data.run.site:
-            return False
         return (self.drills or get_run_purpose(run_data) not in WITH_PEOPLE) and self.when(run_data)
 
 

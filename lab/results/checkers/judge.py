@@ -4,17 +4,19 @@ import logging
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
+from functools import cache
 from typing import Any
 
 import lab.results.checkers
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput, RunDataIncomplete, suggest_names
-from lab.core.plugins import load_plugin
+from lab.core.plugins import DEFAULT_SITE, load_plugin
 from lab.core.text import COMMA, _
 from lab.plan.limits import limits_from_dict
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.checker import (
     Check,
+    Checker,
     CheckerCategory,
     Scope,
     has_second_site,
@@ -26,7 +28,7 @@ from lab.results.checkers.locked_out import find_locked_out
 from lab.results.checkers.measurement import judge_measurement
 from lab.results.checkers.overload import explain_by_overload, median_slowness
 from lab.results.checkers.phases import MILESTONES, list_first_recovery
-from lab.results.checkers.plugin import CheckersPlugin, collect_checkers
+from lab.results.checkers.plugin import CheckersPlugin, collect_checkers, load_run_hooks
 from lab.results.checkers.plurals import with_singulars
 from lab.results.checkers.unchecked import could_not_check, settle_unchecked
 from lab.results.diagnosis.recovery import diagnose_recovery
@@ -39,9 +41,7 @@ from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome, Unchecked, Verdict, worst_outcome
 
 logger = logging.getLogger(__name__)
-CHECKERS = collect_checkers(lab.results.checkers) | {
-    name: replace(checker, sample=True) for name, checker in load_plugin(CheckersPlugin).checkers.items()
-}
+GENERAL_CHECKERS = collect_checkers(lab.results.checkers)
 LEFT_OUT = _("left out of the schema, because the engine rejected it: {}")
 ACCEPT_HINT = _("if you cannot add what is missing, write `accept_unchecked: [{}]` into site.yml")
 # Findings of the judge itself.
@@ -49,9 +49,26 @@ ASSERTIONS = "assertions"
 COMPLETED = "completed"
 
 
+def select_checkers(hooks: CheckersPlugin) -> dict[str, Checker]:
+    """Return the checkers of the site with these hooks, by id."""
+    general = {name: checker for name, checker in GENERAL_CHECKERS.items() if name not in hooks.replaces}
+    return {**general, **hooks.checkers}
+
+
+@cache
+def load_known_checkers() -> dict[str, Checker]:
+    """Return every checker that the built-in plan or a stored verdict can name, by id."""
+    return {**GENERAL_CHECKERS, **load_plugin(CheckersPlugin, DEFAULT_SITE).checkers}
+
+
+def find_checker(name: str) -> Checker | None:
+    """Return the checker with this id, or None for a finding of the judge itself."""
+    return GENERAL_CHECKERS.get(name) or load_known_checkers().get(name)
+
+
 def list_applicable_checkers(run_data: RunData) -> list[str]:
     """List the ids of the checkers that apply to a run."""
-    return [name for name, checker in CHECKERS.items() if checker.applies(run_data)]
+    return [name for name, checker in select_checkers(load_run_hooks(run_data)).items() if checker.applies(run_data)]
 
 
 def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None) -> Verdict:
@@ -69,8 +86,9 @@ def compute_run_verdict(run_data: RunData, checkers: Sequence[str] | None = None
     if is_measurement(run_data.run):
         return judge_measurement(run_data)
     run = run_data.run
-    names = [] if run.has_gaps else _select_checkers(run_data, checkers)  # a gap would look like an outage or a loss
-    findings = tuple(_with_failed_queries(run_checker(name, CHECKERS[name], run_data), run) for name in names)
+    names = list_applicable_checkers(run_data) if checkers is None else checkers
+    names = [] if run.has_gaps else names  # a gap would look like an outage or a loss
+    findings = tuple(_with_failed_queries(run_checker(name, _get_checker(name), run_data), run) for name in names)
     findings = tuple(settle_unchecked(finding, run.accept_unchecked) for finding in findings)
     figures = _collect_verdict_metrics(run_data, findings)
     with suppress(Exception):  # they only explain, and must not cost the run its verdict
@@ -110,7 +128,7 @@ def _has_stopped_before_fault(run_data: RunData) -> bool:
 
 def _may_explain_early_stop(finding: Finding, run_data: RunData) -> bool:
     """Return False for a finding that only misses what the run never reached: its clients, fault or steps."""
-    scope = CHECKERS[finding.checker].scope
+    scope = _get_checker(finding.checker).scope
     if not run_data.history:
         return scope is Scope.START and finding.verdict is Outcome.FAIL
     return finding.verdict is not Outcome.UNKNOWN and scope is not Scope.WHOLE_RUN
@@ -147,10 +165,11 @@ def group_findings_by_category(verdict: Verdict) -> dict[CheckerCategory, list[F
     Failed test assertions belong to the category PROCEDURE. Other results that come from no checker,
     such as an invalid signature, belong to VALIDITY.
     """
-    headings = {name: checker.heading for name, checker in CHECKERS.items()} | {ASSERTIONS: CheckerCategory.PROCEDURE}
     groups: dict[CheckerCategory, list[Finding]] = {heading: [] for heading in CheckerCategory}
     for finding in verdict.findings:
-        groups[headings.get(finding.checker, CheckerCategory.VALIDITY)].append(finding)
+        other = CheckerCategory.PROCEDURE if finding.checker == ASSERTIONS else CheckerCategory.VALIDITY
+        checker = find_checker(finding.checker)
+        groups[checker.heading if checker else other].append(finding)
     return {heading: findings for heading, findings in groups.items() if findings}
 
 
@@ -187,7 +206,7 @@ def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> It
         yield _("no proof of {}: {}").format(", ".join(clauses), reason)
     yield from dict.fromkeys(finding.remark for finding in findings if finding.remark)
     unchecked = [finding.checker for finding in findings if finding.unchecked is Unchecked.COULD_NOT]
-    if unchecked and run_data.run.site:
+    if unchecked:
         yield ACCEPT_HINT.format(", ".join(unchecked))
     yield from _describe_given_up_waits(run_data)
     yield from (wait.describe() for wait in find_locked_out(run_data))
@@ -234,16 +253,14 @@ def run_checker(name: str, check: Check, run_data: RunData) -> Finding:
         return Finding(name, Outcome.UNKNOWN, _("The checker crashed: {}: {}").format(type(error).__name__, error))
 
 
-def _select_checkers(run_data: RunData, checkers: Sequence[str] | None) -> list[str]:
-    names = list_applicable_checkers(run_data) if checkers is None else list(checkers)
-    for name in names:
-        if name not in CHECKERS:
-            raise BadInput(_("Unknown checker {!r}").format(name), todo=suggest_names(name, CHECKERS))
-    return names
+def _get_checker(name: str) -> Checker:
+    if checker := find_checker(name):
+        return checker
+    raise BadInput(_("Unknown checker {!r}").format(name), todo=suggest_names(name, load_known_checkers()))
 
 
 def _collect_verdict_metrics(run_data: RunData, findings: Sequence[Finding]) -> dict[str, Any]:
-    headlines = (pick(finding) for finding in findings if (pick := CHECKERS[finding.checker].headline))
+    headlines = (pick(finding) for finding in findings if (pick := _get_checker(finding.checker).headline))
     return {
         **combine_headlines(headlines),
         "operations": len(first_success_per_operation(run_data.history)),

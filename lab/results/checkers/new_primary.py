@@ -9,6 +9,7 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.terms import translate_status_word
 from lab.core.text import _
 from lab.results.checkers.checker import CheckerCategory, checker, has_procedure_or_step_with_prefix
+from lab.results.checkers.plugin import load_run_hooks
 from lab.results.checkers.procedure import SEQUENCE_OFFSET
 from lab.results.checkers.unchecked import NOT_REHEARSED, could_not_check
 from lab.results.details import NewPrimaryDetail, SequencesDetail
@@ -69,7 +70,8 @@ def check_new_primary(run_data: RunData) -> Finding:
         for name, increments in mark.detail.raised.items()
         if increments < SEQUENCE_OFFSET and name in mark.detail.by_hand
     }
-    mark = NO_COUNTERS if run_data.run.site and _list_steps(run_data, COUNTERS_STEP) and not counters else ""
+    has_counters = counters or load_run_hooks(run_data).checks_counters
+    mark = NO_COUNTERS if _list_steps(run_data, COUNTERS_STEP) and not has_counters else ""
     if not_raised and not problems:
         return replace(could_not_check("new-primary", NOT_RAISED, figures, tuple(sorted(not_raised)[:50])), mark=mark)
     summary = _("{} role changes, {} logons, {} sequences, {} problems").format(*figures.values(), len(problems))

@@ -3,8 +3,7 @@
 from dataclasses import dataclass
 from decimal import Decimal
 
-from lab.core.plugins import load_plugin
-from lab.results.checkers.plugin import CheckersPlugin
+from lab.results.checkers.plugin import load_run_hooks
 from lab.results.failovers import (
     idempotency_key_for_reentry,
     list_operations_lost_in_failovers,
@@ -34,11 +33,11 @@ def build_lost_operation_rows(run_data: RunData) -> list[LostOperationRow]:
     answers, rows = {answer.key: answer for answer in first_success_per_operation(run_data.history)}, []
     for old in list_operations_lost_in_failovers(run_data):
         new, amount = answers.get(idempotency_key_for_reentry(old.key)), money_amount_of_operation(run_data, old)
-        new_numbers = (_format_document_numbers(new) or new.key) if new else ""
-        rows.append(LostOperationRow(old.key, old.time, amount, _format_document_numbers(old), new_numbers))
+        new_numbers = (_format_document_numbers(run_data, new) or new.key) if new else ""
+        rows.append(LostOperationRow(old.key, old.time, amount, _format_document_numbers(run_data, old), new_numbers))
     return rows
 
 
-def _format_document_numbers(acknowledgement: LedgerRecord) -> str:
+def _format_document_numbers(run_data: RunData, acknowledgement: LedgerRecord) -> str:
     fields = acknowledgement.response or {}
-    return ", ".join(f"{name} {fields[name]}" for name in load_plugin(CheckersPlugin).identity if name in fields)
+    return ", ".join(f"{name} {fields[name]}" for name in load_run_hooks(run_data).identity if name in fields)

@@ -18,7 +18,7 @@ from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, TIMING_NOTES, describe_e
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
 from lab.results.checkers.checker import DRILL, get_run_purpose, has_second_site
-from lab.results.checkers.judge import CHECKERS, group_findings_by_category
+from lab.results.checkers.judge import find_checker, group_findings_by_category
 from lab.results.checkers.outage import SECONDS_TEXT
 from lab.results.checkers.phases import RecoveryMilestone, list_recovery_milestones
 from lab.results.database_clients import describe_database_clients
@@ -135,7 +135,7 @@ def render_report_html(run_data: RunData, verdict: Verdict, trend: OutageTrendAc
             run_data=run_data,
             verdict=verdict,
             is_sound_drill=get_run_purpose(run_data) == DRILL and verdict.verdict is Outcome.PASS,
-            checkers=CHECKERS,
+            find_checker=find_checker,
             headings=group_findings_by_category(verdict),
             title=procedure.title if procedure else None,
             leading_figures=machine if is_unknown else [],

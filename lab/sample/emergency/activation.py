@@ -8,6 +8,7 @@ from __future__ import annotations
 import oracledb
 
 from lab.core.errors import BadInput
+from lab.sample import PACKAGE
 from lab.services.emergency.business import SEQUENCE_GAP, EmergencyDbActivationResult, EmergencyDbActivationStep
 from lab.services.emergency.tables import list_transaction_tables
 
@@ -63,7 +64,7 @@ def activate_emergency_system(
         (sequences,) = cursor.fetchone() or (0,)
         if last_step is EmergencyDbActivationStep.SEQUENCES:
             return EmergencyDbActivationResult(emptied, int(sequences))
-        for table in list_transaction_tables(connection):
+        for table in list_transaction_tables(connection, PACKAGE):
             cursor.execute(f"ALTER TABLE {table} MODIFY source DEFAULT '{EMERGENCY_SOURCE}'")
         cursor.execute("ALTER TABLE patients MODIFY source DEFAULT 'EMERGENCY'")
         cursor.execute(FINISH, id=opening)
@@ -100,7 +101,7 @@ def _start_or_resume_activation(
 
 def _delete_all_business_rows(connection: oracledb.Connection, cursor: oracledb.Cursor) -> dict[str, int]:
     emptied = {}
-    for table in [*reversed(list_transaction_tables(connection)), *OTHER_TABLES]:
+    for table in [*reversed(list_transaction_tables(connection, PACKAGE)), *OTHER_TABLES]:
         cursor.execute(f"DELETE FROM {table}")
         emptied[table] = cursor.rowcount
     connection.commit()

@@ -8,6 +8,7 @@ from dataclasses import asdict
 import click
 
 from lab.core.errors import BadInput
+from lab.sample import PACKAGE
 from lab.sample.emergency.invoices import set_invoice_number
 from lab.sample.emergency.merge_undo import contains_any_operation
 from lab.sample.emergency.merge_undo import undo_merge as unmerged
@@ -98,7 +99,7 @@ def compare_hand_dispensed_drugs(settings: EmergencySettings, signed_by: str) ->
 
 
 def _require_sample_hospital(settings: EmergencySettings) -> None:
-    if settings.own:
+    if settings.package != PACKAGE:
         raise BadInput("This command works only for the sample hospital", todo="Use your site's own procedure")
 
 

@@ -14,6 +14,7 @@ from typing import Any
 
 import oracledb
 
+from lab.sample import PACKAGE
 from lab.sample.emergency.activation import EMERGENCY_SOURCE
 from lab.sample.emergency.conflicts import (
     find_duplicate_patients,
@@ -72,7 +73,7 @@ def merge_emergency_rows_into_main(
         oracledb.Error: A database failed. Operations that were already committed stay merged.
     """
     patients = _copy_new_patients_to_main_database(emergency_db, main_db, group_size)
-    merger = _EmergencyOperationMerger(main_db, list_transaction_tables(main_db), batch_name)
+    merger = _EmergencyOperationMerger(main_db, list_transaction_tables(main_db, PACKAGE), batch_name)
     conflicts = [
         *find_duplicate_patients(emergency_db, main_db),
         *find_tables_with_overlapping_ids(emergency_db, main_db, merger.tables),

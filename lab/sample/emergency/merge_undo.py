@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 
 import oracledb
 
+from lab.sample import PACKAGE
 from lab.sample.emergency.activation import EMERGENCY_SOURCE
 from lab.services.emergency.business import UnresolvedMergeConflict
 from lab.services.emergency.tables import list_transaction_tables
@@ -53,7 +54,7 @@ def undo_merge(main_db: oracledb.Connection, batch_name: str) -> UndoMergeResult
     An operation stays if newer rows depend on it. It is safe to call the function again.
     Raises oracledb.Error if the database fails. Deletions that were already committed stay in effect.
     """
-    tables = [*reversed(list_transaction_tables(main_db))]
+    tables = [*reversed(list_transaction_tables(main_db, PACKAGE))]
     undone, blocked = [], []
     with main_db.cursor() as cursor:
         cursor.execute(BATCH, batch=batch_name)

@@ -20,4 +20,8 @@ PLUGIN = CheckersPlugin(
     tables=OPERATION_TABLES,
     identity=("id", "invoice_no"),
     money=_unsigned_money_in_response,
+    replaces=("data-kept", "own-checks"),
+    copies={"merge": "3.2.1-P", "base-data": "3.3.1-A"},
+    checks_counters=True,
+    wrote_plan=True,
 )

@@ -12,7 +12,7 @@ import click
 
 from lab.core.digest import short_hash
 from lab.core.errors import BadInput
-from lab.core.plugins import load_plugin
+from lab.core.plugins import DEFAULT_SITE, load_plugin
 from lab.core.text import translations
 from lab.services.emergency import declaration
 from lab.services.emergency.backup_proof import BackupProof, parse_import_command
@@ -145,7 +145,7 @@ def print_database_copy_statistics(settings: EmergencySettings) -> None:
             {
                 "schema": copy.schema,
                 "moment": copy.moment,
-                **asdict(read_schema_statistics(connection, settings.transaction_log_table_name)),
+                **asdict(read_schema_statistics(connection, settings.own.ledger)),
             }
         )
 
@@ -224,8 +224,8 @@ def merge_into_main_database(settings: EmergencySettings, batch: str, group: int
         open_connection(source.dsn, settings.owner, settings.main_database_password) as main_db,
     ):
         main_db.call_timeout = CALL_TIMEOUT_S * 1000
-        if settings.own is None:
-            result = load_plugin(EmergencyPlugin).merge(emergency_db, main_db, batch, group)
+        if settings.hooks.merge:
+            result = settings.hooks.merge(emergency_db, main_db, batch, group)
         else:
             merge = run_merge_script if settings.own.merge else replay_operations_in_main_database
             result = merge(emergency_db, main_db, settings.own, batch)
@@ -248,13 +248,16 @@ def _hash_conflict(conflict: UnresolvedMergeConflict) -> str:
     return short_hash(conflict.op_key.encode(), reason.encode())
 
 
-for _command in load_plugin(EmergencyPlugin).commands:
-    cli.add_command(_command)
+def load_cli() -> click.Group:
+    """Return the command line with the default site's commands, whose code every emergency server has."""
+    for command in load_plugin(EmergencyPlugin, DEFAULT_SITE).commands:
+        cli.add_command(command)
+    return cli
 
 
 def main() -> int:
     """Run the command line. Return 0 on success, 1 if manual work remains, 2 on a refusal, failure or bad usage."""
-    return run_command_line(cli, "lab-emergency")
+    return run_command_line(load_cli(), "lab-emergency")
 
 
 if __name__ == "__main__":

@@ -1,4 +1,4 @@
-"""Shared types for activating and merging the emergency system, and the default site's plug-in interface."""
+"""Shared types for activating and merging the emergency system, and a site's hooks there."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from enum import StrEnum
 import click
 import oracledb
 
+from lab.core.errors import BadInput
 from lab.core.plugins import Plugin
 
 SEQUENCE_GAP = 100_000
@@ -74,9 +75,13 @@ class MergeResult:
     noted: tuple[UnresolvedMergeConflict, ...] = field(default_factory=tuple)
 
 
+def _refuse_invoice_number(connection: oracledb.Connection, cashier: int, number: int) -> int:
+    raise BadInput("The lab does not know this site's invoices", todo="Set the numbers in standby/counters.sql")
+
+
 @dataclass(frozen=True)
 class EmergencyPlugin(Plugin):
-    """The sample hospital's functions for activating the emergency database and merging its data back.
+    """A site's functions for opening the emergency database and merging its data. By default, its SQL does both.
 
     Attributes:
         open: Prepares a database copy for use. Its arguments are the connection, the operator's name,
@@ -90,8 +95,10 @@ class EmergencyPlugin(Plugin):
     """
 
     module = "emergency"
-    open: Callable[[oracledb.Connection, str, EmergencyDbActivationStep, int], EmergencyDbActivationResult]
-    merge: Callable[[oracledb.Connection, oracledb.Connection, str, int], MergeResult]
-    set_invoice_number: Callable[[oracledb.Connection, int, int], int]
-    commands: tuple[click.Command, ...]
-    bookkeeping: tuple[str, ...]
+    open: Callable[[oracledb.Connection, str, EmergencyDbActivationStep, int], EmergencyDbActivationResult] | None = (
+        None
+    )
+    merge: Callable[[oracledb.Connection, oracledb.Connection, str, int], MergeResult] | None = None
+    set_invoice_number: Callable[[oracledb.Connection, int, int], int] = _refuse_invoice_number
+    commands: tuple[click.Command, ...] = ()
+    bookkeeping: tuple[str, ...] = ()

@@ -224,7 +224,7 @@ class LocalDatabase:
         script = f'CREATE USER {schema} IDENTIFIED BY "{self.settings.password}";\n'
         for privilege in ("UNLIMITED TABLESPACE", *grants):
             script += f"GRANT {privilege} TO {schema};\n"
-        if self.settings.own and self.settings.own.character_set_sql:
+        if self.settings.own.character_set_sql:
             script += f"{self.settings.own.character_set_sql};\n"
         self._run_sqlplus(script, "The schema for the copy could not be created")
 

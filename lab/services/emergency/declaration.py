@@ -15,8 +15,7 @@ from typing import Any
 import oracledb
 
 from lab.core.errors import BadInput
-from lab.core.plugins import load_plugin
-from lab.services.emergency.business import EmergencyDbActivationResult, EmergencyDbActivationStep, EmergencyPlugin
+from lab.services.emergency.business import EmergencyDbActivationResult, EmergencyDbActivationStep
 from lab.services.emergency.checksums import describe_checksum_mismatch, with_current_checksums
 from lab.services.emergency.commands import run_program
 from lab.services.emergency.copies import (
@@ -136,8 +135,8 @@ def run_activation_step(settings: EmergencySettings, step: EmergencyDbActivation
     """
     opening = _require_declared_emergency(settings)
     with open_connection(settings.dsn, opening.schema, settings.password) as connection:
-        if settings.own is None:
-            result = load_plugin(EmergencyPlugin).open(connection, opening.who, step, opening.used)
+        if settings.hooks.open:
+            result = settings.hooks.open(connection, opening.who, step, opening.used)
         elif opening.opened:
             raise BadInput(f"The emergency system has been open since {opening.opened}", todo="Continue to use it")
         else:

@@ -21,7 +21,7 @@ import oracledb
 
 from lab.core.atomic import open_atomically
 from lab.core.errors import BadInput
-from lab.core.plugins import load_plugin
+from lab.core.plugins import DEFAULT_SITE, load_plugin
 from lab.services.emergency.business import FAILOVER_SEQUENCE_GAP, EmergencyPlugin
 from lab.services.emergency.checksums import read_plain_rows
 from lab.services.emergency.copies import write_state_file
@@ -188,7 +188,7 @@ def invoice_numbers(settings: Path, numbers: tuple[tuple[int, int], ...]) -> Non
     """Set the next invoice numbers from the paper in hand. It works only with the sample hospital's tables."""
     with read_new_primary(settings).connect() as connection:
         for cashier, number in numbers:
-            load_plugin(EmergencyPlugin).set_invoice_number(connection, cashier, number)
+            load_plugin(EmergencyPlugin, DEFAULT_SITE).set_invoice_number(connection, cashier, number)
     print_json({"next": dict(numbers)})
 
 

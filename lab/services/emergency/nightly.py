@@ -152,14 +152,14 @@ class NightlyCopyJob:
     def _read_main_database_statistics(self) -> tuple[SchemaStatistics, list[str]]:
         settings = self.settings
         with open_connection(settings.source.dsn, settings.owner, settings.main_database_password) as connection:
-            facts = read_schema_statistics(connection, settings.transaction_log_table_name)
-            return facts, [] if settings.scope == "whole" else list_transaction_tables(connection)
+            facts = read_schema_statistics(connection, settings.own.ledger)
+            return facts, [] if settings.scope == "whole" else list_transaction_tables(connection, settings.package)
 
     def _require_copy_statistics_match(
         self, schema: str, main_statistics: SchemaStatistics, tables_without_rows: list[str]
     ) -> SchemaStatistics:
         with open_connection(self.settings.dsn, schema, self.settings.password) as connection:
-            facts = read_schema_statistics(connection, self.settings.transaction_log_table_name)
+            facts = read_schema_statistics(connection, self.settings.own.ledger)
         mismatches = list_statistics_differences(main_statistics, facts, self.settings.scope)
         if short := tables_with_fewer_rows_in_copy(main_statistics, facts).difference(tables_without_rows):
             # else the rows were deleted before the export

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import oracledb
 
@@ -42,8 +42,8 @@ class HospitalEmergencySql:
         merge: The statements of the site's script for the merge; may be empty.
     """
 
-    ledger: str
-    operations: Mapping[str, Sequence[tuple[str, Sequence[str]]]]
+    ledger: str = "operations"
+    operations: Mapping[str, Sequence[tuple[str, Sequence[str]]]] = field(default_factory=dict)
     opening: Sequence[str] = ()
     character_set_sql: str = ""
     merge: Sequence[str] = ()

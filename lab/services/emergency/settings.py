@@ -8,6 +8,8 @@ from pathlib import Path
 from typing import Any
 
 from lab.core.errors import BadInput
+from lab.core.plugins import load_plugin
+from lab.services.emergency.business import EmergencyPlugin
 from lab.services.emergency.own import HospitalEmergencySql
 
 PATH = Path("/etc/emergency/emergency.json")
@@ -45,7 +47,8 @@ class EmergencySettings:
         parfile: The Data Pump parameter file, which includes the encryption password.
         state: The folder for status files, such as the list of copies.
         notice: A command that reads an alarm message from standard input and sends it; may be empty.
-        own: The SQL for a hospital's own schema; None for the sample hospital.
+        own: The site's SQL.
+        package: The package with the site's plug-ins; empty if it has none.
         firewall: A command that allows LAN access to the database only while the emergency system is open.
         stamp_command: The engine's command that prints the tables' stamps. If empty, the data dictionary is asked.
     """
@@ -67,14 +70,15 @@ class EmergencySettings:
     dump_owner: str
     state: Path
     notice: tuple[str, ...]
-    own: HospitalEmergencySql | None = None
+    own: HospitalEmergencySql = HospitalEmergencySql()
+    package: str = ""
     firewall: str = ""
     stamp_command: str = ""
 
     @property
-    def transaction_log_table_name(self) -> str:
-        """The name of the table that logs each application transaction, with its OP_KEY and CREATED_AT."""
-        return self.own.ledger if self.own else "operations"
+    def hooks(self) -> EmergencyPlugin:
+        """The site's own functions."""
+        return load_plugin(EmergencyPlugin, self.package)
 
     @property
     def password(self) -> str:
@@ -106,11 +110,8 @@ def read_settings(path: Path = PATH) -> EmergencySettings:
             parsed[name] = Path(parsed[name])
         parsed["rooms"] = tuple(map(Path, parsed["rooms"]))
         parsed["notice"] = tuple(map(str, parsed["notice"]))
-        parsed["own"] = (
-            HospitalEmergencySql(**json.loads(Path(parsed["own"]).read_text(encoding="utf-8")))
-            if parsed["own"]
-            else None
-        )
+        own = json.loads(Path(parsed["own"]).read_text(encoding="utf-8")) if parsed["own"] else {}
+        parsed["own"] = HospitalEmergencySql(**own)
         settings = EmergencySettings(**{**parsed, "source": MainServerSettings(**values["source"])})
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise BadInput("The settings cannot be read", where=f"{path}: {error!r}", todo="Apply the role again") from None

@@ -16,15 +16,15 @@ JOIN user_constraints p ON p.constraint_name = c.r_constraint_name
 WHERE c.constraint_type = 'R'"""
 
 
-def list_transaction_tables(connection: oracledb.Connection) -> list[str]:
+def list_transaction_tables(connection: oracledb.Connection, package: str) -> list[str]:
     """Return the names of the tables that store the hospital's transactions, such as payments.
 
     These tables have an OP_KEY column. In the list, a table comes after the tables that its foreign keys
-    reference. Raise oracledb.Error if a query fails.
+    reference. `package` has the site's plug-ins. Raise oracledb.Error if a query fails.
     """
     with connection.cursor() as cursor:
         cursor.execute(TABLES_WITH_OP_KEY)
-        tables = {name for (name,) in cursor} - set(load_plugin(EmergencyPlugin).bookkeeping)
+        tables = {name for (name,) in cursor} - set(load_plugin(EmergencyPlugin, package).bookkeeping)
         cursor.execute(PARENTS)
         parents = [(child, parent) for child, parent in cursor if {child, parent} <= tables and child != parent]
     order: TopologicalSorter[str] = TopologicalSorter({name: set() for name in sorted(tables)})

@@ -142,7 +142,9 @@ class CachedLabStatusView:
         if self._follower is None or self._follower.run != run_folder:
             self._follower = LiveClientRequestStats(run_folder)
         groups = self._follower.refresh_from_ledger()
-        if self.replica.settings.site:
+        run = RunMetadata.from_json(json.loads(read_file(run_folder / "run.json")))
+        parameters = require(run.parameters, "run.json: parameters")
+        if not parameters.groups:
             site_groups = {
                 name: group for name, group in groups.items() if name in ("database", *self.replica.topology.hosts)
             }
@@ -150,8 +152,7 @@ class CachedLabStatusView:
                 _build_department_status(words.AREAS["own"] + f" ({name})", group, 0)
                 for name, group in sorted(site_groups.items())
             ]
-        run = RunMetadata.from_json(json.loads(read_file(run_folder / "run.json")))
-        rate = require(run.parameters, "run.json: parameters").pace["visits_per_second"]
+        rate = parameters.pace["visits_per_second"]
         return [
             _build_department_status(name, group, rate)
             for area, name in words.AREAS.items()

@@ -4,12 +4,11 @@ from collections.abc import Iterator, Sequence
 from decimal import Decimal
 from typing import NamedTuple
 
-from lab.core.plugins import load_plugin
 from lab.core.terms import translate_status_word
 from lab.core.text import Text, _, labelled
 from lab.plan.engine_note import SIMULATED
 from lab.results.checkers.data.operations import table_name_by_operation
-from lab.results.checkers.plugin import CheckersPlugin
+from lab.results.checkers.plugin import load_run_hooks
 from lab.results.checkers.procedure import ESCALATION_PHASES, phase_names_for_level_change
 from lab.results.details import RedirectDetail
 from lab.results.failovers import list_site_failovers
@@ -66,7 +65,7 @@ def sum_money_of_lost_operations(summary: RunSummary) -> Decimal | None:
     Return None if the amount is unknown. The lab cannot read amounts from a hospital's own schema.
     """
     run_data, lost = summary.run_data, summary.verdict.figures["lost"]
-    if not lost or run_data.run.site:
+    if not lost or not (money := load_run_hooks(run_data).money):
         return Decimal(0) if lost == 0 else None
     kept = {
         kind: {row["op_key"] for row in run_data.final_rows(name)}
@@ -77,7 +76,7 @@ def sum_money_of_lost_operations(summary: RunSummary) -> Decimal | None:
         for record in first_success_per_operation(run_data.history)
         if record.key not in kept[record.operation]
     ]
-    return sum(map(load_plugin(CheckersPlugin).money, answers), Decimal(0))
+    return sum(map(money, answers), Decimal(0))
 
 
 def build_rto_rpo_rows(summaries: Sequence[RunSummary]) -> Iterator[Sequence[object]]:

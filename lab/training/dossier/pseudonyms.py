@@ -24,6 +24,7 @@ from lab.core.privacy import (
 from lab.core.text import SEMICOLON, _
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import READ, LedgerFileWriter, read_declared_record_count, read_ledger
+from lab.results.metadata import parse_metadata
 from lab.results.run_data import RunData, hash_run_data, load_run_data
 from lab.results.seal.outline import describe_changes_since_signing, parse_json_object
 from lab.results.seal.runs import DRILL, ORIGINAL, SEAL, sign_run_files, write_signed_drill_record
@@ -132,7 +133,7 @@ def write_pseudonymised_run(source: Path, destination: Path, key: Key) -> tuple[
     destination.mkdir(parents=True)
     names, run = PersonalDataPseudonymiser(), parse_json_object(read_file(source / "run.json"))
     _copy_request_log_pseudonymised(
-        source / "history.jsonl", destination / "history.jsonl", names, own_site=bool(run.get("site"))
+        source / "history.jsonl", destination / "history.jsonl", names, real_data=parse_metadata(run).may_hold_real_data
     )
     _copy_run_files_pseudonymised(source, destination, names)
     run = names.pseudonymise_free_text(run) | {
@@ -152,7 +153,7 @@ def write_pseudonymised_run(source: Path, destination: Path, key: Key) -> tuple[
 
 
 def _copy_request_log_pseudonymised(
-    source: Path, destination: Path, pseudonymiser: PersonalDataPseudonymiser, *, own_site: bool
+    source: Path, destination: Path, pseudonymiser: PersonalDataPseudonymiser, *, real_data: bool
 ) -> None:
     """Copy the log of client requests, and replace the personal data with pseudonyms.
 
@@ -161,7 +162,7 @@ def _copy_request_log_pseudonymised(
     writer, in_lookups = LedgerFileWriter(destination), replace(pseudonymiser, aliases=LOOKUP_ALIASES)
     for record in read_ledger(source):
         pseudonyms = in_lookups if record.operation == READ else pseudonymiser
-        request, response = pseudonyms.pseudonymise_fields([record.request, record.response], everything=own_site)
+        request, response = pseudonyms.pseudonymise_fields([record.request, record.response], everything=real_data)
         if response and "op_key" in response:  # the lab's own key, which a checker compares with the record's
             response["op_key"] = (record.response or {})["op_key"]
         writer.append(

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from lab.core.text import Text, _
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import STANDBY_SECTION
-from lab.results.checkers.judge import CHECKERS
+from lab.results.checkers.judge import find_checker
 from lab.training.dossier.wording import WORDING
 
 LINES, AND = Text("\n", "\n"), _(", ", context="enumeration")
@@ -49,7 +49,7 @@ def mark_simulated(text: str, simulated: bool) -> str:
 
 def question_answered_by_checker(checker: str) -> str:
     """Return the question that describes an automatic check, such as "Did the run reach its end?"."""
-    return CHECKERS[checker].asks if checker in CHECKERS else display_name("checker", checker)
+    return known.asks if (known := find_checker(checker)) else display_name("checker", checker)
 
 
 def format_clause_id_or_dash(instruction_id: str) -> str:

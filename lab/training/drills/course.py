@@ -18,7 +18,7 @@ def explain_missing(drill: Drill, site: Site) -> str:
     """Return what the hospital lacks for the drill, or "" if it can run there."""
     plan = read_emergency_plan()
     needed = plan.traits(drill.procedure).drill_needs
-    if needed and needed not in site.features and not site.package:  # the sample gets its standby when it is needed
+    if needed and needed not in site.features:
         return _("it needs {}").format(FEATURES[needed])
     if plan.procedure(drill.procedure).is_excluded_by_site:
         return _("your plan does not have this procedure")

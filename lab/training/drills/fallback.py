@@ -8,11 +8,14 @@ from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from lab.core.plugins import Plugin, load_plugin
+from lab.core.errors import BadInput
+from lab.core.plugins import Plugin
+from lab.core.text import _, labelled
 from lab.rehearsal.hospital import StaffSimulationPlugin
 from lab.rehearsal.run.context import RunContext
 from lab.rehearsal.systems import offline
 from lab.rehearsal.systems.emergency import day as emergency
+from lab.site.site import FEATURES
 from lab.training.drills.emergency_day import prepare_emergency_day
 
 PAPER_PROCEDURE = "4.2-departments"
@@ -42,6 +45,10 @@ class FallbackSystem(Protocol):
         ...
 
 
+def _refuse_departments(procedure: str, context: RunContext) -> AbstractContextManager[FallbackSystem]:
+    raise BadInput(labelled(procedure, _("it needs {}").format(FEATURES["departments"])))
+
+
 @dataclass(frozen=True)
 class DrillFallbackSystemsPlugin(Plugin):
     """A site's plugin that prepares the cashiers' PCs and the paper for drills.
@@ -50,7 +57,7 @@ class DrillFallbackSystemsPlugin(Plugin):
     """
 
     module = "drills"
-    departments: Callable[[str, RunContext], AbstractContextManager[FallbackSystem]]
+    departments: Callable[[str, RunContext], AbstractContextManager[FallbackSystem]] = _refuse_departments
 
 
 # Their drills are about what people of the departments do.
@@ -70,8 +77,7 @@ def prepare_fallback_system(procedure: str, context: RunContext) -> AbstractCont
     """
     if not uses_fallback_system(procedure):
         return nullcontext()
+    site = context.replica.site
     if procedure == emergency.PROCEDURE:
-        return prepare_emergency_day(
-            context.replica.site.load_site_plugin(StaffSimulationPlugin()).emergency_day(context)
-        )
-    return load_plugin(DrillFallbackSystemsPlugin, context.replica.site.package).departments(procedure, context)
+        return prepare_emergency_day(site.load_plugin(StaffSimulationPlugin).emergency_day(context))
+    return site.load_plugin(DrillFallbackSystemsPlugin).departments(procedure, context)

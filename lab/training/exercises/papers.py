@@ -6,7 +6,6 @@ from itertools import count
 from pathlib import Path
 
 from lab.core.ownership import copy_folder
-from lab.core.plugins import load_plugin
 from lab.core.text import SEMICOLON, Say, _, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.paper.forms import Forms
@@ -39,7 +38,7 @@ from lab.training.exercises import role_cards
 from lab.training.exercises.folder import ExerciseFolder
 from lab.training.exercises.programme import CENTRE, ExerciseConfig, ParticipantPosition, ParticipantRole
 from lab.training.exercises.words import format_message
-from lab.training.exercises.workplace import ExercisesPlugin
+from lab.training.exercises.workplace import load_injects
 
 PDF = "exercise.pdf"
 
@@ -179,7 +178,7 @@ def _build_instructor_script(config: ExerciseConfig, paper_forms: Forms) -> Iter
     yield Heading(_("Injects"))
     injects = [
         (department_display_name(to), *split_row_into_cells(format_message(f"inject.{name}"))[1:])
-        for name, to in load_plugin(ExercisesPlugin).injects.items()
+        for name, to in load_injects().items()
     ]
     yield build_table(_("To|Inject|Expected"), (20, 40, 40), injects)
 

@@ -2,7 +2,7 @@
 
 import asyncio
 import hashlib
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from itertools import count
@@ -59,6 +59,7 @@ class ParticipantRequestProxy:
     ledger: ClientRequestLogWriter
     run: str
     server_of: Callable[[SystemInUse, HospitalArea], tuple[str, str]]
+    paths: Mapping[str, str]
     _clients: dict[str, httpx.AsyncClient] = field(default_factory=dict)
     _operations: dict[str, ForwardedOperationState] = field(default_factory=dict)
     _numbers: count[int] = field(default_factory=count)
@@ -130,7 +131,9 @@ class ParticipantRequestProxy:
         Simulated staff do the steps, such as registration, that come before a patient reaches the
         participant `participant_name`. Raise StepFailed if the operation does not succeed.
         """
-        counter = RequestExecutor(destination.server, self._http_client_for(destination), self.ledger, COLLEAGUE_PACE)
+        counter = RequestExecutor(
+            destination.server, self._http_client_for(destination), self.ledger, COLLEAGUE_PACE, self.paths
+        )
         key = f"{self.run}-colleagues-{next(self._numbers)}-{operation_name}"
         if (answer := await counter.execute(f"colleagues {participant_name}", operation_name, key, body)) is None:
             raise StepFailed(_("The system does not answer."))

@@ -43,7 +43,7 @@ from lab.training.exercises.relay import ParticipantRequestProxy
 from lab.training.exercises.server import run_in_background_event_loop, serve_exercise_pages
 from lab.training.exercises.state import ExerciseStage, ExerciseState, SystemInUse
 from lab.training.exercises.words import format_message
-from lab.training.exercises.workplace import load_department_app_interfaces
+from lab.training.exercises.workplace import ExercisesPlugin, load_department_app_interfaces
 from lab.workload.ledger import ClientRequestLogWriter
 
 TIMEOUT_S = 12 * 3600.0  # seconds after which a forgotten exercise closes by itself
@@ -117,6 +117,7 @@ class ExerciseSession(DrillSession):
             ClientRequestLogWriter(str(context.record.folder.ledger_path), context.record.epoch),
             context.record.new_key_prefix(),
             self._server_name_and_url,
+            site.load_plugin(ExercisesPlugin).paths,
         )
         coordinator = ExerciseCoordinator(
             self.exercise, relay, site.paper_forms_by_role, self._request_switch_to_emergency_server, self.over.set
@@ -143,7 +144,7 @@ class ExerciseSession(DrillSession):
         It is the emergency server if `system` is EMERGENCY, or else the area's current application server.
         """
         clients = self.context.clients.process
-        home = next(name for name in clients.used if clients.config.hospital_area_of(name) is area)
+        home = next(name for name in clients.used if clients.config.client_group(name) == area)
         name = get_emergency_server(self.context).name if system is SystemInUse.EMERGENCY else clients.used[home]
         return name, app_server_url(self.context.replica, name)
 

@@ -6,7 +6,6 @@ from typing import Any
 
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
-from lab.core.plugins import load_plugin
 from lab.core.text import _, local
 from lab.training.dossier import exercise_results
 from lab.training.dossier.words import department_display_name, role_card_instruction_text, split_row_into_cells
@@ -16,7 +15,7 @@ from lab.training.exercises.coordinator import ALLOWED_ACTIONS, ExerciseCoordina
 from lab.training.exercises.programme import ParticipantPosition
 from lab.training.exercises.state import ExerciseStage
 from lab.training.exercises.words import format_message
-from lab.training.exercises.workplace import ExercisesPlugin
+from lab.training.exercises.workplace import load_injects
 
 FOLDER = Path(__file__).with_name("pages")
 
@@ -48,7 +47,7 @@ class PageRenderer:
         }
         context |= {
             "lines": role_cards,
-            "injects": load_plugin(ExercisesPlugin).injects,
+            "injects": load_injects(),
             "allowed": ALLOWED_ACTIONS,
             "told": exercise_results.describe_exercise_event,
         }

@@ -1,11 +1,12 @@
 """What an exercise needs to know of a department's desk."""
 
 from collections.abc import Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Protocol
 
 from lab.core.errors import BadInput
-from lab.core.plugins import Plugin
+from lab.core.plugins import Plugin, find_package, load_plugin
+from lab.core.settings import selected_site_folder
 from lab.core.text import Text, _
 from lab.plan.areas import HospitalArea
 from lab.site.site import Site
@@ -85,11 +86,18 @@ class ExercisesPlugin(Plugin):
     Attributes:
         workplaces: Each department's page and operations in the hospital's application.
         injects: A map from each prepared surprise task to the department or role that receives it.
+        paths: The URL path of each operation.
     """
 
     module = "exercises"
-    workplaces: Mapping[str, DepartmentApplicationInterface]
-    injects: Mapping[str, str]
+    workplaces: Mapping[str, DepartmentApplicationInterface] = field(default_factory=dict)
+    injects: Mapping[str, str] = field(default_factory=dict)
+    paths: Mapping[str, str] = field(default_factory=dict)
+
+
+def load_injects() -> Mapping[str, str]:
+    """Return the `injects` of the selected site."""
+    return load_plugin(ExercisesPlugin, find_package(selected_site_folder())).injects
 
 
 def load_department_app_interfaces(site: Site) -> Mapping[str, DepartmentApplicationInterface]:
@@ -97,7 +105,7 @@ def load_department_app_interfaces(site: Site) -> Mapping[str, DepartmentApplica
 
     Raise BadInput if the hospital's configuration (`site`) does not support exercises.
     """
-    desks = site.load_site_plugin(ExercisesPlugin({}, {})).workplaces
+    desks = site.load_plugin(ExercisesPlugin).workplaces
     if not desks:
         what = _("An exercise needs the sample hospital's desk pages")
         raise BadInput(what, where=str(site.folder), todo=_("Leave out --site"))

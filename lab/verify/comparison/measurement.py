@@ -18,7 +18,7 @@ from lab.replica.faults.application_programs import ApplicationInstanceFault
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.results.checkers.attempts import attempts_from_ledger, pair_attempts_with_first_send_time
 from lab.results.checkers.checker import CHANGE, CheckerCategory, get_run_purpose
-from lab.results.checkers.judge import CHECKERS
+from lab.results.checkers.judge import find_checker
 from lab.results.checkers.locked_out import without_lock_waits
 from lab.results.checkers.overload import OVERLOAD, cpu_pressure_between, explain_miss
 from lab.results.checkers.phases import EVENT_NAMES, seconds_from_fault_to_each_event
@@ -254,7 +254,7 @@ def describe_harm(finding: Finding) -> str:
 
 
 def _classify(finding: Finding, data: RunData) -> FailureKind:
-    name, checker = finding.checker, CHECKERS.get(finding.checker)
+    name, checker = finding.checker, find_checker(finding.checker)
     if data.run.crash or (finding.verdict is Outcome.UNKNOWN and name != ABORT):
         return FailureKind.UNKNOWN
     if name in SPLIT_BRAIN or (checker and checker.heading is CheckerCategory.DATA):

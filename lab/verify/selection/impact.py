@@ -56,11 +56,11 @@ def describe_fallback_gaps(offered: Sequence[Rehearsal], site: Site) -> list[str
     """Return a message for each part of the fallback systems that cannot be rehearsed for this site."""
     missing = [label[0] for label in read_impact_table().fallbacks if not find_rehearsals([label], offered)]
     messages: list[str] = [_("your site does not offer {}").format(procedure) for procedure in missing]
-    if not site.package:
-        if not site.opening:
-            messages.append(_("your own scripts for opening the emergency server are not in emergency/"))
-        if not site.merge:
-            messages.append(_("your own script for the merge is not in emergency/merge.sql"))
+    if not site.has_script("opening"):
+        messages.append(_("your own scripts for opening the emergency server are not in emergency/"))
+    if not site.has_script("merge"):
+        messages.append(_("your own script for the merge is not in emergency/merge.sql"))
+    if "departments" not in site.features:
         messages.append(_("the import from your own cashiers' PCs cannot be rehearsed"))
     return messages
 

@@ -119,7 +119,7 @@ def read_schema(replica: SiteReplica) -> ConfigSnapshot:
     """Return a snapshot of the application's schema. Raise StepFailed if it cannot be read."""
     try:
         with connect_as_schema_owner(replica) as connection:
-            return snapshot_database_schema(connection)
+            return snapshot_database_schema(connection, replica.site.package)
     except oracledb.Error as error:
         raise StepFailed(str(error).splitlines()[0]) from None
 
@@ -179,7 +179,7 @@ def find_shrunk_tables(*snapshots: ConfigSnapshot) -> list[SchemaItem]:
     return [table for table, rows in built.items() if now.get(table, 0) < rows <= used.get(table, 0)]
 
 
-def snapshot_database_schema(connection: oracledb.Connection) -> ConfigSnapshot:
+def snapshot_database_schema(connection: oracledb.Connection, package: str) -> ConfigSnapshot:
     """Return a snapshot of the connected user's schema: object definitions, PL/SQL and reference data.
 
     For each reference data table, the snapshot holds the row count and a checksum. Raise oracledb.Error if
@@ -195,7 +195,7 @@ def snapshot_database_schema(connection: oracledb.Connection) -> ConfigSnapshot:
                 items[thing] += f"{text.strip()}\n"
         tables = {item.name for item in items if item.kind == "TABLE"}
         columns = read_columns(cursor)
-        for table in sorted(tables - set(list_transaction_tables(connection))):
+        for table in sorted(tables - set(list_transaction_tables(connection, package))):
             rows, checksum = read_group_sums(cursor, table, columns[table], 1)[0]
             items[SchemaItem(ROWS, table)] = f"{rows} {checksum}"
     return dict(items)

@@ -232,13 +232,13 @@ def test_the_snapshot_sees_one_changed_value_and_every_empty_table(make_site: Ma
     notes = "CREATE TABLE notes (text CLOB); INSERT INTO notes VALUES ('a');"
     database = load(make_site, tables + notes)
     with database.connect() as connection:
-        before = snapshot_database_schema(connection)
+        before = snapshot_database_schema(connection, "")
         assert {"ALLERGIES", "REFUNDS", "WARDS", "NOTES"} & find_empty_tables(connection, before) == {
             "ALLERGIES",
             "REFUNDS",
         }
         apply(database, "UPDATE wards SET id = 2; UPDATE notes SET text = 'b';")
-        assert set(diff_schemas(before, snapshot_database_schema(connection))) == {
+        assert set(diff_schemas(before, snapshot_database_schema(connection, ""))) == {
             SchemaItem("ROWS", "WARDS"),
             SchemaItem("ROWS", "NOTES"),
         }

@@ -14,6 +14,7 @@ from lab.core.wait import wait_until
 from lab.health.checks.database import _query_db_version_and_problems
 from lab.plan.limits import Limits
 from lab.provision.database import SiteDatabase
+from lab.provision.desks import build_workload_options
 from lab.provision.reach import list_code_with_owner, list_db_objects_sql_may_change
 from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.checkers.data.operations import check_data_kept
@@ -67,13 +68,11 @@ def clients_of(database: SiteDatabase, folder: Path) -> WorkloadProcess:
     """Create the clients' process, still idle."""
     servers, history = {DATABASE: database.dsn}, str(folder / "history.jsonl")
     config = WorkloadConfig(
-        servers,
-        time.monotonic(),
-        history,
-        "t1",
-        1,
-        RateAndTimeouts(request_timeout=10),
-        own=database.make_client_config(),
+        epoch=time.monotonic(),
+        history=history,
+        run="t1",
+        pace=RateAndTimeouts(request_timeout=10),
+        **build_workload_options(servers, database.make_client_config()),
     )
     return WorkloadProcess(config, folder / "desks.log", module="lab.provision.clients")
 
@@ -357,7 +356,7 @@ def test_a_comparison_sees_which_part_of_a_package_has_changed(database: SiteDat
     with database.connect() as connection:
         for parts in ("PROCEDURE a;", "PROCEDURE a; PROCEDURE b;"):
             connection.cursor().execute(f"CREATE OR REPLACE PACKAGE p IS {parts} END p;")
-            looks.append(snapshot_database_schema(connection))
+            looks.append(snapshot_database_schema(connection, ""))
     assert diff_schemas(*looks) == {SchemaItem("PROCEDURE", "P.B"): "new"}
 
 

@@ -22,7 +22,7 @@ from lab.plan.production import GROUPS
 from lab.plan.runbook_words import PLANNED_STOP
 from lab.plan.servers import name_replica_servers
 from lab.sample.cashier.__main__ import cli as cashier
-from lab.services.emergency.__main__ import cli as emergency
+from lab.services.emergency.__main__ import load_cli
 from lab.services.emergency.backup_proof import parse_import_command
 from lab.services.emergency.failover import cli as failover
 from lab.services.standby.__main__ import _build_parser
@@ -218,7 +218,7 @@ def test_a_new_play_is_noticed(tmp_path: Path, task: str) -> None:
 
 @pytest.mark.parametrize("name", PLAN.procedures)
 def test_the_labs_programs_accept_the_printed_options(name: str) -> None:
-    programs = {"lab-emergency": emergency, "lab-failover": failover, "lab.sample.cashier": cashier}
+    programs = {"lab-emergency": load_cli(), "lab-failover": failover, "lab.sample.cashier": cashier}
     for step in PLAN.procedure(name).steps:
         for command in step.list_commands("replica"):
             line = re.split(r" [|<] ?\w", command.run.removeprefix("python -m "))[0]

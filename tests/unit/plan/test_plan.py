@@ -18,7 +18,7 @@ from lab.plan.runbook_words import HEADINGS
 from lab.rehearsal.suites.coverage import coverage_claimed_by_tests
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults.catalogue import chinese_fault_titles_by_name
-from lab.results.checkers.judge import CHECKERS
+from tests.sample_site import CHECKERS
 
 CATALOGUE = read_emergency_plan()
 LETTERS = {

@@ -17,7 +17,7 @@ from lab.replica.docker.execution import CompletedCommand
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.control import ControlResult, can_be_noise, mark_noise_harmless
 from lab.results.state_diff import WAS_SET, diff_replica_snapshots
-from lab.sample.site import SAMPLE
+from tests.sample_site import SAMPLE
 from tests.stored_values import with_metadata
 from tests.unit.rehearsal.test_proof import AUTOMATIC, PLAN, claiming
 

@@ -10,7 +10,7 @@ import pytest
 from lab.plan.limits import Limits
 from lab.rehearsal.systems.copies.audit import CopyAudit, UnreadableDatabaseCopy
 from lab.rehearsal.systems.copies.mirror import compare_blocks
-from lab.results.checkers.judge import CHECKERS, run_checker
+from lab.results.checkers.judge import run_checker
 from lab.results.metadata import RunMetadata
 from lab.results.run_data import SCHEMA_WITH_COMPARISONS, RunData
 from lab.results.verdict import Outcome, Unchecked
@@ -27,6 +27,7 @@ from lab.schema.tables.comparison import (
 )
 from lab.services.array.metadata import DATA_OFFSET
 from tests.mutants.copies import with_difference
+from tests.sample_site import CHECKERS
 from tests.stored_values import make_entry
 from tests.unit.results.checkers.sound_run import compared
 

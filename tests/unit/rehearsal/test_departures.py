@@ -17,13 +17,13 @@ from lab.rehearsal.readings.departures import add_plan_record
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import list_waiting_servers
 from lab.rehearsal.suites.overview import write_overview
-from lab.results.checkers.judge import CHECKERS, compute_run_verdict
+from lab.results.checkers.judge import compute_run_verdict
 from lab.results.departures import LIMITS_BY_CHECKER, PlanComparison, compare_run_with_plan, summarise_comparisons
 from lab.results.metadata import RunMetadata, parse_metadata
 from lab.results.report.page import write_report
 from lab.results.run_data import RunData
 from lab.results.timeline import TimelineEntry
-from lab.sample.site import SAMPLE
+from tests.sample_site import CHECKERS, SAMPLE
 from tests.stored_values import make_entry, with_metadata
 from tests.unit.results.checkers.stored_run import write
 from tests.unit.results.checkers.test_outage import OUT, WARDS, down, run

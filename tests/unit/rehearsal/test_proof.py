@@ -14,7 +14,7 @@ from lab.results.metadata import RequiredSteps
 from lab.results.run_data import RunData
 from lab.results.store import StoredRun
 from lab.results.verdict import Outcome, worst_outcome
-from lab.sample.site import SAMPLE
+from tests.sample_site import SAMPLE
 from tests.stored_values import make_state
 from tests.unit.results.checkers.sound_run import sound_run
 

@@ -18,7 +18,7 @@ from lab.replica.cluster_timing import CONFIGURATION, apply_timing_profile, rest
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome, verdict_from_dict
-from lab.sample.site import SAMPLE
+from tests.sample_site import SAMPLE
 from tests.stored_values import with_detail, with_metadata
 from tests.unit.rehearsal.test_proof import AUTOMATIC, claiming
 from tests.unit.results.checkers.sound_run import BACK_AT, FAULT_AT, sound_run

@@ -1,11 +1,13 @@
-"""A replica that another release has left is removed before anything uses it."""
+"""A replica that another release has left is never used: it is refused, or removed first."""
 
 import json
+from functools import partial
 from importlib.metadata import version
 from unittest.mock import Mock
 
 import pytest
 
+from lab.core.errors import BadInput
 from lab.core.settings import DISTRIBUTION, LabSettings, make_state_folder
 from lab.provision import replicas
 from lab.provision.hospital import SiteReplica
@@ -30,7 +32,7 @@ def lab(tmp_path, monkeypatch):
     return lab
 
 
-@pytest.mark.parametrize("start", [replicas.up, replicas.reset])
+@pytest.mark.parametrize("start", [partial(replicas.up, new_data=True), replicas.reset])
 @pytest.mark.parametrize("release", [{}, {"release": "2.5.0"}, {"release": f"1{version(DISTRIBUTION)}"}])
 def test_it_is_removed_with_its_data_and_the_user_is_told_first(lab, start, release):
     (lab.settings.state / "images.json").write_text(json.dumps({"hosts": {}, "golden": "old", **release}))
@@ -40,6 +42,14 @@ def test_it_is_removed_with_its_data_and_the_user_is_told_first(lab, start, rele
     assert "another release" in said[0]
     assert cleanup.remove_lab.called
     assert not (lab.settings.state / "storage.json").exists()
+
+
+def test_lab_up_keeps_its_data_and_names_the_command_that_replaces_them(lab):
+    (lab.settings.state / "images.json").write_text(json.dumps({"hosts": {}, "golden": "old"}))
+    with pytest.raises(BadInput, match="Another release") as refusal:
+        replicas.up(lab)
+    assert "lab reset" in refusal.value.todo
+    assert not cleanup.remove_lab.called
 
 
 @pytest.mark.parametrize("was_up", [True, False])

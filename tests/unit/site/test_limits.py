@@ -18,10 +18,10 @@ from lab.results.departures import compare_run_with_plan
 from lab.results.report.page import render_report_html
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
-from lab.sample.site import SAMPLE
 from lab.site.loader import check_site, read_site
 from lab.site.site import Site
 from lab.verify.replica.trial_replica import make_scenario_without_fault
+from tests.sample_site import SAMPLE
 from tests.unit.results.checkers.recorded import recorded
 from tests.unit.site.test_files import make_site
 

@@ -11,12 +11,12 @@ from lab.plan.limits import Limits
 from lab.plan.paper.forms import generate_form_serial_numbers
 from lab.plan.paper.pack import list_department_duties, read_serial_numbers, render_department_forms_pdf
 from lab.rehearsal.suites.session import collect_rehearsals
-from lab.sample.site import SAMPLE
 from lab.site.loader import read_site
 from lab.site.scaffold import EXAMPLE
 from lab.training.drills.course import supported_drills
 from lab.training.drills.drill import get_drill_by_name
 from lab.training.drills.session import build_drill_scenario
+from tests.sample_site import SAMPLE
 
 SITE = replace(read_site(EXAMPLE), limits={"rto_s": 7.0})
 

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from lab.core.archives import read_text_of_files_and_archives
-from lab.sample.site import SAMPLE
 from lab.site.site import Site
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.timeouts import describe_long_timeouts, describe_raised_timeouts, describe_site_timeouts
+from tests.sample_site import SAMPLE
 
 RESOURCE = '<Context>\n<Resource\n name="jdbc/his"\n maxWait="{}"/>\n</Context>'
 READ = "oracle.jdbc.ReadTimeout: {}"

@@ -10,7 +10,8 @@ import pytest
 
 from lab.core.wait import deliberate_sleep_async
 from lab.results.history import read_ledger
-from lab.workload import __main__ as workload
+from lab.sample.operations import PATHS
+from lab.workload import clients as workload
 from lab.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
 from lab.workload.config import RateAndTimeouts, ResumeClientsMessage, RushPhase, UseProgramMessage
 from lab.workload.executor import RequestExecutor
@@ -41,7 +42,7 @@ def test_clients_that_left_a_failed_program_are_spread_again(url: str) -> None:
         return [asyncio.run(client.get("/api/desks")).text for client in clients]
 
     clients = [httpx.AsyncClient(transport=httpx.MockTransport(move_to_b), base_url=url) for _ in range(3)]
-    executors = [RequestExecutor("app", client, Mock(), RateAndTimeouts()) for client in clients]
+    executors = [RequestExecutor("app", client, Mock(), RateAndTimeouts(), PATHS) for client in clients]
     pool = ClientPool("app", "run", Mock(), RateAndTimeouts(), executors, sticky_cookies=("CE=a", "CE=b"))
     for _run in range(2):
         pool.spread_over_programs()
@@ -52,7 +53,7 @@ def test_clients_that_left_a_failed_program_are_spread_again(url: str) -> None:
 @pytest.mark.parametrize(("server", "cookie"), [("app", "b"), ("other", None)])
 def test_all_clients_of_the_named_server_can_be_moved_to_one_program(server: str, cookie: str | None) -> None:
     clients = [httpx.AsyncClient(base_url="http://app") for _ in range(3)]
-    executors = [RequestExecutor("app", client, Mock(), RateAndTimeouts()) for client in clients]
+    executors = [RequestExecutor("app", client, Mock(), RateAndTimeouts(), PATHS) for client in clients]
     pool = ClientPool("app", "run", Mock(), RateAndTimeouts(), executors, sticky_cookies=("CE=a", "CE=b"))
     pool.use_program(UseProgramMessage(server, "CE=b", all_clients=True))
     assert [client.cookies.get("CE") for client in clients] == [cookie] * 3
@@ -91,7 +92,7 @@ def test_only_a_visit_with_a_lost_operation_stops_retrying(tmp_path: Path, lost_
         Mock(seconds_to_next_arrival=lambda rate: 3600),
     )
     with closing(ClientRequestLogWriter(str(tmp_path / "ledger"), 0.0)) as ledger:
-        executors = [RequestExecutor("app", client, ledger, pace)]
+        executors = [RequestExecutor("app", client, ledger, pace, PATHS)]
         pool = ClientPool("app", "run", patients, pace, executors, (PatientVisitStep("all", register_and_triage),))
         asyncio.run(serve_one_visit())
     assert read_ledger(tmp_path / "ledger")[-1].attempt == attempts
@@ -109,7 +110,7 @@ def test_a_backlog_and_its_retries_do_not_keep_a_server_overloaded(tmp_path: Pat
     parallel: list[int] = []
     client = httpx.AsyncClient(transport=httpx.MockTransport(answer), base_url="http://app")
     with closing(ClientRequestLogWriter(str(tmp_path / "ledger"), 0.0)) as ledger:
-        executor = RequestExecutor("app", client, ledger, RateAndTimeouts(request_timeout=60, retry_after=0.001))
+        executor = RequestExecutor("app", client, ledger, RateAndTimeouts(request_timeout=60, retry_after=0.001), PATHS)
         assert all(asyncio.run(send_backlog()))
     assert max(parallel) == 2
 
@@ -137,7 +138,7 @@ def test_a_payment_that_loses_its_answer_is_sent_again_and_is_in_doubt(statuses,
     answer = Mock(side_effect=[httpx.Response(status, json={"error": {"code": "not_done"}}) for status in statuses])
     client = httpx.AsyncClient(transport=httpx.MockTransport(answer), base_url="http://app")
     with closing(ClientRequestLogWriter(str(tmp_path / "ledger"), 0)) as ledger:
-        executor = RequestExecutor("app", client, ledger, RateAndTimeouts())
+        executor = RequestExecutor("app", client, ledger, RateAndTimeouts(), PATHS)
         asyncio.run(executor.execute("cashier", "charge", "key", {}, loses_answer=Mock(side_effect=[True, False])))
     assert answer.call_count == len(statuses)
     assert [record.phase for record in read_ledger(tmp_path / "ledger")[1::2]] == phases

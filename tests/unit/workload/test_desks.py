@@ -41,8 +41,9 @@ def _desks(
     tmp_path: Path, server: FakeHis, pace: RateAndTimeouts = QUICK, area: HospitalArea = HospitalArea.OUTPATIENT
 ) -> WorkloadProcess:
     history, areas = str(tmp_path / "history.jsonl"), {"appserver-1": area}
-    config = WorkloadConfig({"appserver-1": server.url}, time.monotonic(), history, "t1", 1, pace, areas)
-    return WorkloadProcess(config, tmp_path / "desks.log")
+    every_visit = {"appserver-1": COMMON_OPERATIONS[area]}
+    config = WorkloadConfig({"appserver-1": server.url}, time.monotonic(), history, "t1", 1, pace, areas, every_visit)
+    return WorkloadProcess(config, tmp_path / "desks.log", "lab.sample.clients")
 
 
 def _records(clients: WorkloadProcess, wanted: Callable[[LedgerRecord], bool]) -> list[LedgerRecord]:
@@ -178,8 +179,13 @@ def test_a_server_that_is_gone_gives_certain_failures(tmp_path: Path) -> None:
 def test_clients_killed_by_a_signal_report_the_signal(tmp_path: Path) -> None:
     with fake_his() as his:
         url_of_nothing = his.url
-    config = WorkloadConfig({"appserver-1": url_of_nothing}, time.monotonic(), str(tmp_path / "h.jsonl"))
-    with WorkloadProcess(config, tmp_path / "desks.log") as clients:
+    config = WorkloadConfig(
+        {"appserver-1": url_of_nothing},
+        time.monotonic(),
+        str(tmp_path / "h.jsonl"),
+        areas={"appserver-1": HospitalArea.OUTPATIENT},
+    )
+    with WorkloadProcess(config, tmp_path / "desks.log", "lab.sample.clients") as clients:
         assert clients._process is not None
         clients._process.kill()
         clients._process.wait()

@@ -11,6 +11,8 @@ emergency_server_main_password: ""
 # For a site with its own application: a JSON file on the control machine with its `ledger` (a table with each operation's key),
 # `operations` (their statements), `opening` (statements that prepare a copy for use) and `merge` (the script of step P).
 emergency_server_own: ""
+# The Python package whose plug-ins open the copy and merge the work. If it is empty, the SQL in that file does.
+emergency_server_package: lab.sample
 # The password of the copies, and the addresses that reach them even while the emergency system is closed.
 emergency_server_password: ""
 emergency_server_administrators: []

@@ -12,6 +12,7 @@ argument_specs:
       emergency_server_key: {type: str, default: "", description: Private SSH key that this server accepts.}
       emergency_server_owner: {type: str, default: HIS, description: The schema's owner in the main database.}
       emergency_server_own: {type: path, default: "", description: "JSON file with the operations of a site that has its own application."}
+      emergency_server_package: {type: str, default: lab.sample, description: Python package with the site's plug-ins; empty for none.}
       emergency_server_password: {type: str, default: "", description: Password of the copies. No other server may know it.}
       emergency_server_main_password: {type: str, default: "", description: Password of the schema's owner in the main database.}
       emergency_server_administrators: {type: list, elements: str, default: [], description: Addresses that always reach the copies.}

@@ -253,7 +253,7 @@ class CopyAudit:
         if self.replica.topology.group("emergency")[0].vars.get("emergency_server_scope", "whole") == "whole":
             return []
         with connect_as_schema_owner(self.replica) as connection:
-            return [name.lower() for name in list_transaction_tables(connection)]
+            return [name.lower() for name in list_transaction_tables(connection, self.replica.site.package)]
 
 
 @once_per_run

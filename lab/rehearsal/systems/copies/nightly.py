@@ -5,6 +5,7 @@ from dataclasses import dataclass
 import oracledb
 
 from lab.core.errors import StepFailed
+from lab.core.plugins import find_package
 from lab.core.text import _
 from lab.replica.handle import Replica
 from lab.replica.images.engines.registry import get_engine
@@ -43,7 +44,7 @@ def read_copy_summary(replica: Replica, schema: str) -> ActivatedCopySummary:
     """
     with connect_to_emergency_schema(replica, schema) as connection:
         try:
-            return _read_summary(connection)
+            return _read_summary(connection, find_package(replica.settings.site))
         except oracledb.Error as error:
             raise StepFailed(_("The emergency server's copy cannot be read"), where=str(error)) from None
 
@@ -69,12 +70,12 @@ def connect_to_emergency_schema(replica: Replica, schema: str) -> oracledb.Conne
         raise StepFailed(_("The emergency server's copy cannot be read"), where=f"{dsn}: {error}") from None
 
 
-def _read_summary(connection: oracledb.Connection) -> ActivatedCopySummary:
+def _read_summary(connection: oracledb.Connection, package: str) -> ActivatedCopySummary:
     with connection.cursor() as cursor:
         cursor.execute(SEQUENCES)
         sequences = {str(name): (int(number), int(step)) for name, number, step in cursor}
         business = 0
-        for table in list_transaction_tables(connection):
+        for table in list_transaction_tables(connection, package):
             cursor.execute(f'SELECT COUNT(*) FROM "{table}"')
             (rows,) = cursor.fetchone() or (0,)
             business += int(rows)

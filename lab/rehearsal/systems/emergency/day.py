@@ -116,7 +116,7 @@ class EmergencyServerPeriod:
     def open_desks(self) -> None:
         """Send the desks to the emergency server in a drill. Raises LabError unless the trainee has opened it."""
         site, server = self.context.replica.site, self.server
-        if site.package or site.application:
+        if site.application or site.has_http_operations:
             what = _("the clients to get a response from {}").format(server.url)
             wait_until(server.is_application_working, RESPONSE_TIMEOUT_S, what)
         elif not (server.status()["opening"] or {}).get("opened"):
@@ -260,7 +260,7 @@ class EmergencyServerPeriod:
             result |= self._script_audit.compare()
         opening = self.server.status()["opening"]
         replica = self.context.replica
-        if replica.settings.site and not replica.site.merge:
+        if not replica.site.has_script("merge"):
             with connect_to_emergency_schema(replica, opening["schema"]) as copy:
                 kept = read_keys_of_stored_requests(copy, replica.site)
             sent = {record.key for record in read_ledger(self.context.record.folder.ledger_path)}

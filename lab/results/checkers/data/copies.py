@@ -14,6 +14,7 @@ from lab.results.checkers.checker import (
     has_procedure_or_step_with_prefix,
     is_disk_array_repair_run,
 )
+from lab.results.checkers.plugin import load_run_hooks
 from lab.results.checkers.unchecked import could_not_check, does_not_apply
 from lab.results.details import AlarmDetail, BackupFigures, ComparisonDetail, CopyDifference, NightDetail, NightlyCopy
 from lab.results.failovers import SECOND_SITE_COPY
@@ -120,10 +121,9 @@ def _count_required_copy_comparisons(run_data: RunData) -> Counter[str]:
         {
             "night": sum(not mark.detail.failed for mark in run_data.timeline_entries(Kind.NIGHT)),
             "opened": "3.2.1-M" in steps,
-            "merge": "3.2.1-P" in steps and not run_data.run.site,  # `emergency-merged` judges a site's
             "backup": run_data.required_steps.backup in steps,
             "mirror": is_disk_array_repair_run(run_data),
-            "base-data": "3.3.1-A" in steps and not run_data.run.site,
+            **{kind: step in steps for kind, step in load_run_hooks(run_data).copies.items()},
             SECOND_SITE_COPY: sum(mark.name == "dr" for mark in run_data.timeline_entries(Kind.NEW_PRIMARY)),
         }
     )

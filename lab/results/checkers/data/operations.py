@@ -6,7 +6,6 @@ from dataclasses import replace
 from typing import Any
 
 from lab.core.errors import RunDataIncomplete
-from lab.core.plugins import load_plugin
 from lab.core.text import COMMA, SEMICOLON, _
 from lab.results.checkers.attempts import attempts_from_ledger
 from lab.results.checkers.checker import (
@@ -21,7 +20,7 @@ from lab.results.checkers.checker import (
 )
 from lab.results.checkers.exercise_timeline import TO_PAPER, ExerciseTimeline
 from lab.results.checkers.headline import pick_lost_operations
-from lab.results.checkers.plugin import CheckersPlugin
+from lab.results.checkers.plugin import load_run_hooks
 from lab.results.checkers.procedure import EMERGENCY_SERVER, EMERGENCY_SOURCE
 from lab.results.checkers.unchecked import BeyondTheLab, beyond_the_lab, could_not_check, does_not_apply
 from lab.results.failovers import SiteFailover, list_site_failovers
@@ -48,12 +47,10 @@ LOST_SECONDS = _("the failover lost the last {:.1f} s, limit {:g} s")
 def table_name_by_operation(run_data: RunData) -> Mapping[str, str]:
     """Map each operation name to the database table into which that operation inserts a row.
 
-    For a user-defined site, every operation name maps to the table `operations`.
+    Unless the site names its tables, that is the lab's ledger, which final.json calls `operations`.
     """
-    if run_data.run.site:
-        requests = (r.operation for r in run_data.history if LOCUST_USER in r.desk and not r.key.endswith(UNKEYED))
-        return dict.fromkeys((*run_data.limits.operations, *requests), "operations")
-    return load_plugin(CheckersPlugin).tables
+    requests = (r.operation for r in run_data.history if LOCUST_USER in r.desk and not r.key.endswith(UNKEYED))
+    return load_run_hooks(run_data).tables or dict.fromkeys((*run_data.limits.operations, *requests), "operations")
 
 
 @checker(CheckerCategory.DATA, _("Is every acknowledged operation stored?"), drills=True, headline=pick_lost_operations)
@@ -143,7 +140,7 @@ def _describe_duplicate_operation_rows(run_data: RunData) -> list[str]:
 
 def _find_inconsistent_retry_responses(run_data: RunData) -> list[str]:
     answers: dict[str, set[tuple[object, ...]]] = {}
-    rekeyed, identity = [], load_plugin(CheckersPlugin).identity
+    rekeyed, identity = [], load_run_hooks(run_data).identity
     for record in run_data.history:
         if record.phase is ClientRequestState.OK:
             answer = record.response or {}
@@ -237,7 +234,7 @@ ROW_CHANGE_TEXTS = {
 @checker(
     CheckerCategory.DATA,
     _("Is everything that no operation touches unchanged?"),
-    when=lambda run: bool(run.run.site) and should_have_before_after_snapshots(run) and get_run_purpose(run) != CHANGE,
+    when=lambda run: should_have_before_after_snapshots(run) and get_run_purpose(run) != CHANGE,
     drills=True,
 )
 def check_data_kept(run_data: RunData) -> Finding:
@@ -301,7 +298,6 @@ def check_operations_wrote(run_data: RunData) -> Finding:
 @checker(
     CheckerCategory.DATA,
     _("Do the site's own checks find nothing?"),
-    when=lambda run: bool(run.run.site),
     drills=True,
 )
 def check_own_checks(run_data: RunData) -> Finding:

@@ -18,13 +18,13 @@ from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.metadata import parse_metadata
 from lab.results.run_data import RunData
 from lab.sample.checkers.data.model_comparison import check_right_data
+from lab.sample.clients.inpatients import InpatientClientPool
+from lab.sample.clients.outpatients import OutpatientClientPool
+from lab.sample.clients.patients import RandomRequestBodyBuilder
 from lab.sample.emergency.activation import activate_emergency_system
 from lab.sample.emergency.merge import merge_emergency_rows_into_main
 from lab.sample.his.audit import diff_snapshots_with_related_rows, rows_for_final_state_file
 from lab.sample.operations import PATHS
-from lab.sample.workload.inpatients import InpatientClientPool
-from lab.sample.workload.outpatients import OutpatientClientPool
-from lab.sample.workload.patients import RandomRequestBodyBuilder
 from lab.schema.tables.snapshot import read_snapshot
 from lab.schema.tables.table_snapshot import Snapshot
 from lab.workload.client_pool import ClientPool, PatientVisitStep, Visit

@@ -21,15 +21,16 @@ from lab.results.history import READ, filter_write_request_records, read_ledger
 from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome, Verdict
+from lab.sample.clients import lookups
+from lab.sample.clients.inpatients import InpatientClientPool
+from lab.sample.clients.outpatients import OutpatientClientPool
+from lab.sample.clients.patients import RandomRequestBodyBuilder
 from lab.sample.emergency.activation import activate_emergency_system
 from lab.sample.emergency.merge import merge_emergency_rows_into_main
 from lab.sample.his.audit import diff_snapshots_with_related_rows
 from lab.sample.his.pages import routes
 from lab.sample.his.worklists import LISTS, ReadOnlyQueries
-from lab.sample.workload import lookups
-from lab.sample.workload.inpatients import InpatientClientPool
-from lab.sample.workload.outpatients import OutpatientClientPool
-from lab.sample.workload.patients import RandomRequestBodyBuilder
+from lab.sample.operations import PATHS
 from lab.schema.tables.snapshot import read_snapshot
 from lab.services.dbclient.refusals import RetryableNotExecutedError
 from lab.workload.client_pool import ClientPool
@@ -139,7 +140,7 @@ async def serve(
             line = await next(station for station in pool.visit_steps if station.line == line).work(visit, 1, carry)
 
     client = httpx.AsyncClient(transport=httpx.MockTransport(forward), base_url="http://testserver")
-    counter, reader = RequestExecutor(server, client, ledger, PACE), lookups.LookupClient(server)
+    counter, reader = RequestExecutor(server, client, ledger, PACE, PATHS), lookups.LookupClient(server)
     few = hospital.desks | {name: hospital.desks[name][:1] for name in ("patients", "schedules", "wards")}
     for area in areas:
         pool = area(server, "run", RandomRequestBodyBuilder(few, Random(1), 0.5 if together else 1), PACE, [])

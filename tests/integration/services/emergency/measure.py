@@ -19,6 +19,7 @@ import click
 import oracledb
 
 from lab.core.settings import PROJECT
+from lab.sample import PACKAGE
 from lab.sample.emergency.activation import EMERGENCY_SOURCE, activate_emergency_system
 from lab.services.emergency.tables import list_transaction_tables, read_column_names
 from tests.integration.sample.his.hospital import Hospital, hospital_of_its_own
@@ -37,7 +38,7 @@ def multiply(connection: oracledb.Connection, copies: int) -> int:
     rows = 0
     with connection.cursor() as cursor:
         cursor.execute("UPDATE invoice_rolls SET last_no = last_no + :n", n=copies)
-        for table in list_transaction_tables(connection):
+        for table in list_transaction_tables(connection, PACKAGE):
             names = read_column_names(connection, table)
             chosen = ", ".join(_expression(name) for name in names)
             cursor.execute(
@@ -74,7 +75,7 @@ def differences(emergency: Hospital, main: Hospital) -> list[str]:
     """List the tables whose marked rows differ, ignoring values that the main system computes."""
     differences = []
     with emergency.connect() as theirs, main.connect() as ours:
-        for table in list_transaction_tables(ours):
+        for table in list_transaction_tables(ours, PACKAGE):
             names = ", ".join(name for name in read_column_names(ours, table) if name not in SAME)
             question = f"SELECT {names} FROM {table} WHERE source = '{EMERGENCY_SOURCE}' ORDER BY op_key, 1"
             with theirs.cursor() as their_cursor, ours.cursor() as other:

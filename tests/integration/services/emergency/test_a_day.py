@@ -18,7 +18,7 @@ from lab.sample.emergency.activation import activate_emergency_system
 from lab.sample.emergency.invoices import set_invoice_number
 from lab.sample.emergency.merge import merge_emergency_rows_into_main
 from lab.sample.emergency.merge_undo import undo_merge
-from lab.services.emergency.__main__ import cli
+from lab.services.emergency.__main__ import load_cli
 from lab.services.emergency.business import MERGE_GROUP_SIZE, SEQUENCE_GAP, EmergencyDbActivationResult, MergeResult
 from lab.services.emergency.checksums import with_current_checksums
 from lab.services.emergency.copies import DatabaseCopy, DatabaseCopyCatalog, utc_now, write_database_copy_catalog
@@ -291,7 +291,7 @@ def test_commands_run_and_report_missing_input(emergency: Hospital, main: Hospit
     path.write_text(json.dumps(asdict(settings), default=str))
 
     def say(*words: str, types: str = "") -> Result:
-        return CliRunner().invoke(cli, ["--settings", str(path), *words], input=types)
+        return CliRunner().invoke(load_cli(), ["--settings", str(path), *words], input=types)
 
     refused = say("declare", "--by", "Zhao")
     assert isinstance(refused.exception, BadInput)

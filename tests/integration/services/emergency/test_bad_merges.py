@@ -6,6 +6,7 @@ from typing import Any
 
 import pytest
 
+from lab.sample import PACKAGE
 from lab.sample.emergency import activation
 from lab.sample.emergency.activation import activate_emergency_system
 from lab.sample.emergency.invoices import set_invoice_number
@@ -62,7 +63,7 @@ def keys(hospital: Hospital, source: str) -> set[str]:
 def own_rows(main: Hospital) -> dict[str, list[tuple[Any, ...]]]:
     """Return every column of every row that the main system made itself."""
     with main.connect() as connection:
-        tables = list_transaction_tables(connection)
+        tables = list_transaction_tables(connection, PACKAGE)
     return {table: sorted(asked(main, f"SELECT * FROM {table} WHERE source = 'MAIN'"), key=repr) for table in tables}
 
 

@@ -19,6 +19,7 @@ import pytest
 from click.testing import CliRunner
 
 from lab.core.errors import BadInput, LabBusy, LabError, StepFailed
+from lab.sample import PACKAGE
 from lab.services.emergency import commands, declaration, nightly
 from lab.services.emergency.__main__ import print_emergency_server_status
 from lab.services.emergency.business import EmergencyDbActivationStep
@@ -71,6 +72,7 @@ def settings_in(directory: Path, **changed: Any) -> EmergencySettings:
         dump_owner=getpass.getuser(),
         state=directory / "state",
         notice=(),
+        package=PACKAGE,
     )
     return replace(made, **changed)
 
@@ -418,7 +420,7 @@ def test_a_custom_site_has_its_own_ledger_table(tmp_path: Path) -> None:
     values = json.loads(json.dumps(asdict(settings_in(tmp_path)), default=str))
     for setting, ledger in (("", "operations"), (str(own), "lab_operations")):
         path.write_text(json.dumps({**values, "own": setting}))
-        assert read_settings(path).transaction_log_table_name == ledger
+        assert read_settings(path).own.ledger == ledger
 
 
 def declare(settings: EmergencySettings, **options: Any) -> declaration.EmergencyActivationRecord:

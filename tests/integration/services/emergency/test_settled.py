@@ -36,10 +36,10 @@ def merge(settings: EmergencySettings, tmp_path: Path, monkeypatch: pytest.Monke
     """Provide a function that runs a merge with the given conflicts, and returns whether the day counts as merged."""
     (path := tmp_path / "emergency.json").write_text(json.dumps(asdict(settings), default=str))
     monkeypatch.setattr(command, "open_connection", MagicMock())
-    monkeypatch.setattr(command, "load_plugin", load_plugin := MagicMock())
+    monkeypatch.setattr(EmergencySettings, "hooks", hooks := MagicMock())
 
     def run(*conflicts: UnresolvedMergeConflict, settled: bool = True) -> bool:
-        load_plugin().merge.return_value = MergeResult("B", conflicts=conflicts)
+        hooks.merge.return_value = MergeResult("B", conflicts=conflicts)
         words = ["--settings", str(path), "merge", "--batch", "B", *(["--settled"] if settled else [])]
         result = CliRunner().invoke(command.cli, words, catch_exceptions=False)
         is_merged = bool(declaration.require_emergency_system_closed(settings).merged)

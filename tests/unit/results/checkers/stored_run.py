@@ -13,8 +13,11 @@ from tests.unit.results.checkers.sound_run import sound_run
 
 def write(run_data: RunData) -> store.RunFolderWriter:
     """Write an unjudged run under LAB_RUNS and return its folder."""
+    run = run_data.run
     kept = {name: value for name, value in run_data.run.to_json().items() if name in KEPT}
-    folder = store.create_run_folder(RunMetadata(procedure=run_data.run.procedure))
+    folder = store.create_run_folder(
+        RunMetadata(procedure=run.procedure, package=run.plugin_package, real_data=bool(run.site))
+    )
     store_metadata(folder, started=run_data.run.started, **kept)
     ledger = LedgerFileWriter(folder.ledger_path)
     for record in run_data.history:

@@ -2,8 +2,9 @@
 
 import pytest
 
-from lab.results.checkers.judge import CHECKERS, run_checker
+from lab.results.checkers.judge import run_checker
 from lab.results.verdict import Outcome
+from tests.sample_site import CHECKERS
 from tests.unit.results.checkers.array_run import ARRAY_CASES, Spoil, second_fault, sound_array_run
 
 

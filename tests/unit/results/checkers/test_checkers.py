@@ -7,11 +7,12 @@ from typing import Any
 import pytest
 
 from lab.plan.limits import FailoverExpectation
-from lab.results.checkers.judge import CHECKERS, run_checker
+from lab.results.checkers.judge import run_checker
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.run_data import NodeStateSample, RunData
 from lab.results.timeline import TimelineEntry
 from lab.results.verdict import Outcome
+from tests.sample_site import CHECKERS
 from tests.stored_values import with_detail, with_metadata
 from tests.unit.results.checkers.app_server_run import APP_SERVER_CASES
 from tests.unit.results.checkers.array_run import ARRAY_CASES

@@ -4,9 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from lab.results.checkers.judge import CHECKERS, run_checker
+from lab.results.checkers.judge import run_checker
 from lab.results.verdict import Outcome
 from lab.verify.comparison.measurement import describe_harm
+from tests.sample_site import CHECKERS
 from tests.stored_values import make_entry
 from tests.unit.results.checkers.emergency_run import (
     CHANGE,

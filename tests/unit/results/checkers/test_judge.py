@@ -5,13 +5,13 @@ from dataclasses import replace
 import pytest
 
 from lab.core.errors import BadInput
-from lab.results.checkers import judge as judging
 from lab.results.checkers.judge import compute_run_verdict, list_applicable_checkers
 from lab.results.history import ClientRequestState
 from lab.results.metadata import RunMetadata, parse_metadata
 from lab.results.run_data import RunData
 from lab.results.verdict import Finding, Outcome, verdict_from_dict, worst_outcome
 from tests.mutants.mutations import changed_mark, with_rows, with_samples
+from tests.sample_site import CHECKERS
 from tests.stored_values import with_metadata
 from tests.unit.results.checkers.app_server_run import told_run, unserved_for_too_long
 from tests.unit.results.checkers.sound_run import BACK_AT, LIMITS, failed, sound_run
@@ -46,7 +46,7 @@ def test_a_checker_that_crashes_is_unknown(monkeypatch: pytest.MonkeyPatch) -> N
     def crash(run_data: RunData) -> Finding:
         raise ZeroDivisionError("boom")
 
-    monkeypatch.setitem(judging.CHECKERS, "invoice-numbers", replace(judging.CHECKERS["invoice-numbers"], check=crash))
+    monkeypatch.setitem(CHECKERS, "invoice-numbers", replace(CHECKERS["invoice-numbers"], check=crash))
     verdict = compute_run_verdict(sound_run())
     finding = verdict.finding_of_checker("invoice-numbers")
     assert finding is not None

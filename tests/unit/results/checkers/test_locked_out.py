@@ -4,10 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from lab.results.checkers.judge import CHECKERS, compute_run_verdict
+from lab.results.checkers.judge import compute_run_verdict
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome
+from tests.sample_site import CHECKERS
 from tests.stored_values import make_entry
 from tests.unit.results.checkers.sound_run import sound_run, visit
 

@@ -6,11 +6,12 @@ from dataclasses import replace
 import pytest
 
 from lab.plan.limits import FailoverExpectation, Limits
-from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
+from lab.results.checkers.judge import compute_run_verdict, run_checker
 from lab.results.history import LOCUST_USER, UNKEYED, ClientRequestState, LedgerRecord
 from lab.results.metadata import parse_metadata
 from lab.results.run_data import RunData
 from lab.results.verdict import Finding
+from tests.sample_site import CHECKERS
 
 from .sound_run import END, FAULT_AT, sound_run
 

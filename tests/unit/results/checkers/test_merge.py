@@ -7,10 +7,11 @@ from typing import Any
 import pytest
 
 from lab.results.checkers.data.operations import NOT_MERGED
-from lab.results.checkers.judge import CHECKERS, run_checker
+from lab.results.checkers.judge import run_checker
 from lab.results.history import LOCUST_USER, ClientRequestState, LedgerRecord
 from lab.results.report.table import VerdictTable
 from lab.results.verdict import Finding, Outcome, Unchecked, Verdict, verdict_from_dict
+from tests.sample_site import CHECKERS
 from tests.stored_values import with_metadata
 from tests.unit.results.checkers.own_run import sound_own_run
 

@@ -5,11 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from lab.results.checkers.judge import CHECKERS, compute_run_verdict
+from lab.results.checkers.judge import compute_run_verdict
 from lab.results.checkers.validity import SCHEMA_WITH_USED_BY
 from lab.results.run_data import RunData, load_run_data
 from tests.mutants.catalogue import read_mutants
 from tests.mutants.stored_runner import Result, judge_mutants, only_killers, passed_runs
+from tests.sample_site import CHECKERS
 from tests.stored_values import with_metadata
 from tests.unit.results.checkers.app_server_run import told_run
 from tests.unit.results.checkers.array_run import sound_array_run

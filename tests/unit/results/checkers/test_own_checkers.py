@@ -4,9 +4,10 @@ from dataclasses import replace
 
 import pytest
 
-from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
+from lab.results.checkers.judge import compute_run_verdict, run_checker
 from lab.results.history import ClientRequestState
 from lab.results.verdict import Outcome
+from tests.sample_site import CHECKERS
 from tests.unit.results.checkers.own_run import OWN_CASES, Spoil, sound_own_run
 
 

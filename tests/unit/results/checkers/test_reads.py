@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
+from lab.results.checkers.judge import compute_run_verdict, run_checker
 from lab.results.history import READ, ClientRequestState, LedgerRecord
 from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData, load_run_data
@@ -17,6 +17,7 @@ from lab.training.dossier.pseudonyms import (
     _copy_run_files_pseudonymised,
 )
 from tests.mutants.mutations import data, with_answers
+from tests.sample_site import CHECKERS
 from tests.unit.results.checkers.recorded import recorded, unpack
 
 Spoil = Callable[[RunData], RunData]

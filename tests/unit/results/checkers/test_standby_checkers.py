@@ -8,7 +8,7 @@ import pytest
 from lab.plan.limits import Limits
 from lab.rehearsal.run.scenario import Scenario
 from lab.results.checkers.availability import AvailabilityState, compute_availability
-from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
+from lab.results.checkers.judge import compute_run_verdict, run_checker
 from lab.results.failovers import (
     LAG_SAMPLES,
     SITE_SAMPLES,
@@ -24,6 +24,7 @@ from tests.mutants.mutant import Plant
 from tests.mutants.mutations import changed_mark, with_marks, with_records, with_rows, with_state
 from tests.mutants.stored import standby as mutants
 from tests.replica.recount import recount
+from tests.sample_site import CHECKERS
 from tests.unit.results.checkers.recorded import recorded, unpack
 
 RECORDING = "site-failover"

@@ -14,10 +14,11 @@ from lab.plan.limits import FailoverExpectation
 from lab.results.checkers import judge
 from lab.results.checkers.cleanup import check_speed_restored
 from lab.results.checkers.headline import combine_headlines
-from lab.results.checkers.judge import CHECKERS, compute_run_verdict
+from lab.results.checkers.judge import GENERAL_CHECKERS, compute_run_verdict
 from lab.results.report.table import format_verdict_as_table_row, print_verdicts
 from lab.results.verdict import Finding, Outcome, Unchecked, verdict_from_dict
 from tests.mutants.mutations import with_rows
+from tests.sample_site import CHECKERS
 from tests.stored_values import with_metadata
 from tests.unit.results.checkers.own_run import sound_own_run
 from tests.unit.results.checkers.sound_run import FAULT_AT, sound_run
@@ -89,7 +90,7 @@ def test_a_failed_query_of_the_lab_is_unknown(checker):
 
 def test_a_checker_that_names_no_kind_cannot_leave_a_run_green(monkeypatch):
     silent = replace(CHECKERS["own-checks"], check=lambda run: Finding("", Outcome.NOT_CHECKED, "skipped"))
-    monkeypatch.setitem(CHECKERS, "own-checks", silent)
+    monkeypatch.setitem(GENERAL_CHECKERS, "own-checks", silent)
     assert compute_run_verdict(sound_own_run()).verdict is Outcome.UNKNOWN
 
 

@@ -10,12 +10,13 @@ from typing import Any
 
 import pytest
 
-from lab.results.checkers.judge import CHECKERS, compute_run_verdict, run_checker
+from lab.results.checkers.judge import compute_run_verdict, run_checker
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.run_data import FILES, Row, RunData, load_run_data
 from lab.results.verdict import Outcome
 from tests.mutants.generated import random_changes
 from tests.mutants.mutations import acknowledged_state_row, changed_data, data, with_data, with_records, with_state
+from tests.sample_site import CHECKERS
 from tests.stored_values import make_entry
 from tests.unit.results.checkers.recorded import recorded, unpack
 

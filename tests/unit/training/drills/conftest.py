@@ -16,12 +16,12 @@ from lab.rehearsal.run.targets import resolve_target
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.status import EmergencyServerStatus, HostStatus, LabStatus
 from lab.results.history import ClientRequestState, LedgerRecord
-from lab.sample.site import SAMPLE
 from lab.training.console.view import CachedLabStatusView
 from lab.training.drills.drill import get_drill_by_name
 from lab.training.drills.session import DrillSession
 from lab.training.drills.state import DrillState
 from lab.training.drills.steps import build_host_aliases
+from tests.sample_site import SAMPLE
 
 Begin = Callable[..., DrillSession]
 AREAS = {"appserver-1": "outpatient", "appserver-2": "inpatient"}

@@ -12,7 +12,6 @@ from lab.plan.oracle_notes import read_oracle_notes
 from lab.rehearsal.run.targets import Target
 from lab.rehearsal.runner import RunResult
 from lab.results.verdict import Finding, Outcome, Verdict
-from lab.sample.site import SAMPLE
 from lab.training.drills.debrief import build_debriefing_text, feedback_for_quiz_answers, quiz_questions
 from lab.training.drills.drill import (
     SCENARIOS,
@@ -27,6 +26,7 @@ from lab.training.drills.session import build_drill_scenario
 from lab.training.drills.state import DrillTimelineEvent
 from lab.training.drills.steps import find_steps_done_out_of_order, find_times_step_was_performed
 from lab.training.drills.words import format_drill_start_message
+from tests.sample_site import SAMPLE
 
 DRILLS = read_drills()
 EACH = pytest.mark.parametrize("drill", DRILLS, ids=[drill.id for drill in DRILLS])

@@ -25,6 +25,7 @@ from lab.sample.forms import FORMS
 from lab.sample.pc import SimulatedCashierPc
 from lab.training.drills import words
 from lab.training.drills.emergency_day import EmergencyServerDrillTask
+from tests.sample_site import SAMPLE
 from tests.unit.sample.cashier.world import SECRET, World, base_data
 
 pytestmark = pytest.mark.slow
@@ -57,7 +58,7 @@ def on_emergency_server(served: int = 0, *, answers: bool = True) -> tuple[Emerg
     config = SimpleNamespace(client_group=lambda _server: "outpatient")
     context = SimpleNamespace(
         record=record,
-        replica=SimpleNamespace(site=SimpleNamespace(package="lab.sample")),
+        replica=SimpleNamespace(site=SAMPLE),
         clients=SimpleNamespace(process=SimpleNamespace(config=config)),
     )
 

@@ -11,7 +11,7 @@ from fastapi.testclient import TestClient
 
 from lab.core.wait import wait_until
 from lab.results.history import LedgerRecord, load_write_request_records
-from lab.sample.site import SAMPLE
+from lab.sample.operations import PATHS
 from lab.sample.workplaces import WORKPLACES
 from lab.training.exercises.coordinator import ExerciseCoordinator
 from lab.training.exercises.desk import ParticipantServiceDesk
@@ -21,6 +21,7 @@ from lab.training.exercises.relay import ParticipantRequestProxy
 from lab.training.exercises.state import ExerciseState, SystemInUse
 from lab.workload.config import RateAndTimeouts
 from lab.workload.ledger import ClientRequestLogWriter
+from tests.sample_site import SAMPLE
 from tests.unit.workload.fake_his import LISTS, FakeHis, fake_his
 
 RUN = "0a1b2c3d-4e5f"
@@ -112,7 +113,7 @@ def hall(
     exercise = ExerciseState(
         folder.programme, folder.programme.build_run_json_entry(SAMPLE, trial=False), ledger.elapsed_seconds
     )
-    relay = ParticipantRequestProxy(ledger, RUN, lambda system, _: (system.value, applications[system].url))
+    relay = ParticipantRequestProxy(ledger, RUN, lambda system, _: (system.value, applications[system].url), PATHS)
     made = ExerciseCoordinator(
         exercise,
         relay,

@@ -9,11 +9,11 @@ import pytest
 import yaml
 
 from lab.cli import main
-from lab.sample.site import SAMPLE
 from lab.training.dossier.form import QrCode
 from lab.training.dossier.words import role_card_instruction_text
 from lab.training.exercises import questions, role_cards
 from lab.training.exercises.folder import FILE, ExerciseFolder
+from tests.sample_site import SAMPLE
 
 
 def test_ten_answers_become_papers_and_printing_again_keeps_the_old_ones(folder: ExerciseFolder, monkeypatch) -> None:

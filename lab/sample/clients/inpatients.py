@@ -3,7 +3,7 @@
 from collections import deque
 from dataclasses import dataclass, field
 
-from lab.sample.workload.patients import RandomRequestBodyBuilder
+from lab.sample.clients.patients import RandomRequestBodyBuilder
 from lab.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
 
 

@@ -10,11 +10,10 @@ from contextlib import AsyncExitStack, suppress
 from itertools import cycle, islice
 
 from lab.core.errors import TimedOut
-from lab.core.plugins import load_plugin
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep_async, wait_until_async
 from lab.results.history import PROBE
-from lab.workload.client_pool import ClientGroup, ClientPool, PoolFactory, WorkloadPlugin
+from lab.workload.client_pool import ClientGroup, ClientPool, PoolFactory
 from lab.workload.config import (
     AbandonVisitsMessage,
     PauseClientsMessage,
@@ -133,11 +132,11 @@ async def _has_no_pending_requests(pools: Sequence[ClientGroup]) -> bool:
     return not any(pool.pending_requests for pool in pools)
 
 
-async def main(create_pools: PoolFactory | None = None) -> None:
+async def main(create_pools: PoolFactory) -> None:
     """Run the simulated clients until standard input is closed.
 
     The first input line is the configuration, and later lines are control messages. `create_pools` is the
-    function that creates the clients. By default, the sample hospital's clients are created.
+    function that creates the clients.
     """
     # A thread that reads the input would keep the process alive after its clients have stopped.
     lines = asyncio.StreamReader(limit=sys.maxsize)
@@ -152,8 +151,4 @@ async def main(create_pools: PoolFactory | None = None) -> None:
 
     reader = asyncio.create_task(read())
     reader.add_done_callback(lambda _: closed.set())
-    await run_clients(config, closed, notices, create_pools or load_plugin(WorkloadPlugin).create_pools)
-
-
-if __name__ == "__main__":
-    asyncio.run(main())
+    await run_clients(config, closed, notices, create_pools)

@@ -9,10 +9,11 @@ import httpx
 from lab.core.text import _
 from lab.core.wait import wait_until_async
 from lab.plan.areas import HospitalArea
-from lab.sample.workload.inpatients import InpatientClientPool
-from lab.sample.workload.lookups import LookupClient
-from lab.sample.workload.outpatients import OutpatientClientPool
-from lab.sample.workload.patients import RandomRequestBodyBuilder
+from lab.sample.clients.inpatients import InpatientClientPool
+from lab.sample.clients.lookups import LookupClient
+from lab.sample.clients.outpatients import OutpatientClientPool
+from lab.sample.clients.patients import RandomRequestBodyBuilder
+from lab.sample.operations import PATHS
 from lab.workload.client_pool import ClientPool
 from lab.workload.config import WorkloadConfig
 from lab.workload.executor import RequestExecutor
@@ -58,7 +59,7 @@ async def _create_pool(
         )
         for _ in range(pace.windows)
     ]
-    area = config.hospital_area_of(server_name)
+    area = HospitalArea(config.areas[server_name])
     lists = await wait_until_async(
         lambda: _fetch_reference_lists(clients[0], area),
         30,
@@ -66,7 +67,7 @@ async def _create_pool(
     )
     assert lists is not None
     patients = RandomRequestBodyBuilder(lists, Random(f"{config.seed} {server_name}"), pace.known_patients)
-    counters = [RequestExecutor(server_name, client, ledger, pace) for client in clients]
+    counters = [RequestExecutor(server_name, client, ledger, pace, PATHS) for client in clients]
     lookups = LookupClient(server_name) if config.probed else None
     return POOL_CLASSES[area](
         server_name, config.run, patients, pace, counters, lookups=lookups, sticky_cookies=STICKY_COOKIES

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from lab.sample.workload.patients import RandomRequestBodyBuilder
+from lab.sample.clients.patients import RandomRequestBodyBuilder
 from lab.workload.client_pool import END_OF_VISIT, ClientPool, PatientVisitStep, SendRequestCallback, Visit
 
 EXAMINE_EVERY = 3  # every third patient is sent to an examination first

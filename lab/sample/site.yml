@@ -1,0 +1,3 @@
+# The sample hospital. Its schema, its operations and all else are Python code, which plugins/ gives to the lab.
+name: sample
+owner: HIS
