@@ -11,7 +11,7 @@ from lab.plan.catalogue import read_base_plan
 from lab.plan.departures import DepartureKind
 from lab.plan.findings import PlanFinding, read_plan_findings
 from lab.plan.limits import limits_from_dict
-from lab.results.checkers.availability import (
+from lab.results.analysis.availability import (
     AvailabilityState,
     TimeInterval,
     allowed_outage_seconds,

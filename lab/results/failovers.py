@@ -19,7 +19,6 @@ from lab.results.timeline import Kind, TimelineEntry
 SECOND_SITE_COPY = "second-site"  # a kind of copy in a comparison
 FAILOVER_STEPS = "dr-failover-"  # how the ids of the procedure's clauses begin
 SITE_SAMPLES, LAG_SAMPLES = "site_samples", "lag_samples"  # in final.json
-REENTRY_CLIENT = "(entered again)"  # the ledger's name for the staff who enter lost operations again
 
 
 @dataclass(frozen=True)

@@ -24,6 +24,8 @@ from lab.core.text import _
 END, CHAIN = "end", "chain"
 PROBE = "(probe)"  # the operation of the availability probe, which is no business
 READ = "(read)"  # the operation of a lookup or a page request, which is neither business nor a proof of service
+EMERGENCY_SERVER = "emergency-server"
+REENTRY_CLIENT = "(entered again)"  # the ledger's name for the staff who enter lost operations again
 LOCUST = "(locustfile)"  # stands for all requests of a locustfile, whose names are not known beforehand
 LOCUST_USER = " locust-user "  # in the name of such a client, between its usual server and its number
 UNKEYED = "-unkeyed"  # the end of the ledger's key for a request that cannot be looked up in the database

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from lab.core.terms import translate_status_word
 from lab.core.text import COMMA, Text, _
-from lab.results.checkers.availability import (
+from lab.results.analysis.availability import (
     AvailabilityState,
     allowed_outage_seconds,
     compute_availability,

@@ -12,7 +12,7 @@ import httpx
 
 from lab.core.wait import deliberate_sleep_async
 from lab.plan.areas import PROBE_PATH, READ_ATTEMPTS
-from lab.results.checkers.user_outages import HANGING_S
+from lab.results.analysis.user_outages import HANGING_S
 from lab.results.history import PROBE, READ, ClientRequestState, LedgerRecord
 from lab.workload.config import RateAndTimeouts
 from lab.workload.ledger import ClientRequestLogWriter

@@ -17,8 +17,8 @@ from lab.core.errors import ServiceFailedPermanently, StepFailed
 from lab.core.ownership import read_file, without_links
 from lab.core.settings import PROJECT
 from lab.core.text import _
-from lab.results.checkers.attempts import attempts_from_ledger
-from lab.results.checkers.user_outages import HANGING_S, find_user_outages
+from lab.results.analysis.attempts import attempts_from_ledger
+from lab.results.analysis.user_outages import HANGING_S, find_user_outages
 from lab.results.history import LOCUST, LOCUST_USER, ClientRequestState, IncrementalLedgerReader, LedgerRecord
 from lab.workload.config import (
     AbandonVisitsMessage,

@@ -20,7 +20,7 @@ from lab.rehearsal.runner import rehearse
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults import registry
-from lab.results.checkers.phases import seconds_from_fault_to_each_event
+from lab.results.analysis.phases import seconds_from_fault_to_each_event
 from lab.results.run_data import load_run_data
 from tests.bench.figures import markdown_table, two_digits
 

@@ -10,7 +10,7 @@ import pytest
 from click.testing import CliRunner
 
 from lab.core.errors import BadInput
-from lab.results.checkers.phases import EVENT_NAMES, FIRST_COMMIT
+from lab.results.analysis.phases import EVENT_NAMES, FIRST_COMMIT
 from lab.results.metadata import parse_metadata
 from lab.results.store import StoredRun
 from lab.results.verdict import Verdict, verdict_from_dict

@@ -12,7 +12,7 @@ from lab.provision import replicas
 from lab.provision.hospital import SiteReplica
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
-from lab.results.checkers.availability import AvailabilityState, compute_availability
+from lab.results.analysis.availability import AvailabilityState, compute_availability
 from lab.results.run_data import load_run_data
 from lab.results.store import stored_runs
 from lab.results.verdict import Outcome, Verdict

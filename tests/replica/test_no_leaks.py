@@ -18,8 +18,7 @@ import pytest
 from lab.core.settings import load_lab_settings
 from lab.provision.connections import connect_as_schema_owner
 from lab.provision.hospital import SiteReplica
-from lab.results.failovers import REENTRY_CLIENT
-from lab.results.history import first_success_per_operation, read_ledger
+from lab.results.history import REENTRY_CLIENT, first_success_per_operation, read_ledger
 from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from tests.conftest import NAME
 from tests.leak_search import MARKS, find_marks

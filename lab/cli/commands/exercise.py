@@ -19,7 +19,7 @@ from lab.core.installation import require_papers_extra
 from lab.core.settings import selected_site_folder
 from lab.core.text import Text, _, local
 from lab.provision.hospital import SiteReplica
-from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.metadata import ExerciseSetting
 from lab.results.report.table import print_verdicts
 from lab.results.run_data import load_run_data

@@ -16,10 +16,10 @@ from lab.rehearsal.run.record import RunRecord
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.handle import Replica
-from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
+from lab.results.analysis.attempts import ClientRequestAttempt, attempts_from_ledger
+from lab.results.analysis.user_outages import HANGING_S
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.checkers.outage import MIN_P99_ANSWERS
-from lab.results.checkers.user_outages import HANGING_S
 from lab.results.details import RedirectDetail, WorkloadDetail
 from lab.results.history import LOCUST, LOCUST_USER, PROBE, READ, IncrementalLedgerReader, read_ledger
 from lab.results.metadata import WorkloadParameters

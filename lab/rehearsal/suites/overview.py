@@ -14,7 +14,7 @@ from lab.core.text import _, labelled
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, describe_engine_limitations
 from lab.rehearsal.suites.coverage import ClauseProver
-from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
+from lab.results.analysis.availability import ClientGroupAvailability, compute_availability
 from lab.results.database_clients import describe_database_clients
 from lab.results.departures import PlanComparison, compare_run_with_plan, merge_findings
 from lab.results.details import FaultDetail

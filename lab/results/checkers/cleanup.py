@@ -10,7 +10,7 @@ from textwrap import shorten
 from lab.core.errors import RunDataIncomplete
 from lab.core.terms import translate_status_word
 from lab.core.text import SEMICOLON, Text, _, labelled
-from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
+from lab.results.analysis.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.checkers.checker import (
     CHANGE,
     CheckerCategory,

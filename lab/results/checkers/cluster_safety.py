@@ -9,6 +9,7 @@ from lab.core.errors import RunDataIncomplete
 from lab.core.terms import translate_status_word
 from lab.core.text import SEMICOLON, _
 from lab.plan.limits import FailoverExpectation
+from lab.results.analysis.windows import PeriodAfterFault, list_periods_after_faults, workload_end_time
 from lab.results.checkers.checker import (
     SOAK,
     CheckerCategory,
@@ -20,7 +21,6 @@ from lab.results.checkers.checker import (
     is_escalation_run,
 )
 from lab.results.checkers.unchecked import does_not_apply
-from lab.results.checkers.windows import PeriodAfterFault, list_periods_after_faults, workload_end_time
 from lab.results.details import ArrayDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
 from lab.results.run_data import NodeStateSample, RunData

@@ -13,7 +13,9 @@ from lab.core.errors import BadInput, RunDataIncomplete, suggest_names
 from lab.core.plugins import DEFAULT_SITE, load_plugin
 from lab.core.text import COMMA, _
 from lab.plan.limits import limits_from_dict
-from lab.results.checkers.attempts import attempts_from_ledger
+from lab.results.analysis.attempts import attempts_from_ledger
+from lab.results.analysis.locked_out import find_locked_out
+from lab.results.analysis.phases import MILESTONES, list_first_recovery
 from lab.results.checkers.checker import (
     Check,
     Checker,
@@ -24,10 +26,8 @@ from lab.results.checkers.checker import (
 )
 from lab.results.checkers.cleanup import describe_files_modified_before_run
 from lab.results.checkers.headline import combine_headlines
-from lab.results.checkers.locked_out import find_locked_out
 from lab.results.checkers.measurement import judge_measurement
 from lab.results.checkers.overload import explain_by_overload, median_slowness
-from lab.results.checkers.phases import MILESTONES, list_first_recovery
 from lab.results.checkers.plugin import CheckersPlugin, collect_checkers, load_run_hooks
 from lab.results.checkers.plurals import with_singulars
 from lab.results.checkers.unchecked import could_not_check, settle_unchecked

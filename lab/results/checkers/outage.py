@@ -13,8 +13,8 @@ from lab.core.text import COMMA, Text, _, labelled
 from lab.plan.areas import READ_ATTEMPTS
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import FailoverExpectation
-from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger, pair_attempts_with_first_send_time
-from lab.results.checkers.availability import (
+from lab.results.analysis.attempts import ClientRequestAttempt, attempts_from_ledger, pair_attempts_with_first_send_time
+from lab.results.analysis.availability import (
     AvailabilityState,
     ClientGroupAvailability,
     TimeInterval,
@@ -23,6 +23,10 @@ from lab.results.checkers.availability import (
     has_waited_for_repair,
     successful_planned_stops,
 )
+from lab.results.analysis.exercise_timeline import DepartmentOutageDuration, ExerciseTimeline
+from lab.results.analysis.locked_out import without_lock_waits
+from lab.results.analysis.user_outages import HANGING_S, find_user_outages
+from lab.results.analysis.windows import list_periods_after_faults, workload_end_time
 from lab.results.checkers.checker import (
     EXERCISE,
     CheckerCategory,
@@ -31,12 +35,8 @@ from lab.results.checkers.checker import (
     has_locustfile_without_keys,
     has_procedure_or_step_with_prefix,
 )
-from lab.results.checkers.exercise_timeline import DepartmentOutageDuration, ExerciseTimeline
 from lab.results.checkers.headline import pick_outage
-from lab.results.checkers.locked_out import without_lock_waits
 from lab.results.checkers.unchecked import does_not_apply
-from lab.results.checkers.user_outages import HANGING_S, find_user_outages
-from lab.results.checkers.windows import list_periods_after_faults, workload_end_time
 from lab.results.details import RedirectDetail
 from lab.results.history import ClientRequestState, first_success_per_operation
 from lab.results.records import require

@@ -18,7 +18,7 @@ from lab.results.checkers.checker import (
     uses_the_emergency_system,
 )
 from lab.results.details import AttemptDetail, PhaseDetail, ReplyCode, StepDetail
-from lab.results.history import first_success_per_operation
+from lab.results.history import EMERGENCY_SERVER, first_success_per_operation
 from lab.results.run_data import Row, RunData
 from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Miss, Outcome
@@ -246,7 +246,6 @@ def check_offline_work_declared_first(run_data: RunData) -> Finding:
     )
 
 
-EMERGENCY_SERVER = "emergency-server"
 EMERGENCY_SOURCE = "EMERGENCY"  # the `source` of its rows
 EMERGENCY_DECISION = "use the emergency system"
 SEQUENCE_OFFSET = 100_000

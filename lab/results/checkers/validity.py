@@ -7,6 +7,7 @@ from itertools import pairwise
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import Text, _, labelled
+from lab.results.analysis.windows import workload_end_time
 from lab.results.checkers.checker import (
     WITH_PEOPLE,
     CheckerCategory,
@@ -15,7 +16,6 @@ from lab.results.checkers.checker import (
     should_have_before_after_snapshots,
 )
 from lab.results.checkers.unchecked import does_not_apply
-from lab.results.checkers.windows import workload_end_time
 from lab.results.details import FaultDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
 from lab.results.history import ClientRequestState, LedgerRecord

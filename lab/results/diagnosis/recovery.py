@@ -8,8 +8,8 @@ from dataclasses import dataclass
 from math import inf
 
 from lab.core.text import COMMA, SEMICOLON, _, labelled
-from lab.results.checkers.availability import AvailabilityState, TimeInterval, compute_availability
-from lab.results.checkers.windows import PeriodAfterFault, list_periods_after_faults
+from lab.results.analysis.availability import AvailabilityState, TimeInterval, compute_availability
+from lab.results.analysis.windows import PeriodAfterFault, list_periods_after_faults
 from lab.results.details import ConnectionsDetail
 from lab.results.diagnosis.pools import (
     DEFAULTS,

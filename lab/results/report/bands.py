@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from lab.core.terms import translate_status_word
 from lab.core.text import labelled
-from lab.results.checkers.availability import AvailabilityState, ClientGroupAvailability, TimeInterval
+from lab.results.analysis.availability import AvailabilityState, ClientGroupAvailability, TimeInterval
 from lab.results.checkers.outage import SECONDS_TEXT
 from lab.results.report.span import RIGHT, WIDTH, ChartTimeAxis
 

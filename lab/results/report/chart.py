@@ -6,8 +6,8 @@ from dataclasses import dataclass
 
 from lab.core.terms import translate_status_word
 from lab.core.text import _
-from lab.results.checkers.attempts import ClientRequestAttempt
-from lab.results.checkers.availability import AvailabilityState, ClientGroupAvailability
+from lab.results.analysis.attempts import ClientRequestAttempt
+from lab.results.analysis.availability import AvailabilityState, ClientGroupAvailability
 from lab.results.details import StepDetail
 from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES, list_operations_lost_in_failovers
 from lab.results.report.bands import BAND_HEIGHT, ServiceBand, build_service_band

@@ -9,8 +9,7 @@ from pathlib import Path
 from lab.core.errors import BadInput, RunDataIncomplete
 from lab.core.ownership import read_file
 from lab.core.settings import runs_root_folder
-from lab.results.failovers import REENTRY_CLIENT
-from lab.results.history import ClientRequestState, IncrementalLedgerReader, LedgerRecord
+from lab.results.history import REENTRY_CLIENT, ClientRequestState, IncrementalLedgerReader, LedgerRecord
 from lab.results.metadata import RunMetadata
 from lab.results.store import RUNNING
 

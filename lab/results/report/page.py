@@ -15,12 +15,12 @@ from lab.core.terms import translate_status_word
 from lab.core.text import _, labelled, local, reader_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.engine_note import NO_DATA_GUARD, NO_RAC, TIMING_NOTES, describe_engine_limitations
-from lab.results.checkers.attempts import attempts_from_ledger
-from lab.results.checkers.availability import ClientGroupAvailability, compute_availability
+from lab.results.analysis.attempts import attempts_from_ledger
+from lab.results.analysis.availability import ClientGroupAvailability, compute_availability
+from lab.results.analysis.phases import RecoveryMilestone, list_recovery_milestones
 from lab.results.checkers.checker import DRILL, get_run_purpose, has_second_site
 from lab.results.checkers.judge import find_checker, group_findings_by_category
 from lab.results.checkers.outage import SECONDS_TEXT
-from lab.results.checkers.phases import RecoveryMilestone, list_recovery_milestones
 from lab.results.database_clients import describe_database_clients
 from lab.results.departures import FINDINGS_NOTE, compare_run_with_plan, summarise_comparisons
 from lab.results.measurement import PAUSE, TITLE, describe_scope, is_measurement

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from lab.core.text import _, local
-from lab.results.checkers.attempts import ClientRequestAttempt
+from lab.results.analysis.attempts import ClientRequestAttempt
 from lab.results.measurement import KINDS, Measurement
 from lab.results.report.chart import Chart, build_chart
 from lab.results.report.span import ChartTimeAxis

@@ -9,7 +9,7 @@ from typing import Any
 
 from lab.core.errors import BadInput, RunDataIncomplete
 from lab.core.text import _
-from lab.results.checkers.phases import MILESTONES, list_first_recovery
+from lab.results.analysis.phases import MILESTONES, list_first_recovery
 from lab.results.measurement import is_measurement
 from lab.results.metadata import GitState
 from lab.results.run_data import load_run_data

@@ -13,8 +13,8 @@ from lab.results.checkers.checker import (
     run_uses_offline_pcs_and_paper,
     uses_the_emergency_system,
 )
-from lab.results.checkers.procedure import EMERGENCY_DECISION, EMERGENCY_SERVER, EMERGENCY_SOURCE
-from lab.results.history import ClientRequestState, first_success_per_operation
+from lab.results.checkers.procedure import EMERGENCY_DECISION, EMERGENCY_SOURCE
+from lab.results.history import EMERGENCY_SERVER, ClientRequestState, first_success_per_operation
 from lab.results.run_data import Row, RunData
 from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome

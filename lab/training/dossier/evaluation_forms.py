@@ -7,7 +7,7 @@ from typing import Any
 from lab.core.terms import translate_status_word
 from lab.core.text import COLON, Text, _, labelled
 from lab.plan.catalogue import read_emergency_plan
-from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.departures import summarise_comparisons
 from lab.results.summary import describe_wait_for_repair
 from lab.results.timeline import Kind

@@ -1,7 +1,7 @@
 """The dossier's text for each kind of entry in a run's timeline."""
 
 from lab.core.text import COLON, _
-from lab.results.checkers.availability import successful_planned_stops
+from lab.results.analysis.availability import successful_planned_stops
 from lab.results.details import (
     AttemptDetail,
     CommandDetail,

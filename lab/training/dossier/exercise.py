@@ -8,7 +8,7 @@ from datetime import datetime
 from lab.core.text import Text, _, local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.procedure import Procedure
-from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.records import require
 from lab.results.report.trend import key_for_grouping_runs
 from lab.results.seal.runs import verify_run_signature

@@ -5,7 +5,7 @@ from contextlib import suppress
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import COLON, Text, _
-from lab.results.checkers.exercise_timeline import HUMAN_PHASES, REPAIR, DepartmentOutageDuration, ExerciseTimeline
+from lab.results.analysis.exercise_timeline import HUMAN_PHASES, REPAIR, DepartmentOutageDuration, ExerciseTimeline
 from lab.results.run_data import load_run_data
 from lab.results.store import StoredRun
 from lab.results.timeline import Kind, TimelineEntry

@@ -13,7 +13,7 @@ from lab.core.text import COLON, SEMICOLON, Text, _, labelled
 from lab.core.timing import TimingProfile
 from lab.plan.catalogue import read_emergency_plan
 from lab.replica.faults.catalogue import fault_title
-from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.departures import PlanComparison, compare_run_with_plan
 from lab.results.details import FaultDetail, StepDetail
 from lab.results.run_data import RunData

@@ -10,7 +10,7 @@ from pydantic import BaseModel, ConfigDict, Field
 
 from lab.core.errors import BadInput
 from lab.plan.paper.forms import Forms, generate_form_serial_numbers
-from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.exercise_details import (
     ChecklistDetail,
     FeedbackDetail,

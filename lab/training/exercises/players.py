@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 from lab.core.text import local
 from lab.core.wait import deliberate_sleep_async, wait_until_async
-from lab.results.checkers.exercise_timeline import REPAIR
+from lab.results.analysis.exercise_timeline import REPAIR
 from lab.results.timeline import Kind
 from lab.training.exercises.coordinator import ExerciseCoordinator
 from lab.training.exercises.desk import ParticipantServiceDesk

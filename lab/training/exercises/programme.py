@@ -13,8 +13,8 @@ from lab.core.text import Language, _
 from lab.core.yamlfile import NonBlankText, StrictYamlModel, make_pydantic_validator
 from lab.plan.areas import HospitalArea
 from lab.rehearsal.run.scenario import Scenario
+from lab.results.analysis.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER
 from lab.results.checkers.checker import EXERCISE
-from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER
 from lab.results.metadata import ExerciseSetting
 from lab.site.site import Site
 from lab.training.dossier.words import department_display_name

@@ -22,7 +22,7 @@ from lab.rehearsal.runner import RunResult, rehearse
 from lab.rehearsal.systems.emergency.server import get_emergency_server
 from lab.rehearsal.systems.offline import OfflineWorkSimulation
 from lab.replica.docker.lock import lab_lock
-from lab.results.checkers.exercise_timeline import TO_PAPER
+from lab.results.analysis.exercise_timeline import TO_PAPER
 from lab.results.details import CommandDetail, PhaseDetail
 from lab.results.report.follower import LiveClientRequestStats
 from lab.results.store import ensure_private_runs_folder

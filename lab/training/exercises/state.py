@@ -8,7 +8,7 @@ from enum import StrEnum
 from typing import TypeVar
 
 from lab.core.errors import BadInput
-from lab.results.checkers.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER, ExerciseTimeline
+from lab.results.analysis.exercise_timeline import REPAIR, TO_EMERGENCY, TO_PAPER, ExerciseTimeline
 from lab.results.exercise_details import LevelChangeDetail, ParticipantDetail
 from lab.results.metadata import ExerciseSetting
 from lab.results.timeline import EntryKind, Kind, TimelineEntry

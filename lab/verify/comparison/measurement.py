@@ -16,12 +16,12 @@ from lab.rehearsal.runner import RunResult
 from lab.replica.docker.pressure import is_machine_busy
 from lab.replica.faults.application_programs import ApplicationInstanceFault
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.results.checkers.attempts import attempts_from_ledger, pair_attempts_with_first_send_time
+from lab.results.analysis.attempts import attempts_from_ledger, pair_attempts_with_first_send_time
+from lab.results.analysis.locked_out import without_lock_waits
+from lab.results.analysis.phases import EVENT_NAMES, seconds_from_fault_to_each_event
 from lab.results.checkers.checker import CHANGE, CheckerCategory, get_run_purpose
 from lab.results.checkers.judge import find_checker
-from lab.results.checkers.locked_out import without_lock_waits
 from lab.results.checkers.overload import OVERLOAD, cpu_pressure_between, explain_miss
-from lab.results.checkers.phases import EVENT_NAMES, seconds_from_fault_to_each_event
 from lab.results.history import ClientRequestState
 from lab.results.run_data import RunData, load_run_data
 from lab.results.timeline import Kind

@@ -13,7 +13,7 @@ from lab.core.errors import TimedOut
 from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.rehearsal.hospital import Hospital
-from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
+from lab.results.analysis.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.history import ClientRequestState
 from lab.verify.comparison.latency import NOISE
 

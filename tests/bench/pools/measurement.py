@@ -13,7 +13,7 @@ import sys
 import time
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from itertools import pairwise
 from math import inf
 from pathlib import Path
@@ -141,7 +141,8 @@ def measure_pools(lab: SiteReplica, fault: str, class_path: str, say: Say) -> di
         requests = {client.name: list(map(repr, client.requests.values())) for client in clients}
         hospital.context.record.folder.write_json("pool-requests.json", {"fault_at": fault_at, **requests})
 
-    if error := rehearse(Hospital(lab), FAULTS[fault].without_time_limits(), body, say).error:
+    scenario = replace(FAULTS[fault], limits=lab.site.limits_with_site_overrides(FAULTS[fault].limits))
+    if error := rehearse(Hospital(lab), scenario.without_time_limits(), body, say).error:
         raise error
     return column
 

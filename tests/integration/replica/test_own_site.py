@@ -16,7 +16,7 @@ from lab.plan.limits import Limits
 from lab.provision.database import SiteDatabase
 from lab.provision.desks import build_workload_options
 from lab.provision.reach import list_code_with_owner, list_db_objects_sql_may_change
-from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
+from lab.results.analysis.attempts import ClientRequestAttempt, attempts_from_ledger
 from lab.results.checkers.data.operations import check_data_kept
 from lab.results.history import ClientRequestState, first_success_per_operation, load_write_request_records
 from lab.results.metadata import RunMetadata

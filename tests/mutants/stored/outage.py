@@ -2,8 +2,8 @@
 
 from dataclasses import replace
 
+from lab.results.analysis.windows import list_periods_after_faults
 from lab.results.checkers.outage import check_no_failures
-from lab.results.checkers.windows import list_periods_after_faults
 from lab.results.history import ClientRequestState, first_success_per_operation
 from lab.results.records import require
 from lab.results.run_data import RunData

@@ -4,6 +4,7 @@ import os
 import re
 import time
 from contextlib import suppress
+from dataclasses import replace
 
 import pytest
 
@@ -64,6 +65,7 @@ def writers(tmp_path_factory: pytest.TempPathFactory) -> WriterCommands:
 
 
 def require_pass(lab: SiteReplica, scenario: Scenario, body: RehearsalBody) -> None:
+    scenario = replace(scenario, limits=lab.site.limits_with_site_overrides(scenario.limits))
     result = rehearse(Hospital(lab), scenario.without_time_limits(), body, say)
     if result.error:
         raise result.error

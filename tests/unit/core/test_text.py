@@ -133,6 +133,7 @@ def test_every_message_has_both_languages() -> None:
             path.read_text(encoding="utf-8"),
             name.startswith(
                 (
+                    "results/analysis/",
                     "results/checkers/",
                     "health/suite/",
                     "site/",

@@ -8,7 +8,7 @@ import pytest
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.run import clients
 from lab.rehearsal.run.runbook import Runbook
-from lab.results.checkers.attempts import ClientRequestAttempt
+from lab.results.analysis.attempts import ClientRequestAttempt
 from lab.results.history import ClientRequestState
 
 

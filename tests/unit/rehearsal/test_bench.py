@@ -12,7 +12,7 @@ from click.testing import CliRunner
 from lab.core.settings import make_settings
 from lab.rehearsal.run.scenario import Scenario
 from lab.replica.faults.catalogue import load_fault_definitions
-from lab.results.checkers.phases import FIRST_COMMIT, seconds_from_fault_to_each_event
+from lab.results.analysis.phases import FIRST_COMMIT, seconds_from_fault_to_each_event
 from tests.bench import commands as bench
 from tests.bench import nightly, takeover
 from tests.bench.emergency import Openings

@@ -10,8 +10,8 @@ from rich.console import Console
 from lab.core.text import Text
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.replica.faults.catalogue import load_fault_definitions
+from lab.results.analysis.phases import list_recovery_milestones
 from lab.results.checkers.judge import compute_run_verdict
-from lab.results.checkers.phases import list_recovery_milestones
 from lab.results.metadata import RunMetadata
 from lab.results.report.page import render_report_html
 from lab.results.report.table import (

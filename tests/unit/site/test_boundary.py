@@ -3,6 +3,8 @@ place."""
 
 import ast
 import re
+import subprocess
+import sys
 from collections.abc import Callable, Iterator
 from functools import cache
 from pathlib import Path
@@ -80,6 +82,40 @@ def python_files_with(wanted: Callable[[str], object]) -> set[str]:
 
 def test_no_string_hides_an_import_of_the_sample() -> None:
     assert python_files_with(MODULE.search) == {"payload.py"}  # packs the application for its roles; imports nothing
+
+
+IMPORT_ALL = """
+import importlib, sys
+for name in sys.argv[1:]:
+    importlib.import_module(name)
+    if "lab.sample" in sys.modules:
+        sys.exit(f"{name} loads the sample")
+"""
+# They start a program when they are imported, or need what only their container has.
+NOT_IMPORTED = ("cli/__main__", "replica/guard/__main__", "services/locust_runner/", "services/scan/__main__")
+
+
+def import_all(*names: str) -> str:
+    return subprocess.run(
+        [sys.executable, "-W", "ignore", "-c", IMPORT_ALL, *names], capture_output=True, text=True
+    ).stderr
+
+
+def test_no_module_loads_the_sample_when_it_is_imported() -> None:
+    places = [path.relative_to(LAB).with_suffix("") for path in files() if path.suffix == ".py"]
+    names = [".".join(("lab", *place.parts)) for place in places if not str(place).startswith(NOT_IMPORTED)]
+    assert "lab.results.checkers.judge" in names
+    assert import_all(*(name.removesuffix(".__init__") for name in names)) == ""
+
+
+def test_a_module_that_loads_the_sample_by_name_is_detected() -> None:
+    assert import_all("lab.results.checkers.judge", "tests.sample_site") == "tests.sample_site loads the sample\n"
+
+
+def test_no_module_asks_whether_a_site_is_the_sample() -> None:
+    """The site's package may only be handed on, to load a hook."""
+    asking = re.compile(r"\b(?:if|not|and|or) [\w.]*(?:site\.package|plugin_package|run\.site)\b|[=!]= DEFAULT_SITE")
+    assert [path.name for path in files() if path.suffix == ".py" and asking.search(path.read_text())] == []
 
 
 def test_no_string_names_a_department_of_the_sample() -> None:

@@ -14,7 +14,7 @@ import pytest
 from lab.core.errors import TimedOut
 from lab.core.settings import make_settings
 from lab.rehearsal.run.scenario import Scenario
-from lab.results.checkers.phases import EVENT_NAMES
+from lab.results.analysis.phases import EVENT_NAMES
 from lab.verify.answer.decision import GO, NO_GO
 from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.answer.text_report import format_report_for_terminal

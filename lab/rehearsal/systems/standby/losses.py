@@ -16,9 +16,10 @@ from lab.rehearsal.run.context import RunContext, once_per_run
 from lab.rehearsal.run.people import RETRY_TIMEOUT_S
 from lab.results.checkers.checker import WITH_PEOPLE
 from lab.results.details import OldPrimaryDetail, SiteFailoverDetail
-from lab.results.failovers import REENTRY_CLIENT, idempotency_key_for_reentry
+from lab.results.failovers import idempotency_key_for_reentry
 from lab.results.history import (
     LOCUST_USER,
+    REENTRY_CLIENT,
     ClientRequestState,
     LedgerRecord,
     first_success_per_keyed_operation,

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
 from lab.core.text import SEMICOLON, _
-from lab.results.checkers.attempts import attempts_from_ledger
+from lab.results.analysis.attempts import attempts_from_ledger
 from lab.results.checkers.checker import CHANGE, CheckerCategory, checker, has_locustfile_without_keys
 from lab.results.checkers.headline import pick_lost_commits
 from lab.results.checkers.unchecked import BeyondTheLab, beyond_the_lab, could_not_check, does_not_apply

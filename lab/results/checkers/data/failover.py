@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import _
-from lab.results.checkers.attempts import attempts_from_ledger
+from lab.results.analysis.attempts import attempts_from_ledger
 from lab.results.checkers.checker import CheckerCategory, checker
 from lab.results.checkers.unchecked import BeyondTheLab, beyond_the_lab
 from lab.results.failovers import (

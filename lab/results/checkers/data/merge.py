@@ -14,9 +14,8 @@ from lab.results.checkers.checker import (
 from lab.results.checkers.data.copies import describe_copy_source_difference
 from lab.results.checkers.data.operations import NO_KEYS, NOT_MERGED, is_read_only_request, table_name_by_operation
 from lab.results.checkers.headline import pick_unmerged
-from lab.results.checkers.procedure import EMERGENCY_SERVER
 from lab.results.checkers.unchecked import NOT_REHEARSED, could_not_check, does_not_apply
-from lab.results.history import LOCUST_USER, UNKEYED, LedgerRecord, first_success_per_operation
+from lab.results.history import EMERGENCY_SERVER, LOCUST_USER, UNKEYED, LedgerRecord, first_success_per_operation
 from lab.results.run_data import Row, RunData
 from lab.results.timeline import Kind
 from lab.results.verdict import Finding, Outcome

@@ -7,7 +7,8 @@ from typing import Any
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import COMMA, SEMICOLON, _
-from lab.results.checkers.attempts import attempts_from_ledger
+from lab.results.analysis.attempts import attempts_from_ledger
+from lab.results.analysis.exercise_timeline import TO_PAPER, ExerciseTimeline
 from lab.results.checkers.checker import (
     CHANGE,
     EXERCISE,
@@ -18,13 +19,13 @@ from lab.results.checkers.checker import (
     should_have_before_after_snapshots,
     uses_the_emergency_system,
 )
-from lab.results.checkers.exercise_timeline import TO_PAPER, ExerciseTimeline
 from lab.results.checkers.headline import pick_lost_operations
 from lab.results.checkers.plugin import load_run_hooks
-from lab.results.checkers.procedure import EMERGENCY_SERVER, EMERGENCY_SOURCE
+from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.checkers.unchecked import BeyondTheLab, beyond_the_lab, could_not_check, does_not_apply
 from lab.results.failovers import SiteFailover, list_site_failovers
 from lab.results.history import (
+    EMERGENCY_SERVER,
     LOCUST_USER,
     UNKEYED,
     ClientRequestState,

@@ -14,7 +14,7 @@ from math import inf
 from typing import Any
 
 from lab.core.text import COMMA, _, labelled
-from lab.results.checkers.attempts import ClientRequestAttempt
+from lab.results.analysis.attempts import ClientRequestAttempt
 from lab.results.checkers.checker import (
     CHANGE,
     CheckerCategory,

@@ -15,9 +15,9 @@ from lab.results.checkers.checker import (
     run_uses_offline_pcs_and_paper,
     uses_the_emergency_system,
 )
-from lab.results.checkers.procedure import EMERGENCY_SERVER, EMERGENCY_SOURCE
+from lab.results.checkers.procedure import EMERGENCY_SOURCE
 from lab.results.failovers import is_site_failover_run, list_operations_lost_in_failovers
-from lab.results.history import first_success_per_operation
+from lab.results.history import EMERGENCY_SERVER, first_success_per_operation
 from lab.results.run_data import Row, RunData
 from lab.results.verdict import Finding, Outcome
 from lab.sample.checkers.books import parse_amount

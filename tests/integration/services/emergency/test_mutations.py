@@ -15,8 +15,8 @@ from lab.results.checkers.data.operations import (
     list_rows_created_on_main_system,
 )
 from lab.results.checkers.judge import run_checker
-from lab.results.checkers.procedure import EMERGENCY_SERVER, _find_emergency_db_opening_problems
-from lab.results.history import ClientRequestState, LedgerRecord
+from lab.results.checkers.procedure import _find_emergency_db_opening_problems
+from lab.results.history import EMERGENCY_SERVER, ClientRequestState, LedgerRecord
 from lab.results.metadata import RunMetadata
 from lab.results.run_data import RunData
 from lab.results.verdict import Outcome

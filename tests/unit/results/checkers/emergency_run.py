@@ -6,16 +6,8 @@ from functools import cache
 from typing import Any
 
 from lab.results.checkers.data.operations import MAIN_BEFORE_MERGE, list_rows_created_on_main_system
-from lab.results.checkers.procedure import (
-    AGAIN,
-    BROKEN_OFF,
-    EMERGENCY_SERVER,
-    EMERGENCY_SOURCE,
-    LISTED,
-    REFUSED,
-    REQUIRED_MISHAPS,
-)
-from lab.results.history import ClientRequestState, LedgerRecord
+from lab.results.checkers.procedure import AGAIN, BROKEN_OFF, EMERGENCY_SOURCE, LISTED, REFUSED, REQUIRED_MISHAPS
+from lab.results.history import EMERGENCY_SERVER, ClientRequestState, LedgerRecord
 from lab.results.run_data import RunData
 from lab.results.timeline import TimelineEntry
 from lab.results.verdict import Outcome

@@ -3,7 +3,7 @@
 from dataclasses import replace
 from functools import cache
 
-from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.metadata import ExerciseSetting
 from lab.results.run_data import RunData
 from lab.results.timeline import TimelineEntry

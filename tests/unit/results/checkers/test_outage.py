@@ -6,11 +6,11 @@ from functools import partial
 import pytest
 
 from lab.plan.limits import Limits
-from lab.results.checkers.attempts import attempts_from_ledger
-from lab.results.checkers.availability import AvailabilityState, compute_availability
+from lab.results.analysis.attempts import attempts_from_ledger
+from lab.results.analysis.availability import AvailabilityState, compute_availability
+from lab.results.analysis.phases import list_recovery_milestones
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.checkers.outage import check_no_failures, check_outage_within_limits
-from lab.results.checkers.phases import list_recovery_milestones
 from lab.results.history import PROBE, ClientRequestState, LedgerRecord, filter_write_request_records
 from lab.results.metadata import RunMetadata, parse_metadata
 from lab.results.report.table import list_notes

@@ -8,7 +8,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from lab.plan.limits import Limits
-from lab.results.checkers.availability import AvailabilityState, compute_availability
+from lab.results.analysis.availability import AvailabilityState, compute_availability
 from lab.results.checkers.outage import check_outage_within_limits
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.metadata import parse_metadata

@@ -7,7 +7,7 @@ import pytest
 
 from lab.plan.limits import Limits
 from lab.rehearsal.run.scenario import Scenario
-from lab.results.checkers.availability import AvailabilityState, compute_availability
+from lab.results.analysis.availability import AvailabilityState, compute_availability
 from lab.results.checkers.judge import compute_run_verdict, run_checker
 from lab.results.failovers import (
     LAG_SAMPLES,

@@ -2,7 +2,7 @@
 
 import pytest
 
-from lab.results.checkers.availability import AvailabilityState, ClientGroupAvailability, TimeInterval
+from lab.results.analysis.availability import AvailabilityState, ClientGroupAvailability, TimeInterval
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.report.bands import LABEL_WIDTH, build_service_band
 from lab.results.report.page import render_report_html

@@ -8,7 +8,7 @@ import pytest
 
 from lab.cli import main
 from lab.core.settings import runs_root_folder
-from lab.results.checkers.exercise_timeline import ExerciseTimeline
+from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data
 from lab.results.timeline import TimelineEntry

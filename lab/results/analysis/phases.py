@@ -6,15 +6,15 @@ from typing import Any
 
 from lab.core.terms import translate_status_word
 from lab.core.text import Text, _
-from lab.results.checkers.attempts import attempts_from_ledger
-from lab.results.checkers.availability import (
+from lab.results.analysis.attempts import attempts_from_ledger
+from lab.results.analysis.availability import (
     AvailabilityState,
     ClientGroupAvailability,
     TimeInterval,
     compute_availability,
 )
-from lab.results.checkers.user_outages import HANGING_S
-from lab.results.checkers.windows import list_periods_after_faults
+from lab.results.analysis.user_outages import HANGING_S
+from lab.results.analysis.windows import list_periods_after_faults
 from lab.results.run_data import RunData
 from lab.results.timeline import Kind
 

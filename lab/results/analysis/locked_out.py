@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from lab.core.text import COMMA, Text, _
-from lab.results.checkers.attempts import attempts_from_ledger
+from lab.results.analysis.attempts import attempts_from_ledger
 from lab.results.details import FaultDetail
 from lab.results.history import first_success_per_operation
 from lab.results.run_data import RunData

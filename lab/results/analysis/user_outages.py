@@ -11,7 +11,7 @@ from itertools import groupby
 from math import inf
 from statistics import median
 
-from lab.results.checkers.attempts import ClientRequestAttempt
+from lab.results.analysis.attempts import ClientRequestAttempt
 from lab.results.history import LOCUST_USER
 
 HANGING_S = 1.0  # a client that waits longer has noticed it

@@ -13,13 +13,11 @@ from math import inf
 from typing import NamedTuple
 
 from lab.plan.areas import PROBE_INTERVAL_S
-from lab.results.checkers.attempts import ClientRequestAttempt, attempts_from_ledger
-from lab.results.checkers.locked_out import without_lock_waits
-from lab.results.checkers.procedure import EMERGENCY_SERVER
-from lab.results.checkers.user_outages import HANGING_S, find_user_outages
-from lab.results.checkers.windows import workload_end_time
-from lab.results.failovers import REENTRY_CLIENT
-from lab.results.history import LOCUST_USER, PROBE, ClientRequestState
+from lab.results.analysis.attempts import ClientRequestAttempt, attempts_from_ledger
+from lab.results.analysis.locked_out import without_lock_waits
+from lab.results.analysis.user_outages import HANGING_S, find_user_outages
+from lab.results.analysis.windows import workload_end_time
+from lab.results.history import EMERGENCY_SERVER, LOCUST_USER, PROBE, REENTRY_CLIENT, ClientRequestState
 from lab.results.metadata import WorkloadParameters
 from lab.results.run_data import RunData
 from lab.results.timeline import Kind, TimelineEntry

@@ -1,0 +1,1 @@
+"""What the checkers, the reports and the drills all compute from a run: attempts, outages and their phases."""
