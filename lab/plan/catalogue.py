@@ -115,10 +115,7 @@ def read_base_plan() -> EmergencyPlan:
 
 
 def _has_standby(site: Path) -> bool:
-    """Return whether the hospital's configuration file (site.yml) enables the standby database.
-
-    The built-in sample hospital has no such file, and always has a standby.
-    """
+    """Return whether a site's site.yml enables the standby database. A plan without that file keeps its standby."""
     site_file = find_file(site / "site.yml")
     return not site_file.is_file() or _read_is_standby_enabled(site_file, site_file.stat().st_mtime_ns)
 

@@ -25,7 +25,7 @@ def describe_database_clients(runs: Iterable[RunMetadata]) -> list[str]:
             else:
                 notes.append(_describe_lab_client(client.timeouts_s))
         if run.parameters and not run.database_clients:  # an older run
-            notes.append(UNKNOWN_CLIENT)
+            notes.append(_describe_lab_client({}) if run.is_older_without_site else UNKNOWN_CLIENT)
     return list(dict.fromkeys(notes))
 
 

@@ -273,17 +273,18 @@ class RunMetadata(Record):
     @property
     def plugin_package(self) -> str:
         """The package whose plug-ins judge the run. Before schema 9, only a run of the default site had one."""
-        return DEFAULT_SITE if self._is_older_without_site else self.package
+        return DEFAULT_SITE if self.is_older_without_site else self.package
 
     @property
     def may_hold_real_data(self) -> bool:
         """Whether the run's data must be masked: always, unless the run is known to have had invented ones."""
         if self.real_data is None:
-            return not (self.schema and self._is_older_without_site)
+            return not (self.schema and self.is_older_without_site)
         return self.real_data
 
     @property
-    def _is_older_without_site(self) -> bool:
+    def is_older_without_site(self) -> bool:
+        """Whether the run stores too little about its site, and so has the values that the default site had then."""
         return self.schema < SCHEMA_WITH_PACKAGE and not self.site and self.purpose != MEASURE
 
     @property

@@ -24,7 +24,9 @@ from lab.site.loader import read_site
 def command(options: Options, standby: bool | None) -> None:
     """Build, start or repair the replica."""
     settings = options.settings_for_new_lab()
-    if standby is False and read_site(settings.site).standby:  # the next command would add it again
+    # The next command would add a site's standby again.
+    without_standby = replace(settings, standby=False, keep_standby=False)
+    if standby is False and read_site(settings.site).apply_to_settings(without_standby).standby:
         raise BadInput(_("Your site has a standby"), todo=_("Write `standby: false` in site.yml first"))
     replica = SiteReplica(replace(settings, standby=True, keep_standby=True) if standby else settings)
     with progress(quiet=options.json) as say:

@@ -117,10 +117,13 @@ def _collect_logs(topology: Topology, db_log_command: str) -> Iterator[tuple[str
 
 def _may_show_real_data(run: Path) -> bool:
     """Return whether the run may show real data. So may one whose run.json cannot be read."""
-    with suppress(ValueError, LookupError, TypeError, LabError):
+    try:
         stored = parse_metadata(json.loads(_read_log(run / "run.json")))
+    except ValueError, AttributeError, LabError:
+        return True
+    with suppress(ValueError, LookupError, TypeError):  # an unfinished run has no rows
         return stored.may_hold_real_data and (stored.schema < SCHEMA_WITH_MASKS or _has_readable_keys(run))
-    return True
+    return False
 
 
 def _has_readable_keys(run: Path) -> bool:

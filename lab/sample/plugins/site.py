@@ -13,7 +13,7 @@ PLUGIN = SitePlugin(
     # Its own clients decide when each is sent, and with which body.
     operations=tuple(ClientOperation(name, every=MAX_INTERVAL_S, binds={}) for name in PATHS),
     scripts=("opening", "merge"),
-    features=("departments", "standby"),
+    features=("departments",),
     printed_forms=FORMS,
     releases=GitCheckoutReleaseFiles(),
     configure=use_inventory_as_it_is,

@@ -76,8 +76,8 @@ WRONG = {
         said("site.yml", "name: clinic", "name: hospital"),
         "site.yml: name: hospital is the sample's",
     ),
-    "an account of the sample's": (
-        said("site.yml", "owner: STAFF", "owner: his"),
+    "an account of the lab's": (
+        said("site.yml", "owner: STAFF", "owner: lab_his"),
         "site.yml: owner: the replica already has",
     ),
     "a small network": (said("site.yml", "/20", "/24"), "site.yml: subnet: Subnet"),

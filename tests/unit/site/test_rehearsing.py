@@ -11,6 +11,7 @@ from lab.plan.limits import Limits
 from lab.plan.paper.forms import generate_form_serial_numbers
 from lab.plan.paper.pack import list_department_duties, read_serial_numbers, render_department_forms_pdf
 from lab.rehearsal.suites.session import collect_rehearsals
+from lab.sample.operations import PATHS
 from lab.site.loader import read_site
 from lab.site.scaffold import EXAMPLE
 from lab.training.drills.course import supported_drills
@@ -30,8 +31,8 @@ def test_a_rehearsal_has_the_sites_clients_limits_and_checks() -> None:
 
 
 def test_the_default_site_is_the_sample() -> None:
-    assert read_site(None) is SAMPLE
-    assert SAMPLE.limits_with_site_overrides(Limits()) == Limits()
+    assert read_site(None).package == "lab.sample"
+    assert SAMPLE.limits_with_site_overrides(Limits()) == Limits(operations=tuple(PATHS))
 
 
 def test_manual_recovery_uses_the_plans_time_limit() -> None:

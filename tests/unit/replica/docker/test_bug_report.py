@@ -41,6 +41,7 @@ def report(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
         settings.state / "logs" / "6.1.log": ANSIBLE_LOG,
         settings.private_logs / "p" / "2027" / "appserver-1.log": "Zyxwill",
         tmp_path / "runs/p/2026/run.json": json.dumps({"site": "clinic", "schema": 7, "assertion": "Zyxwill"}),
+        tmp_path / "runs/damaged/2026/run.json": '{"assertion": "Zyxwill", "si',
         tmp_path / "runs/q/2026/run.json": json.dumps({"site": "clinic", "schema": 8}),
         tmp_path / "runs/q/2026/final.json": json.dumps({"questions": [{"first": "zyh ZY0042, name ***"}]}),
         tmp_path / "runs/p/2027/run.json": json.dumps({"site": "clinic", "schema": 8, "problem": "ORA-20001: Zyxwill"}),

@@ -11,7 +11,7 @@ from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.metadata import parse_metadata
 from lab.results.run_data import NodeStateSample, RunData
 from lab.results.timeline import TimelineEntry
-from lab.sample.operations import OPERATION_TABLES
+from lab.sample.operations import OPERATION_TABLES, PATHS
 from tests.stored_values import make_entry, with_metadata
 
 LINES = ("prescription_lines", "charges", "dispensing_lines", "return_lines", "stock_movements")
@@ -24,7 +24,7 @@ WHOLE_BACKUP = {
     "tables": 24, "rows_exported": 5120, "rows_restored": 5120, "checksums_equal": True, "counted": 24, "missing": [],
 }  # fmt: skip
 PIECE = {"drug_id": 5, "quantity": 1}
-LIMITS = Limits(takeover=FailoverExpectation.REQUIRED)
+LIMITS = Limits(takeover=FailoverExpectation.REQUIRED, operations=tuple(PATHS))
 REQUIRED_STEPS = {"procedure": STEPS, "backup": "3.1-one-A"}
 
 

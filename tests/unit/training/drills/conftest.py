@@ -121,9 +121,8 @@ def ledger_of(down: Collection[str]) -> Path:
     """Return a running drill's folder, in which the desks of these servers have had no answer for 40 seconds."""
     run = runs_root_folder() / "drills" / "3.1-one-node" / "20260101T000000Z"
     run.mkdir(parents=True, exist_ok=True)
-    (run / "run.json").write_text(
-        json.dumps({"state": "running", "lab": "hospital", "parameters": {"pace": {"visits_per_second": 1}}})
-    )
+    parameters = {"pace": {"visits_per_second": 1}, "groups": {"appserver-1": "outpatient", "appserver-2": "inpatient"}}
+    (run / "run.json").write_text(json.dumps({"state": "running", "lab": "hospital", "parameters": parameters}))
     records = [
         LedgerRecord(
             at,
