@@ -181,6 +181,7 @@ class Watch:
             engine="external",
             limits={name: seconds for name, seconds in limits.items() if seconds},
             purpose=MEASURE,
+            real_data=False,  # its clients read and write only their own table
             machine=socket.gethostname(),
             names=self.names,
             connect_strings={key: target for key, target in self._targets.items() if not is_url(target)},

@@ -170,7 +170,7 @@ class RunMetadata(Record):
         seed: The seed of the clients' random choices.
         site: The site's folder; empty for the default site.
         package: The package with the site's plug-ins; see `plugin_package`.
-        real_data: Whether the database could hold data of real patients; see `may_hold_real_data`.
+        real_data: Whether its records can hold data of real patients; see `may_hold_real_data`.
         purpose: `drill`, `exercise`, `soak`, `mishaps`, `change` or `measure`; empty for a rehearsal.
         wanted: The names of all rehearsals in the run's suite, on every machine.
         hospital: The site's title.
@@ -277,7 +277,7 @@ class RunMetadata(Record):
 
     @property
     def may_hold_real_data(self) -> bool:
-        """Whether the run's data must be masked: always, unless the run is known to have had invented ones."""
+        """Whether the run's data must be masked: always, unless it is known to hold none of real patients."""
         if self.real_data is None:
             return not (self.schema and self.is_older_without_site)
         return self.real_data
@@ -285,7 +285,7 @@ class RunMetadata(Record):
     @property
     def is_older_without_site(self) -> bool:
         """Whether the run stores too little about its site, and so has the values that the default site had then."""
-        return self.schema < SCHEMA_WITH_PACKAGE and not self.site and self.purpose != MEASURE
+        return self.schema < SCHEMA_WITH_PACKAGE and not self.site
 
     @property
     def required_steps(self) -> RequiredSteps:

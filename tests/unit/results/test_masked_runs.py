@@ -57,7 +57,7 @@ def test_data_are_masked_unless_the_run_is_known_to_have_invented_ones(values, i
     assert (run.may_hold_real_data, run.plugin_package) == (is_masked, package)
 
 
-@pytest.mark.parametrize("known", [{}, {"purpose": "measure"}, {"package": "lab.sample"}])
+@pytest.mark.parametrize("known", [{}, {"package": "lab.sample"}])
 def test_a_new_run_that_says_nothing_of_its_data_is_masked(tmp_path: Path, known) -> None:
     folder = create_run_folder(RunMetadata(procedure="p", **known), tmp_path / "runs")
     folder.update_run_json(lambda run: replace(run, problem=ERROR))

@@ -66,7 +66,7 @@ def make_run(*parts, lost=lambda record: False, pause=None, end=60.0, **values) 
 
 
 def store(run_data: RunData, runs: Path) -> Path:
-    folder = create_run_folder(replace(run_data.run, procedure="measure"), runs / "real")
+    folder = create_run_folder(replace(run_data.run, procedure="measure", real_data=False), runs / "real")
     ledger = LedgerFileWriter(folder.ledger_path)
     for record in run_data.history:
         ledger.append(record)
