@@ -169,3 +169,12 @@ def test_the_emergency_server_is_rehearsed_with_the_new_release(replica, monkeyp
     plan = replace(PLAN, fallbacks=[Scenario("3.2.1-emergency-server", "emergency")])
     replica.verify(plan, playbook=None, release=Path())
     assert replica.events[:4] == ["build", "apply", "install", "emergency"]
+
+
+def test_the_late_fallbacks_get_a_new_replica_and_obey_the_filter(replica):
+    replica.on_build = lambda: replica.events.append("new data")
+    replica.on_apply = lambda: replica.schema.update({SchemaItem(ROWS, "PRICES"): "5 2"})
+    plan = replace(impact.plan_rehearsals(PLAYBOOK), procedures=["3.1-one-node", "3.3.1-desktop"])
+    report = replica.verify(plan, is_irreversible=True)
+    assert [item.procedure for item in report.programme.fallbacks] == ["3.3.1-desktop"]
+    assert replica.events[-3:-1] == ["new data", "apply"]

@@ -174,3 +174,28 @@ def test_a_release_reaches_the_emergency_server_too_and_is_taken_back(deployment
         ("emergency_release.yml", {"code": tmp_path}, None),
         ("site.yml", {"code": PROJECT}, "appservers"),
     ]
+
+
+def test_a_sites_own_release_reaches_the_emergency_server(deployment: Deployment, tmp_path: Path) -> None:
+    deployment.replica.site = SimpleNamespace(ansible_variables_for_release=lambda code: {"code": code})
+    install_emergency_release(deployment.replica, PlannedProductionChange(programs=tmp_path))
+    assert deployment.runs == [("emergency_release.yml", {"code": tmp_path}, None)]
+
+
+def test_the_second_sites_application_servers_get_the_variables_too(deployment: Deployment) -> None:
+    deployment.replica.settings = SimpleNamespace(standby=True, variables={})
+    deployment.apply(variables=VARIABLES)
+    assert deployment.runs == [("site.yml", None, "appservers,standby_appservers")]
+
+
+def test_a_failure_in_a_loop_shows_the_failed_item(deployment: Deployment) -> None:
+    items = [{"stdout": "copied"}, {"failed": True, "stderr": "no space left"}]
+    deployment.events.append(event("failed", "Copy all", res={"results": items, "msg": "One or more items failed"}))
+    with pytest.raises(StepFailed, match=r"^no space left \("):
+        deployment.apply(playbook=deployment.playbook)
+
+
+def test_a_modules_error_that_failed_when_hides_needs_acceptance(deployment: Deployment) -> None:
+    result = {"failed_when_result": False, "failed_when_suppressed_exception": "no such service"}
+    deployment.events.append(event("ok", "Restart", res=result))
+    assert [finding.name for finding in deployment.apply(playbook=deployment.playbook)] == ["Restart"]

@@ -12,15 +12,17 @@ import yaml
 from lab.core.errors import StepFailed, TimedOut
 from lab.verify import verification
 from lab.verify.answer.json_report import format_report_as_json
+from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.empty_tables import Column, Rule, Table
 from lab.verify.comparison.measurement import ABORT, FailureKind, Measurement
 from lab.verify.findings import Finding
 from lab.verify.snapshots.leftovers import ROWS, SchemaItem
 from lab.verify.steps import roll_back
 from lab.verify.steps.trial import Step
-from tests.unit.verify.fake_replica import KEEPALIVE, FakeReplica, fail, replace_everywhere
+from tests.unit.verify.fake_replica import KEEPALIVE, PLAN, FakeReplica, fail, replace_everywhere
 from tests.unit.verify.test_foreign_keys import BARE, INDEXED
 
+VARIABLES = {"appservers": {"app_server_workers": 2}}
 BEFORE_ROLLBACK = verification.STEPS.index(roll_back.STEP)
 DROP, LOCK = (
     Finding.needs_acceptance(f"{name} was passed over", name) for name in ("DROP SYNONYM A", "ALTER USER 检验")
@@ -286,7 +288,7 @@ def test_response_times_are_measured_again_for_rows_and_for_variables(replica: F
     replica.verify(is_irreversible=True)
     assert replica.events.count("serve") == 2
     replica.on_apply = lambda: replica.servers["appserver-1"].update({KEEPALIVE: "60"})
-    replica.verify(is_irreversible=True, variables={"appservers": {"app_server_workers": 2}})
+    replica.verify(is_irreversible=True, variables=VARIABLES)
     assert replica.events.count("serve") == 4
 
 
@@ -303,3 +305,42 @@ def test_a_change_after_which_nobody_can_log_on_ends_its_run_at_once(sound: Fake
     replace_everywhere(monkeypatch, connect_as_schema_owner=log_on)
     assert sound.answer().startswith("NO-GO  ORA-01017")
     hospital.context.health.skip_final_wait.assert_called_once()
+
+
+def test_a_busy_machine_is_no_excuse_if_the_change_causes_the_load(sound: FakeReplica, monkeypatch) -> None:
+    replace_everywhere(monkeypatch, is_machine_busy=lambda _name: True)
+    sound.serve_without_fault = lambda _: Measurement(outage_s=0.1, replica_cores=0.6 + 2 * ("apply" in sound.events))
+    sound.on_rollback = lambda: sound.powered_off.add("appserver-1")
+    assert sound.answer(variables=VARIABLES).startswith("NO-GO  appserver-1 is powered off")
+
+
+def test_a_table_that_stays_is_a_leftover_if_the_application_creates_its_schema(replica: FakeReplica) -> None:
+    replica.site = MagicMock(wraps=replica.site, owner="HIS", operations=(), lookups=(), has_http_operations=False)
+    replica.site.configure_mock(schema_statements=(), application_settings=MagicMock(creates_schema=True))
+    replica.on_apply = lambda: replica.schema.update({SchemaItem("TABLE", "QUEUE"): ""})
+    assert replica.verify().leftovers == ["TABLE QUEUE"]
+
+
+def test_the_leftovers_that_are_not_shown_are_counted(replica: FakeReplica) -> None:
+    replica.on_apply = lambda: replica.servers["appserver-1"].update({f"sysctl a/{n}": "1" for n in range(13)})
+    assert replica.verify().decision.causes[-1].message == "and 3 more"
+
+
+@pytest.mark.parametrize("keep", [True, False])
+def test_a_control_does_not_replace_a_replica_that_is_kept(sound: FakeReplica, monkeypatch, keep: bool) -> None:
+    names = []
+    replace_everywhere(
+        monkeypatch, temporary_replica=lambda lab, *_, **__: names.append(lab.name) or nullcontext(sound)
+    )
+    sound.rehearse = lambda *_: Measurement(outage_s=5 + 20 * ("apply" in sound.events and len(names) == 1))
+    change = PlannedProductionChange(variables=VARIABLES)
+    report = verification.verify_change(change, PLAN, sound.settings, print, keep_replicas=keep)
+    assert report.decision.answer == "NO-GO"
+    assert names == ["fake-after", "fake-before" if keep else "fake-after"]
+
+
+def test_a_rehearsal_begins_on_the_same_node_with_the_change_as_without_it(sound: FakeReplica) -> None:
+    nodes = []
+    sound.rehearse = lambda _rehearsal, node: nodes.append(node) or Measurement(outage_s=5, active_node="dbserver-b")
+    sound.verify()
+    assert nodes[:2] == ["", "dbserver-b"]
