@@ -9,7 +9,7 @@ from itertools import groupby
 from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
 from lab.core.installation import require_papers_extra
-from lab.core.settings import LabSettings
+from lab.core.settings import LabSettings, runs_root_folder
 from lab.core.text import local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import Clause
@@ -18,8 +18,8 @@ from lab.provision.configuration import hash_configuration_parts
 from lab.rehearsal.suites.coverage import ClauseProver, list_claimed_clauses
 from lab.replica.images.engines.registry import get_engine
 from lab.results.records import require
-from lab.results.report.trend import key_for_grouping_runs
-from lab.results.store import FINISHED, StoredRun, list_unverified_runs, read_stored_runs, stored_runs
+from lab.results.report.trend import RehearsalKey, key_for_grouping_runs
+from lab.results.store import FINISHED, StoredRun, list_unverified_runs, read_stored_runs
 from lab.results.verdict import Outcome
 from lab.site.loader import read_site
 from lab.site.site import Site
@@ -72,7 +72,7 @@ class ValidRunCriteria:
             claimed = list_claimed_clauses(run) & clauses.keys() - decided.keys()
             return claimed - stale.keys() if claimed and self._reason_run_is_outdated(run) else claimed
 
-        newest_first = reversed(list_runs_usable_as_evidence(list_unverified_runs))
+        newest_first = reversed(list_runs_usable_as_evidence())
         for run in read_stored_runs(run.path for run in newest_first if list_open_clauses(run)):
             if run.finished_or_unfinished == FINISHED:
                 claimed = list_open_clauses(run)
@@ -179,8 +179,12 @@ def _add_outage_metrics(registry: CollectorRegistry) -> None:
 
     Skip runs without a trusted signature, and values that were not measured.
     """
-    last = {key_for_grouping_runs(run): run for run in stored_runs() if run.finished_or_unfinished == FINISHED}
-    verdicts = {key: run.verdict for key, run in last.items() if run.verdict and run.seal.is_trusted()}
+    last: dict[RehearsalKey, StoredRun] = {}
+    newest_first = reversed(list_unverified_runs(runs_root_folder()))
+    for run in read_stored_runs(run.path for run in newest_first if key_for_grouping_runs(run) not in last):
+        if run.finished_or_unfinished == FINISHED:
+            last[key_for_grouping_runs(run)] = run
+    verdicts = {key: run.verdict for key, run in sorted(last.items()) if run.verdict and run.seal.is_trusted()}
     labels = ("procedure", "trigger", "target", "engine")
     for figure, meaning in {"outage": "Longest unplanned outage", "planned": "Sum of the planned stops"}.items():
         description = f"{meaning} in the last run; people's steps are simulated."

@@ -32,7 +32,7 @@ from lab.training.dossier.run_summary import (
     read_trainee_drill_result,
     run_or_trainee_outcome,
 )
-from lab.training.dossier.selection import start_time
+from lab.training.dossier.selection import read_trusted_runs, start_time
 from lab.training.dossier.words import (
     LINES,
     NONE,
@@ -160,7 +160,7 @@ def build_plan_revisions_form(form_data: ExerciseAuditFormData) -> Iterator[Bloc
         if start_time(run) < start_time(first) and run.run.plan_hash != first.run.plan_hash
     )
     runs = [
-        *filter(None, [next(form_data.filter_runs_with_trusted_signature(older), None)]),
+        *filter(None, [next(read_trusted_runs(older), None)]),
         *(summary.stored for summary in form_data.summaries),
     ]
     versions = [

@@ -4,6 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from functools import cached_property
 
 from lab.core.text import Text, _, local
 from lab.plan.catalogue import read_emergency_plan
@@ -11,14 +12,13 @@ from lab.plan.procedure import Procedure
 from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.records import require
 from lab.results.report.trend import key_for_grouping_runs
-from lab.results.seal.runs import verify_run_signature
-from lab.results.store import StoredRun
+from lab.results.store import StoredRun, read_stored_runs
 from lab.results.timeline import Kind
 from lab.results.verdict import Outcome, worst_outcome
 from lab.training.dossier.details import Group, HospitalFormDetails, Participant
 from lab.training.dossier.due import ClauseRehearsalStatus
 from lab.training.dossier.run_summary import RunSummary, read_trainee_drill_result, run_or_trainee_outcome
-from lab.training.dossier.selection import start_time
+from lab.training.dossier.selection import read_trusted_runs, start_time
 from lab.training.dossier.words import (
     department_display_name,
     display_name,
@@ -35,7 +35,7 @@ class ExerciseAuditFormData:
     """The data for filling in the forms of a dossier (the audit documents of an exercise).
 
     Attributes:
-        stored_runs: All runs that are stored on this machine, oldest first.
+        stored_runs: The runs on this machine, oldest first and without verdicts; see `list_unverified_runs`.
         signer: The fingerprint of the key that signs the dossier.
         digest: A hash of the records of the runs in the dossier.
         created_at: When the dossier was created.
@@ -149,7 +149,7 @@ class ExerciseAuditFormData:
             format_message(f"outcome.{worst_outcome(counts)}"), len(self.summaries), *each, self.database_engines_text
         )
 
-    @property
+    @cached_property
     def same_day_runs_not_in_dossier(self) -> list[StoredRun]:
         """The runs that started on the days of the exercise but are not included in the audit documents.
 
@@ -159,11 +159,8 @@ class ExerciseAuditFormData:
             {summary.to_server_time(0).date() for summary in self.summaries},
             {summary.stored.path for summary in self.summaries},
         )
-        return [
-            run
-            for run in self.stored_runs
-            if self.local_start_time(run).date() in days and run.path.resolve() not in included
-        ]
+        same_day = (run.path for run in self.stored_runs if self.local_start_time(run).date() in days)
+        return list(read_stored_runs(path for path in same_day if path.resolve() not in included))
 
     @property
     def unstarted_rehearsals(self) -> set[str]:
@@ -181,12 +178,8 @@ class ExerciseAuditFormData:
 
         Only runs whose files are unchanged and signed with a trusted key are considered.
         """
-        earlier = (
-            run
-            for run in reversed(self._runs_of_same_rehearsal(summary))
-            if start_time(run) < start_time(summary.stored)
-        )
-        return next(self.filter_runs_with_trusted_signature(earlier), None)
+        earlier = (run for run in reversed(self.stored_runs) if start_time(run) < start_time(summary.stored))
+        return next(_read_runs_of_same_rehearsal(earlier, summary), None)
 
     def find_later_run_proving_fix(self, summary: RunSummary) -> StoredRun | None:
         """Return the first later run which shows that this run's problems were fixed, or None.
@@ -194,23 +187,16 @@ class ExerciseAuditFormData:
         The later run must be of the same rehearsal, have a trusted signature, and pass.
         Its time limits must be at least as strict.
         """
-        later = (run for run in self._runs_of_same_rehearsal(summary) if start_time(run) > start_time(summary.stored))
-        return next(
-            (run for run in self.filter_runs_with_trusted_signature(later) if _run_proves_problems_fixed(run, summary)),
-            None,
-        )
+        later = (run for run in self.stored_runs if start_time(run) > start_time(summary.stored))
+        repeated = _read_runs_of_same_rehearsal(later, summary)
+        return next((run for run in repeated if _run_proves_problems_fixed(run, summary)), None)
 
-    def filter_runs_with_trusted_signature(self, runs: Iterable[StoredRun]) -> Iterator[StoredRun]:
-        """Yield the runs whose files are unchanged and signed with a trusted key."""
-        return (run for run in runs if verify_run_signature(run.path).is_trusted())
 
-    def _runs_of_same_rehearsal(self, summary: RunSummary) -> list[StoredRun]:
-        same = (run for run in self.stored_runs if key_for_grouping_runs(run) == key_for_grouping_runs(summary.stored))
-        return [
-            run
-            for run in same
-            if read_trainee_drill_result(run.path).get("who") == summary.trainee_drill_record.get("who")
-        ]
+def _read_runs_of_same_rehearsal(candidates: Iterable[StoredRun], summary: RunSummary) -> Iterator[StoredRun]:
+    """Yield the trusted runs of the same rehearsal by the same trainee."""
+    same = (run for run in candidates if key_for_grouping_runs(run) == key_for_grouping_runs(summary.stored))
+    trainee = summary.trainee_drill_record.get("who")
+    return read_trusted_runs(run for run in same if read_trainee_drill_result(run.path).get("who") == trainee)
 
 
 def _signed_in_participants(timeline: ExerciseTimeline) -> Iterator[Participant]:

@@ -1,9 +1,8 @@
 """Which stored runs go into a dossier."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from datetime import UTC, date, datetime, timedelta, timezone
-from pathlib import Path
 
 from lab.core.errors import BadInput
 from lab.core.ownership import read_file
@@ -16,11 +15,12 @@ from lab.results.seal import runs as sealed
 from lab.results.seal.outline import parse_json_object
 from lab.results.store import (
     FINISHED,
+    REAL,
     StoredRun,
     find_run,
-    list_runs_in_folder,
+    list_unverified_runs,
+    read_stored_run,
     read_verdict_checking_signature,
-    stored_measurements,
 )
 
 SAME_DAY_GAP = timedelta(minutes=15)  # runs that begin closer together are of one day, even across midnight
@@ -40,17 +40,24 @@ def server_time_zone(run: StoredRun) -> timezone:
     return timezone(timedelta(seconds=parse_json_object(read_file(state)).get("zone", 0) if state.exists() else 0))
 
 
-def list_runs_usable_as_evidence(list_runs: Callable[[Path], list[StoredRun]] = list_runs_in_folder) -> list[StoredRun]:
-    """Return the stored runs that may be used as audit evidence, oldest first.
+def list_runs_usable_as_evidence() -> list[StoredRun]:
+    """Return the stored runs that may be used as audit evidence, oldest first, as `list_unverified_runs` does.
 
     These are rehearsals, and drills and exercises with real participants. Runs of `lab verify` and soak
     tests are excluded.
     """
-    drills = [run for run in list_runs(runs_root_folder() / "drills") if _has_human_participants(run)]
+    drills = [run for run in list_unverified_runs(runs_root_folder() / "drills") if _has_human_participants(run)]
     return sorted(
-        (run for run in [*list_runs(runs_root_folder()), *drills] if run.run.purpose not in (CHANGE, SOAK)),
+        (run for run in [*list_unverified_runs(runs_root_folder()), *drills] if run.run.purpose not in (CHANGE, SOAK)),
         key=start_time,
     )
+
+
+def read_trusted_runs(candidates: Iterable[StoredRun]) -> Iterator[StoredRun]:
+    """Read the candidates one by one, and yield those whose files are unchanged and signed with a trusted key."""
+    for candidate in candidates:
+        if sealed.verify_run_signature(candidate.path).is_trusted() and (run := read_stored_run(candidate.path)):
+            yield run
 
 
 def find_previous_exercise(run: RunMetadata) -> StoredRun | None:
@@ -59,19 +66,12 @@ def find_previous_exercise(run: RunMetadata) -> StoredRun | None:
     `run` is the content of a run.json file. Only runs with a trusted signature count. Return None if
     there is no such exercise.
     """
-    alike = (
+    earlier = (
         candidate
         for candidate in reversed(list_runs_usable_as_evidence())
-        if candidate.run.trigger == run.trigger and candidate.seal.is_trusted()
+        if candidate.run.trigger == run.trigger and candidate.run.started < run.started
     )
-    return next(
-        (
-            candidate
-            for candidate in alike
-            if candidate.finished_or_unfinished == FINISHED and candidate.run.started < run.started
-        ),
-        None,
-    )
+    return next(filter(_is_finished, read_trusted_runs(earlier)), None)
 
 
 def select_runs_by_name(names: Sequence[str]) -> list[StoredRun]:
@@ -79,7 +79,7 @@ def select_runs_by_name(names: Sequence[str]) -> list[StoredRun]:
 
     Raise BadInput if a run is not signed with a trusted key, or was changed after it was signed.
     """
-    paths = dict.fromkeys(map(find_run, names)) or [_list_finished_runs_or_raise()[-1].path]
+    paths = dict.fromkeys(map(find_run, names)) or [next(_read_finished_runs(reversed(_list_candidates()))).path]
     runs = []
     for path in paths:
         metadata = parse_valid_metadata(parse_json_object(read_file(path / "run.json")))
@@ -97,16 +97,19 @@ def select_runs_by_day(wanted: date | None) -> list[StoredRun]:
     The default is the day of the newest run. Raise BadInput if that day has no run, or if a run's
     signature is invalid or not trusted.
     """
-    runs = _list_finished_runs_or_raise()
-    zone = server_time_zone(runs[-1])
-    chosen = wanted or start_time(runs[-1]).astimezone(zone).date()
-    day = [run for run in runs if start_time(run).astimezone(zone).date() == chosen]
+    runs = _list_candidates()
+    newest = next(_read_finished_runs(reversed(runs)))
+    zone = server_time_zone(newest)
+    chosen = wanted or start_time(newest).astimezone(zone).date()
+    day = list(_read_finished_runs(run for run in runs if start_time(run).astimezone(zone).date() == chosen))
     if not day:
         todo = _("`lab report --list` lists the runs")
         raise BadInput(_("No run on {}").format(chosen), where=str(runs_root_folder()), todo=todo)
-    for run in reversed(runs[: runs.index(day[0])]):
-        if start_time(day[0]) - start_time(run) < SAME_DAY_GAP:
-            day.insert(0, run)
+    earlier = [run for run in runs if start_time(run).astimezone(zone).date() < chosen]
+    for run in _read_finished_runs(reversed(earlier)):
+        if start_time(day[0]) - start_time(run) >= SAME_DAY_GAP:
+            break
+        day.insert(0, run)
     with_seal = [run for run in day if sealed.verify_run_signature(run.path) != sealed.RunSignatureCheckResult()]
     return select_runs_by_name([str(run.path) for run in with_seal or day])
 
@@ -115,9 +118,18 @@ def _has_human_participants(run: StoredRun) -> bool:
     return any(run.path.glob(f"{sealed.DRILL}*")) or (run.run.exercise is not None and not run.run.exercise.trial)
 
 
-def _list_finished_runs_or_raise() -> list[StoredRun]:
-    for list_runs in (list_runs_usable_as_evidence, stored_measurements):
-        if runs := [run for run in list_runs() if run.finished_or_unfinished == FINISHED]:
+def _is_finished(run: StoredRun) -> bool:
+    return run.finished_or_unfinished == FINISHED
+
+
+def _read_finished_runs(candidates: Iterable[StoredRun]) -> Iterator[StoredRun]:
+    return filter(_is_finished, filter(None, (read_stored_run(run.path) for run in candidates)))
+
+
+def _list_candidates() -> list[StoredRun]:
+    """List the replica's runs, or the measurements if none of those is finished. Raises BadInput if neither is."""
+    for runs in (list_runs_usable_as_evidence(), list_unverified_runs(runs_root_folder() / REAL)):
+        if any(_read_finished_runs(reversed(runs))):
             return runs
     raise BadInput(_("No finished run"), where=str(runs_root_folder()), todo=REHEARSE)
 

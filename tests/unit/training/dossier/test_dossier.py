@@ -2,7 +2,7 @@ import json
 import re
 import shutil
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta
 from pathlib import Path
 
 import docx
@@ -11,9 +11,12 @@ import pytest
 
 from lab.cli import main
 from lab.results.run_data import load_run_data
+from lab.results.seal.memory import IntactRuns
 from lab.results.seal.runs import ORIGINAL, SEAL, sign_run_files
 from lab.results.seal.signature import Key, local_signing_key_fingerprint, signing_key, write_file_and_signature
+from lab.results.store import RunFolderWriter
 from lab.results.verdict import Outcome
+from lab.training.dossier import writer
 from lab.training.dossier.manifest import hash_run_records_and_signer, write_manifest
 from lab.training.dossier.pseudonyms import write_pseudonymised_run
 from lab.training.dossier.verification import verify_signatures_and_verdicts
@@ -255,3 +258,18 @@ def test_the_hospitals_letterhead_is_used_and_a_broken_one_leaves_nothing(tmp_pa
     letterhead.save(tmp_path / "letterhead.docx")
     assert main(["evidence", "--out", str(folder.with_name("bad")), "--forms", str(tmp_path)]) == 2
     assert [*folder.parent.iterdir()] == [folder]
+
+
+@pytest.mark.parametrize("words", [[], ["--day"]])
+def test_a_dossier_reads_only_the_runs_that_it_needs(tmp_path: Path, monkeypatch, words: list[str]) -> None:
+    folder = recording()
+    for days in range(1, 4):
+        started = (datetime.fromisoformat(folder.run.started) - timedelta(days)).isoformat()
+        copy = shutil.copytree(folder.path, folder.path.with_name(f"earlier-{days}"))
+        ended(RunFolderWriter(copy, replace(folder.run, started=started)))
+    ended(folder)
+    names, read = set(), IntactRuns.read
+    monkeypatch.setattr(IntactRuns, "read", lambda self, path: names.add(path.name) or read(self, path))
+    monkeypatch.setattr(writer, "write_pdf", lambda *_: None)
+    written(tmp_path / "dossier", *words)
+    assert names - {"recorded"} == {"earlier-1"}  # the form of findings compares the run with the one before it
