@@ -1,6 +1,5 @@
 """The order of the statements in `schema/`, where one script of an export may call the others with `@file`."""
 
-import os
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -91,11 +90,8 @@ def order_statements(
         folder: The site's `schema/`. If any script calls another, one in a subfolder runs only when it is called.
         scripts: The statements of each script, in order. No other file is read, whatever path follows an `@`.
     """
-    by_name = defaultdict[str, list[Path]](list)
-    for path in scripts:
-        by_name[path.name.lower()].append(path)
-    names = {item: read_called_name(item).name for item in chain(*scripts.values()) if item.is_call}
-    calls = {item: find_script(item, by_name[name]) for item, name in names.items()}
+    index = ScriptIndex(scripts)
+    calls = {item: index.find(item) for item in chain(*scripts.values()) if item.is_call}
     problems, reached = list[tuple[Path, str]](), set[Path]()
 
     def read(path: Path) -> Sequence[ExportedStatement]:
@@ -161,15 +157,20 @@ def read_called_name(call: ExportedStatement) -> PureWindowsPath:
     return name if name.suffix else name.parent / f"{name.name}.sql"
 
 
-def find_script(call: ExportedStatement, scripts: Iterable[Path]) -> Path | None:
-    """Return the one script whose path ends most like the called one, which is often that on the exporting PC."""
-    wanted = list(reversed(read_called_name(call).parts))
-    wanted += str(call.path.parent).lower().split("/")[::-1]
-    scores = {
-        path: len(os.path.commonprefix([wanted, str(path).lower().split("/")[::-1]]))
-        for path in scripts
-        if path.name.lower() == wanted[0]
-    }
-    highest = max(scores.values(), default=0)
-    best = [path for path, score in scores.items() if score == highest]
-    return best[0] if len(best) == 1 else None
+class ScriptIndex:
+    """Scripts by each ending of their paths, so that no `@` needs a search through all of them."""
+
+    def __init__(self, scripts: Iterable[Path]) -> None:
+        self._by_ending = defaultdict[tuple[str, ...], list[Path]](list)
+        for path in scripts:
+            parts = str(path).lower().split("/")
+            for start in range(len(parts)):
+                self._by_ending[tuple(parts[start:])].append(path)
+
+    def find(self, call: ExportedStatement) -> Path | None:
+        """Return the one script whose path ends most like the called one, which is often that on the exporting PC."""
+        wanted = (*str(call.path.parent).lower().split("/"), *read_called_name(call).parts)
+        for start in range(len(wanted)):
+            if best := self._by_ending.get(wanted[start:]):
+                return best[0] if len(best) == 1 else None
+        return None

@@ -4,7 +4,7 @@ import os
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from pathlib import Path
 
@@ -17,7 +17,7 @@ from lab.schema.scripts.export_order import read_called_name
 from lab.schema.scripts.export_reader import SCRIPT_SUFFIX, read_export
 from lab.verify.against.git import list_differing_files, resolve_commit, run_git
 from lab.verify.change.planned import ChangeFile
-from lab.verify.change.sql import find_called_script
+from lab.verify.change.sql import ScriptFolder
 
 CHANGES = "changes"
 YAML_SUFFIXES = (".yml", ".yaml")
@@ -47,19 +47,40 @@ class PullRequestSelection:
     skipped: list[Path]
 
 
+@dataclass
+class _UsedPaths:
+    """The files and folders that a change names. A `*` in a pattern stays within one folder."""
+
+    exact: set[str] = field(default_factory=set)
+    patterns: set[str] = field(default_factory=set)
+
+    def add(self, names: Iterable[str]) -> None:
+        for name in names:
+            (self.patterns if "*" in name else self.exact).add(name)
+
+    def names(self, file: Path) -> bool:
+        """Return whether the file, or a folder that holds it, is named without a `*`."""
+        return any(str(path) in self.exact for path in (file, *file.parents))
+
+    def matches(self, file: Path) -> bool:
+        name = str(file)
+        return self.names(file) or any(
+            pattern.count("/") == name.count("/") and fnmatchcase(name, pattern) for pattern in self.patterns
+        )
+
+
 def select_for_pull_request(site: Path, target_branch: str) -> PullRequestSelection:
     """Decide what to verify, from the site's files that have changed since its branch began. Raises BadInput."""
     base = run_git(site, "merge-base", resolve_commit(site, target_branch), "HEAD")
     differing = list_differing_files(site, base)
     files = sorted(path.relative_to(site) for path in (site / CHANGES).rglob("*") if path.is_file())
-    used = {file: _find_used_paths(site, file, files) for file in files if _is_change_file(site / file)}
-    changes = [
-        change
-        for change, patterns in used.items()
-        if any(_matches(file, patterns) for file in differing) and not _belongs_elsewhere(change, used)
-    ]
+    scripts = ScriptFolder(site / CHANGES)
+    used = {file: _find_used_paths(site, file, files, scripts) for file in files if _is_change_file(site / file)}
+    touched = (change for change, paths in used.items() if any(map(paths.names, differing)))
+    changes = [change for change in touched if not _belongs_elsewhere(change, used)]
     relevant = [file for file in differing if not WITHOUT_EFFECT.fullmatch(str(file))]
-    skipped = [file for file in relevant if file in files and not any(_matches(file, used[name]) for name in changes)]
+    unused = {file for file in {*relevant} & {*files} if not any(used[change].names(file) for change in changes)}
+    skipped = [file for file in relevant if file in unused]
     return PullRequestSelection(base, [file for file in relevant if file.parts[0] != CHANGES], changes, skipped)
 
 
@@ -69,46 +90,39 @@ def _is_change_file(path: Path) -> bool:
     return isinstance(node, yaml.MappingNode) and any(str(key.value) in keys for key, _value in node.value)
 
 
-def _belongs_elsewhere(file: Path, used: dict[Path, set[str]]) -> bool:
+def _belongs_elsewhere(file: Path, used: dict[Path, _UsedPaths]) -> bool:
     """Return whether a file only looks like a change: it lies in another change's release, role or variables."""
-    return any(
-        not other.is_relative_to(file.parent) and _matches(file, [name for name in patterns if "*" not in name])
-        for other, patterns in used.items()
-    )
+    return any(not other.is_relative_to(file.parent) and paths.names(file) for other, paths in used.items())
 
 
-def _find_used_paths(site: Path, change: Path, files: list[Path]) -> set[str]:
-    """Return patterns for the files and folders that a change names, directly or through its scripts and roles.
+def _find_used_paths(site: Path, change: Path, files: list[Path], scripts: ScriptFolder) -> _UsedPaths:
+    """Return the files and folders that a change names, directly or through its scripts and roles.
 
     They need not exist, so a change is also verified when one of its files has been deleted.
     """
-    patterns, folders, already_read = {str(change)}, set[Path](), set[Path]()
+    used, folders, already_read = _UsedPaths(), set[Path](), set[Path]()
     unread = [change]
     while unread:
         for file in unread:
             node = _parse_yaml(site / file)
-            names = [*_list_possible_file_names(node), *_list_called_scripts(site, file)]
+            names = [*_list_possible_file_names(node), *_list_called_scripts(site, file, scripts)]
             if isinstance(node, yaml.SequenceNode):  # a playbook, or a file of tasks
                 folders.update(file.parent / name for name in ANSIBLE_SEARCH_FOLDERS)
                 names += ANSIBLE_IMPLICIT_FOLDERS
             paths = {os.path.normpath(folder / name) for folder in (file.parent, *folders) for name in names}
-            patterns |= {path for path in paths if not change.is_relative_to(path)}
+            used.add(path for path in paths if not change.is_relative_to(path))
         already_read.update(unread)
-        exact = [pattern for pattern in patterns if "*" not in pattern]
-        unread = [
-            file
-            for file in files
-            if file not in already_read and _matches(file, exact if _is_change_file(site / file) else patterns)
-        ]
-    return {pattern for pattern in patterns if "*" not in pattern} | set(map(str, already_read))
+        found = (file for file in files if file not in already_read and used.matches(file))
+        unread = [file for file in found if used.names(file) or not _is_change_file(site / file)]
+    return _UsedPaths(used.exact | set(map(str, already_read)))
 
 
-def _list_called_scripts(site: Path, file: Path) -> Iterator[str]:
+def _list_called_scripts(site: Path, file: Path, scripts: ScriptFolder) -> Iterator[str]:
     """Yield the files that an SQL script calls with `@`, relative to its folder."""
     with suppress(BadInput):  # the change's own check reports that
         for statement in read_export(site / file) if SCRIPT_SUFFIX.fullmatch(file.suffix) else ():
             if statement.is_call:
-                called = find_called_script(site / CHANGES, statement)
+                called = scripts.find(statement)
                 yield os.path.relpath(called, site / file.parent) if called else read_called_name(statement).as_posix()
 
 
@@ -133,13 +147,3 @@ def _parse_yaml(path: Path) -> yaml.Node | None:
             require_limits(text)
             return yaml.compose(text, LOADER)
     return None
-
-
-def _matches(file: Path, patterns: Iterable[str]) -> bool:
-    """Return whether a pattern names the file, or a folder that holds it. A `*` stays within one folder."""
-    names = [str(path) for path in (file, *file.parents)]
-    return any(
-        pattern in names
-        or ("*" in pattern and pattern.count("/") == names[0].count("/") and fnmatchcase(names[0], pattern))
-        for pattern in patterns
-    )

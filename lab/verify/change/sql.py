@@ -2,13 +2,14 @@
 
 import os
 import re
+from collections import defaultdict
 from dataclasses import dataclass, replace
-from functools import partial
+from functools import cached_property, partial
 from pathlib import Path
 
 from lab.core.errors import BadInput
 from lab.core.text import _
-from lab.schema.scripts.export_order import CONNECTED_ACCOUNT, expand_calls, find_script, read_called_name
+from lab.schema.scripts.export_order import CONNECTED_ACCOUNT, ScriptIndex, expand_calls, read_called_name
 from lab.schema.scripts.export_reader import FLAGS, ExportedStatement, read_export, remap_owner
 from lab.schema.scripts.references import has_dynamic_sql, list_words
 from lab.services.dbclient.script import NAME, REMARK, normalize_name
@@ -32,6 +33,34 @@ class SqlScript:
         return self.path.name
 
 
+@dataclass
+class ScriptFolder:
+    """The files in and below a folder, which is listed once, when the first `@` needs it."""
+
+    path: Path
+
+    def find(self, call: ExportedStatement) -> Path | None:
+        """Return the file that an `@` names. A relative path must be exact: other changes may lie here."""
+        name = read_called_name(call)
+        if name.anchor:
+            return self._index.find(call)
+        exact = {os.path.normpath(parent / name.as_posix()).lower() for parent in call.path.parents}
+        return ScriptIndex(file for path in exact for file in self._files.get(path, ())).find(call)
+
+    @cached_property
+    def _files(self) -> dict[str, list[Path]]:
+        """The files by their paths in lower case, without links that lead out of the folder."""
+        files, inside = defaultdict[str, list[Path]](list), self.path.resolve()
+        for file in self.path.rglob("*"):  # it enters no linked folder
+            if not file.is_symlink() or file.resolve().is_relative_to(inside):
+                files[str(file).lower()].append(file)
+        return files
+
+    @cached_property
+    def _index(self) -> ScriptIndex:
+        return ScriptIndex(file for files in self._files.values() for file in files)
+
+
 def read_change_script(script: Path, site: Site) -> SqlScript:
     """Read a script and those that it calls, for the site's `owner`.
 
@@ -40,7 +69,8 @@ def read_change_script(script: Path, site: Site) -> SqlScript:
     """
     accounts = {site.owner.upper(), site.exported} - {""}
     statements = []
-    for statement in expand_calls(script, read_export, partial(_find_only_script, script)):
+    find = partial(_find_only_script, script, ScriptFolder(script.parent))
+    for statement in expand_calls(script, read_export, find):
         try:
             _require_runnable(statement, accounts)
             _refuse_quoted_account(statement, site)
@@ -55,19 +85,12 @@ def read_change_script(script: Path, site: Site) -> SqlScript:
     return SqlScript(script, tuple(statements))
 
 
-def find_called_script(folder: Path, call: ExportedStatement) -> Path | None:
-    """Return the file below `folder` that an `@` names. A relative path must be exact: other changes may lie there."""
-    name = read_called_name(call)
-    exact = {os.path.normpath(parent / name.as_posix()).lower() for parent in call.path.parents}
-    paths = (path for path in folder.rglob("*") if name.anchor or str(path).lower() in exact)
-    return find_script(call, (path for path in paths if path.resolve().is_relative_to(folder.resolve())))
-
-
-def _find_only_script(first: Path, call: ExportedStatement) -> Path | None:
+def _find_only_script(first: Path, folder: ScriptFolder, call: ExportedStatement) -> Path | None:
     """Return None if the file depends on where SQL*Plus was started: only `@@` looks beside the calling script."""
-    called = find_called_script(first.parent, call)
-    beside_first = find_called_script(first.parent, replace(call, path=first))
-    return called if call.sql.startswith("@@") or beside_first in (None, called) else None
+    called = folder.find(call)
+    if call.sql.startswith("@@") or call.path.parent == first.parent:
+        return called
+    return called if folder.find(replace(call, path=first)) in (None, called) else None
 
 
 def _affects_owner(statement: ExportedStatement, site: Site) -> bool:
