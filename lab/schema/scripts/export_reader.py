@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from pathlib import Path
 
+from lab.core.errors import BadInput
 from lab.core.privacy import mask_data_in_error
 from lab.core.text import COMMA, _
 from lab.schema.scripts.changesets import split_changesets
@@ -13,8 +14,10 @@ from lab.schema.scripts.sql_text import read_first_statement, read_sql_text, spl
 from lab.services.dbclient.script import (
     ACTION,
     BETWEEN,
+    COMMAND,
     COMMENT_OR_STRING,
     NAME,
+    REMARK,
     STORED_CODE,
     normalize_name,
     remove_comments,
@@ -82,7 +85,7 @@ CHINESE_DATE = re.compile(r"(?i)(\bTO_(?:DATE|TIMESTAMP(?:_TZ)?)\('\d+- ?\d+\u67
 TYPE_OID = re.compile(r"^\s*OID\s+'[0-9A-F]{32}'", FLAGS)
 PLACEHOLDER = re.compile(rf"{COMMENT_OR_STRING}|(?P<name>\$\{{[\w.:-]+}})", FLAGS)
 # What follows a statement: its terminator, comments, and perhaps a `/`, on which SQL*Plus runs it again.
-TAIL = re.compile(rf"(?:; END;)?\s*(?P<end>;+|/(?!\*))?{BETWEEN.pattern}(?P<slash>/)?", FLAGS)
+TAIL = re.compile(rf"(?:; END;)?\s*(?P<end>;+|/(?!\*))?{BETWEEN.pattern}(?P<slash>/(?!\*))?", FLAGS)
 CHANGES_ROWS = re.compile(r"(INSERT|UPDATE|DELETE|MERGE|BEGIN|DECLARE|CALL)\b", FLAGS)
 # The database may never see these statements as a whole, so it cannot report that their semicolon is missing.
 GRANT_OR_COMPILE = re.compile(r"(GRANT|REVOKE)\b.*?\b(TO|FROM)\b|ALTER\s+\w+\s+\S+\s+COMPILE\b", FLAGS)
@@ -92,6 +95,8 @@ RUNS_TWICE = _("the `/` after this statement makes SQL*Plus run it twice, and ot
 SCHEMA_NOTE = _("note: schema/{}: {}: {}")
 PASSED_OVER = _("passed over ({})")
 NAMES_IN_NOTE = 5
+SHOWN = 60  # characters of a statement in a message. A longer string is hidden first, because masking it is slow
+STRING = re.compile(rf"""(?P<text>(?:'[^']*')++|{COMMENT_OR_STRING})|"[^"]*\"""")
 
 
 @dataclass(frozen=True)
@@ -123,8 +128,9 @@ class ExportedStatement:
     @property
     def place_and_start(self) -> str:
         """The place and the first words, without comments, passwords or texts, for an error message."""
-        masked = re.sub(r"(?:'[^']*')+", "'***'", mask_data_in_error(self.code))
-        return f"{self.place}: {' '.join(masked.split())[:60]}"
+        code = STRING.sub(lambda token: "'***'" if len(token["text"] or "") > SHOWN else token[0], self.code)
+        masked = re.sub(r"(?:'[^']*')+", "'***'", mask_data_in_error(code))
+        return f"{self.place}: {' '.join(masked.split())[:SHOWN]}"
 
     @cached_property
     def code(self) -> str:
@@ -259,7 +265,19 @@ def _read_part(path: Path, text: str, line: int) -> list[ExportedStatement]:
         statements += [ExportedStatement(path, part, line, ambiguity=ambiguity) for part in _adapt_statement(sql)]
         if tail and tail["after_exit"] is not None:
             statements[-1] = replace(statements[-1], exits=True)
+    if statements:
+        _refuse_unclosed_remark(statements[-1])
     return statements
+
+
+def _refuse_unclosed_remark(last: ExportedStatement) -> None:
+    """Such a statement holds all that follows it, which would be passed over or left out with it."""
+    if STORED_CODE.match(last.sql) or COMMAND.match(last.sql):  # they end with a line, whatever stands before it
+        return
+    for token in REMARK.finditer(last.sql):
+        if token["unclosed"]:
+            line = last.line + last.sql.count("\n", 0, token.start())
+            raise BadInput(_("line {}: a comment or a string is not closed").format(line), where=str(last.path))
 
 
 def _describe_ambiguity(sql: str, tail: re.Match[str]) -> str:

@@ -24,8 +24,10 @@ EXECUTE = re.compile(r"EXEC(?:UTE)?[ \t]+([^\n]*?)[ \t\r;]*$", re.IGNORECASE | r
 COMMAND = re.compile(r"(@|(START|CONN(ECT)?|(UN)?DEF(INE)?|ACC(EPT)?|VAR(IABLE)?|HOST)\b)[^\n]*", re.IGNORECASE)
 SLASH = re.compile(r"^[ \t]*/[ \t\r]*$", re.MULTILINE)
 # The lab's one pattern for these. Put it first among the alternatives of a search, which then passes over them.
+# What is not closed takes the rest of the text, as on Oracle. Else each of thousands would search to the end.
 COMMENT_OR_STRING = (
-    r"(?is:(?P<comment>--[^\n]*|/\*.*?\*/)|\bn?q'(?:\[.*?]|\{.*?}|\(.*?\)|<.*?>|(?P<quote>\S).*?(?P=quote))'|'[^']*')"
+    r"(?is:(?P<comment>--[^\n]*|/\*.*?\*/)|\bn?q'(?:\[.*?]|\{.*?}|\(.*?\)|<.*?>|(?P<quote>\S).*?(?P=quote))'|'[^']*'"
+    r"|(?P<unclosed>(?:/\*|\bn?q'\S).*))"
 )
 TOKEN_START = r"""(?=[-/'";nNqQ]|^)"""  # spares a search from trying each alternative at each character
 REMARK = re.compile(rf'{TOKEN_START}(?:{COMMENT_OR_STRING}|(?P<name>"[^"]*"))')
@@ -63,7 +65,7 @@ def split_statements(text: str) -> Iterator[str]:
 
 def _read_next_statement(text: str, begin: int) -> tuple[str, int]:
     """Return the statement that starts at `begin`, and the position after its terminator."""
-    if text[begin] == "/":
+    if text[begin] == "/" and not text.startswith("/*", begin):
         return "", begin + 1
     if call := EXECUTE.match(text, begin):
         return f"BEGIN {call[1]}; END;", call.end()

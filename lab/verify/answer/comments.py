@@ -59,15 +59,14 @@ def drop_sql_comments(sql: str, *, has_directives: bool = False, mark: str = " "
     def replace(token: re.Match[str]) -> str:
         comment = token["comment"]
         if not comment:
-            return token[0]
+            return mark if token["unclosed"] else token[0]
         if comment[2:3] == "+" and (hints := HINT.findall(comment)):
             return f"/*+ {' '.join(hints)} */"
         if has_directives and (directive := DIRECTIVE.match(comment)):
             return directive[1] + REMARK.sub(_hide_comment_or_string, directive[2])
         return mark
 
-    # The last comment may lack its end.
-    text = REMARK.sub(replace, f"{sql}\n*/").removesuffix("\n*/")
+    text = REMARK.sub(replace, sql)
     return sql if text == sql else re.sub(r"[ \t]+(?=\n|\Z)", "", re.sub(r"(?m)^[ \t]+\n", "", text))
 
 

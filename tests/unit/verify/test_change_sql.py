@@ -1,12 +1,17 @@
 """What the reader of a change's SQL takes, and what it refuses before anything is built."""
 
+import sys
 from pathlib import Path
 
 import pytest
 
 from lab.core.errors import BadInput
+from lab.schema.scripts import export_reader
+from lab.site.loader import read_site
+from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.site.site import Site
-from lab.verify.change.sql import read_change_script
+from lab.verify.against.pull_request import _find_used_paths
+from lab.verify.change.sql import ScriptFolder, read_change_script
 
 SITE = Site(Path(), "clinic", "STAFF", character_set="ZHS16GBK", exported="HIS")
 
@@ -115,3 +120,54 @@ def test_what_may_change_data_is_sent_and_a_link_is_not(script: Path, text: str,
 def test_a_new_password_of_the_owner_is_not_passed_over(script: Path) -> None:
     script.write_text("ALTER USER staff IDENTIFIED BY x; ALTER USER staff_2 ACCOUNT LOCK; CREATE DATABASE LINK l;")
     assert [bool(item.reason_not_to_run) for item in read_change_script(script, SITE).statements] == [False, True, True]
+
+
+@pytest.mark.parametrize("text", ["CREATE ROLE r\n/* new;", "DELETE t;\n/* the end", "DELETE t\nWHERE a = q'[b';"])
+def test_what_is_not_closed_hides_no_statement(script: Path, text: str) -> None:
+    script.write_text(f"{text}\nDROP TABLE t;")
+    with pytest.raises(BadInput, match=r"line 2: a comment or a string is not closed.*change\.sql"):
+        read_change_script(script, SITE)
+
+
+def count_calls(function, *arguments) -> int:
+    events = []
+    sys.setprofile(lambda _frame, event, _value: events.append(event))
+    try:
+        function(*arguments)
+    finally:
+        sys.setprofile(None)
+    return events.count("call") + events.count("c_call")
+
+
+def read_as_change(site: Path) -> None:
+    assert not any(item.is_call for item in read_change_script(site / "schema/install.sql", SITE).statements)
+
+
+def read_as_pull_request(site: Path) -> None:
+    files = [path.relative_to(site) for path in site.glob("schema/**/*.sql")]
+    assert _find_used_paths(site, Path("schema/install.sql"), files, ScriptFolder(site / "schema")).names(
+        Path("schema/v9/view.sql")
+    )
+
+
+@pytest.mark.parametrize("read", [read_as_change, read_as_pull_request, read_site])
+@pytest.mark.parametrize("call", ["@v{}/view", r"@D:\vendor\v{}\view.sql"])
+def test_the_work_grows_no_faster_than_the_number_of_called_scripts(tmp_path: Path, read, call: str) -> None:
+    work = []
+    for count in (10, 20, 60, 100):  # the first fills the caches
+        create_site_folder_from_example(site := tmp_path / f"site{count}", default_settings_for_new_site(site))
+        for number in range(count):
+            (site / f"schema/v{number}").mkdir()
+            (site / f"schema/v{number}/view.sql").write_text(f"CREATE VIEW v{number} AS SELECT 1 n FROM dual;")
+        (site / "schema/install.sql").write_text("\n".join(map(call.format, range(count))))
+        work.append(count_calls(read, site))
+    assert work[3] - work[2] < 1.1 * (work[2] - work[1])
+
+
+@pytest.mark.parametrize("string", ["'{}'", "q'[{}]'"])
+def test_a_message_hides_a_long_string_without_searching_it(monkeypatch, string: str) -> None:
+    searched = []
+    monkeypatch.setattr(export_reader, "mask_data_in_error", lambda text: searched.append(text) or text)
+    sql = "UPDATE t SET a = " + string.format("Wang''s " * 1000)
+    assert export_reader.ExportedStatement(Path("a.sql"), sql).place_and_start == "a.sql: UPDATE t SET a = '***'"
+    assert sum(map(len, searched)) < 100

@@ -30,6 +30,9 @@ from lab.site.operation import list_bind_names
         ("A q'[it's; so]', q'!a';!';B", ["A q'[it's; so]', q'!a';!'", "B"]),
         ("@@tables.sql\nA;", ["@@tables.sql", "A"]),
         ("A / B;\nC;", ["A / B", "C"]),
+        ("A;\nB /* b;\nC /* c;", ["A", "B /* b;\nC /* c;"]),  # one search to the end, not one for each
+        ("A;\n/* b;\n/* c;", ["A", "/* b;\n/* c;"]),
+        ("A q'[a';\nB q'[b';", ["A q'[a';\nB q'[b';"]),
     ],
 )
 def test_a_script_splits_at_its_terminators(script: str, statements: list[str] | None) -> None:
