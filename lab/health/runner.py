@@ -145,7 +145,9 @@ def run_replica_health_checks(
     Raises:
         LabError: The replica's status cannot be read.
     """
-    status = replica.status(ask_servers=True)
+    with ThreadPoolExecutor(1) as pool:
+        pool.submit(read_emergency_plan)  # while the servers answer; `run_checks` raises its errors
+        status = replica.status(ask_servers=True)
     if not status.has_containers:
         return status
     servers = make_replica_health_check_targets(replica, status)
