@@ -27,7 +27,7 @@ from lab.core.settings import (
     selected_site_folder,
 )
 from lab.core.text import VARIABLE, Language, Text, _, reader_language
-from lab.site.loader import load_saved_lab_settings, load_updated_settings
+from lab.site.lab_name import load_saved_lab_settings
 from lab.training.drills.state import DrillState
 
 # A command that a text tells the reader to type, if it is one of those that take --lab.
@@ -82,6 +82,8 @@ class Options:
         Command-line options have the highest priority. The hospital's configuration comes next, and the
         lab's saved settings come last.
         """
+        from lab.site.loader import load_updated_settings  # slow to import
+
         settings = load_updated_settings(self.lab, self.inventory)
         return override_settings(settings, subnet=self.subnet, engine=self.engine, size=self.size)
 

@@ -8,9 +8,6 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-import rich.console
-import rich.text
-
 from lab.cli.bilingual import option
 from lab.core.errors import BadInput
 from lab.core.text import Language, Text, _, local, reader_language
@@ -40,6 +37,9 @@ def write_new_file(path: Path, content: bytes, *, force: bool = False) -> Text:
 
 def wrap_to_terminal(text: str) -> str:
     """Translate a text, and continue each line that is wider than the terminal on indented lines."""
+    import rich.console  # slow to import
+    import rich.text
+
     console = rich.console.Console()
     lines = (rich.text.Text(line).wrap(console, console.width - 2) for line in local(text).split("\n"))
     return "\n".join("\n  ".join(part.plain.rstrip() for part in parts) for parts in lines)
@@ -47,6 +47,8 @@ def wrap_to_terminal(text: str) -> str:
 
 def repeat_first_line_if_scrolled_away(lines: list[str]) -> list[str]:
     """Return the lines to print after these, so that a terminal still shows the first one, or its beginning."""
+    import rich.text  # slow to import
+
     columns, rows = shutil.get_terminal_size()
     needed = wrap_to_terminal("\n".join(lines)).count("\n") + 1
     if not sys.stdout.isatty() or needed + CLOSING_ROWS <= rows:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import logging
 import time
 from collections.abc import Awaitable, Callable
@@ -65,7 +64,7 @@ async def wait_until_async(
             return value
         if time.monotonic() >= end:
             raise _build_timeout_error(what, timeout_s, last_result, context)
-        await asyncio.sleep(min(interval, max(0.0, end - time.monotonic())))
+        await deliberate_sleep_async(min(interval, end - time.monotonic()))
 
 
 def deliberate_sleep(seconds: float) -> None:
@@ -75,6 +74,8 @@ def deliberate_sleep(seconds: float) -> None:
 
 async def deliberate_sleep_async(seconds: float) -> None:
     """Sleep in a coroutine for a deliberate delay, such as a simulated user's think time."""
+    import asyncio  # slow to import, and every command imports this module
+
     await asyncio.sleep(max(0.0, seconds))
 
 

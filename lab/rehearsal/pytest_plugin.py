@@ -61,7 +61,8 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 def _register_suite(config: pytest.Config, items: list[pytest.Function]) -> RehearsalSuitePlugin:
     from lab.provision.hospital import SiteReplica
     from lab.rehearsal.suites.suite import RehearsalSuitePlugin
-    from lab.site.loader import SITE, load_updated_settings
+    from lab.site.lab_name import SITE
+    from lab.site.loader import load_updated_settings
 
     site_folders = (folder for item in items for folder in item.path.parents if find_file(folder / SITE).is_file())
     if site := config.getoption("site") or next(site_folders, None):

@@ -1,6 +1,5 @@
 """Loading and validation of a site folder."""
 
-import os
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -12,7 +11,7 @@ from lab.core.capabilities import DEFAULT_CHARACTER_SET
 from lab.core.connect_review import DEFAULT_RTO_S
 from lab.core.errors import BadInput, suggest_names
 from lab.core.plugins import DEFAULT_SITE_FOLDER, find_package, load_plugin
-from lab.core.settings import LabSettings, load_lab_settings, select_site_from_stored_settings, selected_site_folder
+from lab.core.settings import LabSettings, select_site_from_stored_settings, selected_site_folder
 from lab.core.suffixes import find_file, list_by_suffix
 from lab.core.text import COLON, _
 from lab.core.yamlfile import load_yaml_unvalidated, validate_as_type, validation_errors
@@ -30,6 +29,7 @@ from lab.site.application import SiteApplicationSettings
 from lab.site.connection import load_site_connection
 from lab.site.counters import COUNTERS_SCRIPT, CounterScript, read_counter_script
 from lab.site.dump_file import DUMP, is_data_pump_file_name, require_safe_importable_dump
+from lab.site.lab_name import SITE, load_saved_lab_settings
 from lab.site.locust_imports import find_import_problems, parse_python_file
 from lab.site.lookups import list_lookups
 from lab.site.operation import (
@@ -44,7 +44,6 @@ from lab.site.values import SiteFile, SiteWorkloadSettings, validate_site_value
 from lab.workload.locust_users import LOCUSTFILE, list_locust_files
 from standin.api import mistake
 
-SITE = "site.yml"
 # Names of files and folders that are not meant as input: hidden ones, documents and caches.
 NOT_INPUT = re.compile(
     r"\..*|.*\.(md|rst|pdf|docx)|(README|LICENSE)(\.txt)?|__pycache__|desktop\.ini|Thumbs\.db", re.IGNORECASE
@@ -77,18 +76,6 @@ def reuse_site(site: Site) -> Iterator[None]:
         yield
     finally:
         del _reused_sites[site.folder]
-
-
-def load_saved_lab_settings(lab: str | None = None) -> LabSettings:
-    """Load the settings that a lab was built with, or the default settings if none are stored.
-
-    If `lab` is None, the lab's name comes from $LAB_NAME or from the selected site.
-
-    Raises:
-        BadInput: The name or the settings are invalid.
-    """
-    site, name = selected_site_folder(), lab or os.environ.get("LAB_NAME")
-    return load_lab_settings(read_lab_name(site) if site and not name else name)
 
 
 def load_updated_settings(lab: str | None = None, inventory: Path | None = None) -> LabSettings:
@@ -124,16 +111,6 @@ def check_site(folder: Path) -> SiteCheck:
             loader.problems.append(SITE + COLON + error.format_one_line())
     left_out = predict_left_out(site.schema_statements) if get_engine(site.engine).capabilities.own_grammar else []
     return SiteCheck(site, left_out, [*loader.problems, *site.find_unmet_needs(left_out)])
-
-
-def read_lab_name(folder: Path) -> str:
-    """Read the lab's name from site.yml without validating the rest. Raises BadInput."""
-    try:
-        return str(validate_site_value("name", load_yaml_unvalidated(find_file(folder / SITE), SiteFile)["name"]))
-    except (KeyError, TypeError) as error:
-        raise BadInput(
-            _("{} gives the lab no name").format(SITE), where=f"{folder}: {error}", todo=_("Run `lab site check`")
-        ) from None
 
 
 @dataclass

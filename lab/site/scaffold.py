@@ -16,7 +16,7 @@ from lab.replica.images.application import read_image_config
 from lab.replica.images.application_files import copy_application_entry, list_application_entries
 from lab.replica.images.content import list_files_except_caches_tests
 from lab.replica.images.payload import TARBALLS
-from lab.site.loader import SITE
+from lab.site.lab_name import SITE
 
 EXAMPLE = Path(__file__).parent / "example"
 SCHEMAS = RESOURCES / "docs" / "schemas"

@@ -8,7 +8,7 @@ from pydantic import AfterValidator, Field, StrictInt, StringConstraints, create
 
 from lab.core.capabilities import DEFAULT_CHARACTER_SET
 from lab.core.errors import BadInput
-from lab.core.settings import ANSIBLE, DEFAULT_NAME, ENGINES, LabSettings, validate_settings
+from lab.core.settings import ANSIBLE, ENGINES, LabSettings, validate_settings
 from lab.core.text import _
 from lab.core.timing import TimingProfile
 from lab.core.topology import read_topology
@@ -23,6 +23,7 @@ from lab.core.yamlfile import (
 from lab.plan.limits import FIELDS
 from lab.replica.burst_table import ACCOUNT as BURST_ACCOUNT
 from lab.site.application import SiteApplicationSettings
+from lab.site.lab_name import LabName
 
 TIMINGS = load_yaml_unvalidated(ANSIBLE / "roles" / "db_cluster" / "vars" / "main.yml")["__db_cluster_timings"]["lab"]
 MAX_ROWS = 100_000
@@ -36,12 +37,6 @@ def _make_setting_validator(name: str) -> AfterValidator:
     return make_pydantic_validator(
         lambda value: getattr(validate_settings(replace(LabSettings(), **{name: value})), name)
     )
-
-
-def _reject_sample_site_name(name: str) -> str:
-    if name == DEFAULT_NAME:
-        raise BadInput(_("{} is the sample's name").format(name), todo=_("Use another one"))
-    return name
 
 
 def _validate_account_name(name: str) -> str:
@@ -122,7 +117,7 @@ def _validate_encoding(name: str) -> str:
 class SiteFile(StrictYamlModel):
     """The settings in site.yml, which describe your hospital."""
 
-    name: Annotated[str, make_pydantic_validator(_reject_sample_site_name), _make_setting_validator("name")] = Field(
+    name: LabName = Field(
         description="The lab's name, with which its containers' names begin. It must not be `hospital`."
     )
     title: Stripped = Field("", description="Your hospital's name, for papers and reports.")

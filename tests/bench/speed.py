@@ -22,7 +22,7 @@ from lab.core.wait import deliberate_sleep
 from lab.provision.hospital import SiteReplica
 from lab.results.seal.memory import SETTLED_NS
 from lab.results.seal.signature import signing_key_path
-from lab.site.loader import load_saved_lab_settings
+from lab.site.lab_name import load_saved_lab_settings
 from tests.bench import speed_inputs
 
 LARGER = 10

@@ -4,6 +4,7 @@ import json
 from collections.abc import Iterator
 from datetime import datetime
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import click
 
@@ -19,12 +20,13 @@ from lab.results.measurement import is_measurement
 from lab.results.report.table import print_verdicts
 from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.verdict import EXIT_STATUS
-from lab.training.dossier import selection, writer
-from lab.training.dossier.due import ValidRunCriteria
+from lab.training.dossier import selection
 from lab.training.dossier.manifest import FIRST_RELEASE
-from lab.training.dossier.measurements import write_measurement_dossier
 from lab.training.dossier.verification import DossierVerificationResult, verify_signatures_and_verdicts
 from lab.training.dossier.words import LINES, format_message
+
+if TYPE_CHECKING:
+    from lab.training.dossier.due import ValidRunCriteria
 
 FOLDER = click.Path(file_okay=False, path_type=Path)
 EXISTING_FOLDER = click.Path(file_okay=False, exists=True, path_type=Path)
@@ -77,6 +79,9 @@ def write_audit_evidence_folder(
     forms: Path | None,
 ) -> int:
     """Write an evidence folder for the selected runs: Word forms, a PDF and digitally signed records."""
+    from lab.training.dossier import writer  # slow to import, and `verify` needs none of these
+    from lab.training.dossier.measurements import write_measurement_dossier
+
     if runs and (day or date):
         raise BadInput(_("Name runs or a day, not both"), todo=_("For an earlier day, use --date"))
     with convert_os_errors_to_bad_input(), progress(quiet=options.json) as say:
@@ -156,6 +161,8 @@ def verify_evidence_signatures(folder: Path, witnessed: tuple[str, ...], as_json
 @click.argument("folder", type=FOLDER, required=False)
 def create_letterhead_and_details(folder: Path | None) -> int:
     """Create a letterhead template and a file for the hospital's details, for the user to edit."""
+    from lab.training.dossier import writer  # slow to import
+
     with convert_os_errors_to_bad_input():
         for path, new in writer.create_default_details_and_letterhead(folder or site_forms_folder()).items():
             echo((_("written: ") if new else _("kept as it is: ")) + str(path))
@@ -168,6 +175,8 @@ def site_forms_folder() -> Path:
 
 
 def _criteria(options: Options, engine: str) -> ValidRunCriteria:
+    from lab.training.dossier.due import ValidRunCriteria  # slow to import
+
     return ValidRunCriteria(override_settings(options.settings_for_new_lab(), engine=engine))
 
 

@@ -11,7 +11,6 @@ from lab.core.settings import selected_site_folder
 from lab.core.text import _
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import Language
-from lab.site.loader import read_site
 
 
 @click.command(
@@ -39,7 +38,8 @@ from lab.site.loader import read_site
 )
 def command(departments: tuple[str, ...], hours: int, first: int, lang: str, font: str, out: Path) -> None:
     """Write a PDF of paper forms for each department."""
-    from lab.plan.paper.pack import render_department_forms_pdf
+    from lab.plan.paper.pack import render_department_forms_pdf  # slow to import
+    from lab.site.loader import read_site
 
     catalogue, site = read_emergency_plan(), read_site(selected_site_folder())
     if not site.paper_forms_by_role:

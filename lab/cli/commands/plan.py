@@ -15,22 +15,9 @@ from lab.cli.output import FORCE, write_new_file
 from lab.core.installation import require_checkout
 from lab.core.settings import selected_site_folder
 from lab.core.text import NEWLINE, Language, _
-from lab.health.check import ONE_NODE
 from lab.plan.catalogue import read_emergency_plan
-from lab.plan.production import EXAMPLE, default_production_inventory, list_notes_on_inventory
-from lab.plan.runbook import Runbook
 from lab.plan.runbook_words import TARGET_NOTES
 from lab.plan.words import format_clause_details, format_procedure_details, format_procedure_list
-from lab.rehearsal.suites.coverage import (
-    coverage_claimed_by_tests,
-    coverage_proved_by_runs,
-    format_coverage_lines,
-    read_runs_until_all_is_proved,
-)
-from lab.replica.faults.catalogue import chinese_fault_titles_by_name
-from lab.results.report.measurements import format_measured_times
-from lab.results.store import stored_runs
-from lab.site.loader import read_site
 from lab.training.drills.state import DrillState
 
 if TYPE_CHECKING:
@@ -91,6 +78,14 @@ def show_clause_or_procedure(options: Options, name: str) -> None:
 @add_common_options("lang", "json")
 def print_clause_test_coverage(options: Options, runs: bool) -> None:
     """Print which clauses the rehearsals cover."""
+    from lab.rehearsal.suites.coverage import (  # slow to import
+        coverage_claimed_by_tests,
+        coverage_proved_by_runs,
+        format_coverage_lines,
+        read_runs_until_all_is_proved,
+    )
+    from lab.results.store import stored_runs
+
     catalogue = read_emergency_plan()
     clauses = (
         coverage_proved_by_runs(catalogue, stored_runs() if options.json else read_runs_until_all_is_proved(catalogue))
@@ -131,6 +126,14 @@ def print_or_write_runbook(
     options: Options, name: str, write: bool, measured: bool, on: str | None, out: Path | None, force: bool
 ) -> None:
     """Print a procedure's runbook, or write it as Markdown or PDF."""
+    from lab.health.check import ONE_NODE  # slow to import
+    from lab.plan.production import EXAMPLE, default_production_inventory, list_notes_on_inventory
+    from lab.plan.runbook import Runbook
+    from lab.replica.faults.catalogue import chinese_fault_titles_by_name
+    from lab.results.report.measurements import format_measured_times
+    from lab.results.store import stored_runs
+    from lab.site.loader import read_site
+
     catalogue = read_emergency_plan()
     procedure = catalogue.procedure(name)
     times = format_measured_times(catalogue, procedure, stored_runs(procedure.id)) if measured else ""

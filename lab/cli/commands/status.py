@@ -3,7 +3,6 @@
 from dataclasses import asdict
 
 import click
-from prometheus_client import CollectorRegistry, Gauge, generate_latest
 from rich.box import SIMPLE_HEAD
 from rich.console import Console
 from rich.table import Table
@@ -72,6 +71,8 @@ def command(options: Options, metrics: bool) -> int:
 
 def format_prometheus_metrics(status: LabStatus, emergency_status: EmergencyServerStatus | None) -> str:
     """Return the status in Prometheus' text format."""
+    from prometheus_client import CollectorRegistry, Gauge, generate_latest  # slow to import
+
     registry, unhealthy = CollectorRegistry(), {problem.host for problem in status.problems}
 
     def gauge(name: str, meaning: str, *labels: str) -> Gauge:

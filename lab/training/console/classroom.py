@@ -16,7 +16,8 @@ from lab.provision.hospital import SiteReplica
 from lab.provision.replicas import IMAGE_TAGS_FILE
 from lab.replica.faults.catalogue import fault_title, load_fault_definitions
 from lab.replica.faults.registry import read_unhealed_faults_file
-from lab.site.loader import load_saved_lab_settings, read_site
+from lab.site.lab_name import load_saved_lab_settings
+from lab.site.loader import read_site
 from lab.training.console.fault_groups import group_faults
 from lab.training.console.view import CachedLabStatusView
 from lab.training.console.words import WORDS

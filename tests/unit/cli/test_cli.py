@@ -91,6 +91,18 @@ def test_the_help_imports_no_command() -> None:
     assert not set(COMMANDS.values()) & set(output.split())
 
 
+@pytest.mark.parametrize("has_site", [False, True])
+def test_the_light_commands_import_no_driver_and_no_replica(tmp_path: Path, has_site: bool) -> None:
+    (tmp_path / "site.yml").write_text("name: ward\nowner: WARD\n")
+    commands = ["plan list", "plan show 3.1-one-A", "report --list", "evidence verify --help"]
+    program = f"import sys, lab.cli; print(max(lab.cli.main(line.split()) for line in {commands}), *sys.modules)"
+    folders = {"LAB_STATE": f"{tmp_path}/state", "LAB_RUNS": f"{tmp_path}/runs", "LAB_SITE": str(tmp_path) * has_site}
+    output = subprocess.check_output([sys.executable, "-c", program], env=os.environ | folders, text=True)
+    status, *modules = output.splitlines()[-1].split()
+    assert status == "0"
+    assert not {"docker", "oracledb", "httpx", "pytest", "standin", "lab.replica", "lab.site.loader"} & set(modules)
+
+
 @pytest.mark.parametrize("group", ["drill", "evidence", "exercise", "faults", "plan", "site"])
 def test_no_subcommands_summary_is_cut_off(group: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert main([group, "--help"]) == 0

@@ -9,7 +9,8 @@ from lab.core.errors import BadInput
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.inventory import find_inventory_file, read_inventory_hosts
 from lab.plan.letterhead import hospital_name, read_letterhead
-from lab.site.loader import check_site, read_lab_name, read_site
+from lab.site.lab_name import read_lab_name
+from lab.site.loader import check_site, read_site
 from lab.site.unused_files import list_unused_files
 
 SITE = "name: ward\nowner: WARD\n"
