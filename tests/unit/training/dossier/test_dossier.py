@@ -2,7 +2,7 @@ import json
 import re
 import shutil
 from dataclasses import replace
-from datetime import datetime, timedelta
+from datetime import datetime
 from pathlib import Path
 
 import docx
@@ -264,10 +264,10 @@ def test_the_hospitals_letterhead_is_used_and_a_broken_one_leaves_nothing(tmp_pa
 def test_a_dossier_reads_only_the_runs_that_it_needs(tmp_path: Path, monkeypatch, words: list[str]) -> None:
     folder = recording()
     for days in range(1, 4):
-        started = (datetime.fromisoformat(folder.run.started) - timedelta(days)).isoformat()
+        started = f"2020-01-{10 - days:02}T08:00:00+00:00"  # too old to prove a clause, whenever the test runs
         copy = shutil.copytree(folder.path, folder.path.with_name(f"earlier-{days}"))
         ended(RunFolderWriter(copy, replace(folder.run, started=started)))
-    ended(folder)
+    ended(folder, started="2020-01-10T08:00:00+00:00")
     names, read = set(), IntactRuns.read
     monkeypatch.setattr(IntactRuns, "read", lambda self, path: names.add(path.name) or read(self, path))
     monkeypatch.setattr(writer, "write_pdf", lambda *_: None)
