@@ -13,4 +13,5 @@ if not SiteReplica(load_lab_settings(NAME)).status().has_containers:
     lab = SiteReplica(replace(make_settings(NAME, size="tiny"), standby=True))
     with lab_lock(lab.settings):
         install_tools_and_raise_inotify_limit(say)
-        replicas.prepare_image_store(lab, say).build_missing_images()
+        store = replicas.prepare_image_store(lab, say)
+        store.build_missing_images(store.make_plan(store.ensure_sources()))

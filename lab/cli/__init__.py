@@ -31,6 +31,7 @@ GROUPS = {
     _("Rehearse"): {
         "rehearse": _("Rehearse the emergency plan on the replica."),
         "up": _("Build and start the replica."),
+        "converge": _("Apply edited roles to the running servers."),
         "stop": _("Switch the replica off, and keep its data."),
         "down": _("Remove the replica."),
         "site": _("Use your hospital instead of the sample."),

@@ -15,6 +15,7 @@ from lab.replica.docker.execution import find_container_id_by_pid
 from lab.replica.docker.standby import DATABASE_GROUPS, find_primary_site
 from lab.replica.faults.processes import PROC, database_process_pattern, read_process_command_line
 from lab.replica.handle import Replica
+from lab.replica.images.golden import find_schema_owner
 from lab.services.standby.state import DR, MAIN
 
 # Keep-alives, in minutes: without them, a long call waits for ever if the service address moves meanwhile.
@@ -32,6 +33,16 @@ def connect_as_system(replica: SiteReplica, dsn: str = "") -> oracledb.Connectio
     """Connect to the main database, or to `dsn`, as SYSTEM."""
     password = replica.secrets["oracle_password"]
     return oracledb.connect(user="system", password=password, dsn=dsn or replica.database.dsn, **DIALLING)
+
+
+def set_own_passwords(replica: SiteReplica) -> bool:
+    """Give the accounts of the initial database the lab's passwords, and return True. Raises on a failure."""
+    node, owner = replica.find_active_node() or "", find_schema_owner(replica.topology)
+    replica.exec(node, ["resetPassword"], timeout=60, stdin=replica.secrets["oracle_password"] + "\n")
+    with connect_as_system(replica) as connection, connection.cursor() as cursor:
+        cursor.execute(f'ALTER USER {owner} IDENTIFIED BY "{replica.secrets["his_password"]}"')
+        cursor.execute(f"ALTER USER {owner} ACCOUNT UNLOCK")  # the application has been trying its password
+    return True
 
 
 @contextmanager

@@ -1,6 +1,5 @@
 """Building a replica, resetting it, and removing it without a trace."""
 
-import json
 import shutil
 import time
 from collections.abc import Iterator, Mapping, Sequence
@@ -12,10 +11,12 @@ from pathlib import Path
 from typing import Any
 
 from lab.core import settings as lab_settings
-from lab.core.errors import BadInput, LabNotRunning
+from lab.core.errors import BadInput
 from lab.core.settings import DISTRIBUTION
 from lab.core.text import Say, _, labelled
 from lab.provision.application_servers import temporarily_stop_application, wait_for_application
+from lab.provision.built import BuildRecord, describe_converged, read_build_record, record_path
+from lab.provision.connections import set_own_passwords
 from lab.provision.diagnosis import explain_timeout_with_connect_string
 from lab.provision.hospital import SiteReplica
 from lab.provision.trial_load import load_on_temporary_server, read_measured_gib
@@ -44,21 +45,23 @@ from lab.replica.docker.volume import (
     ensure_volume,
     find_image_that_initialised_disks,
     mark_disks_for_reset,
+    read_passwords_hash,
     remove_volume_if_present,
+    store_passwords_hash,
 )
 from lab.replica.faults import registry
 from lab.replica.handle import convert_docker_errors
 from lab.replica.images.cleanup import remove_obsolete_images
+from lab.replica.images.content import hash_values
 from lab.replica.images.engines.registry import get_engine
+from lab.replica.images.golden import PASSWORDS
 from lab.replica.images.payload import PACKAGES, pack_code_and_get_ansible_variables
-from lab.replica.images.store import ImageStore, LabDockerImageTags
+from lab.replica.images.store import ImagePlan, ImageStore
 from lab.replica.playbook import PlaybookResult, run_playbook
 from lab.results.checkers.cleanup import join_first
 from lab.results.state_diff import Facts
 from lab.services.standby.state import DR
 from lab.site.loader import read_site
-
-IMAGE_TAGS_FILE = "images.json"  # in a lab's state folder, from `lab up` until `lab down`; `lab reset` reuses them
 
 
 def ignore_progress_message(_: str) -> None:
@@ -93,7 +96,7 @@ def up(replica: SiteReplica, progress: Say = ignore_progress_message, *, new_dat
     with lab_lock(replica.settings), convert_docker_errors():
         with _timed(seconds, "prepare"):
             replica.connect_to_docker(progress)
-            if _is_of_another_release(replica):
+            if read_build_record(replica.settings).is_of_another_release:
                 if not new_data:
                     todo = _("Run `lab reset`, which replaces its data")
                     raise BadInput(_("Another release of the lab made this replica"), todo=todo)
@@ -101,17 +104,20 @@ def up(replica: SiteReplica, progress: Say = ignore_progress_message, *, new_dat
                 down(replica, progress=progress)
             _prepare_machine(replica, progress)
         with _timed(seconds, "images"):
-            disks = list_volume_names_for_server_type(replica.topology, "disk")
-            if new_data or not find_image_that_initialised_disks(replica.client, replica.settings, disks):
+            if new_data or not _find_image_of_data(replica):
                 _follow_size_of_data(replica, progress)
-            images = prepare_image_store(replica, progress).build_missing_images()
+            store = prepare_image_store(replica, progress)
+            plan = store.make_plan(store.ensure_sources())
+            kept = {} if _needs_filling(replica, plan.golden, new_data) else _find_converged(replica, plan)
+            store.build_missing_images(plan, kept)
         watch = ReplicaStartupMonitor(replica.topology, progress)
         with _timed(seconds, "start"):
             progress(_("starting the servers"))
             ensure_networks(replica.client, replica.topology)
-            _ensure_volumes(replica, images.golden, progress, new_data)
-            started = _start_servers(replica, images.hosts)
-            _save_image_tags(replica, images)
+            _ensure_volumes(replica, plan.golden, progress, new_data)
+            started = _start_as_planned(replica, plan, kept)
+        if _find_converged(replica, plan).keys() != kept.keys():  # Docker had to replace one, from its older image
+            return up(replica, progress, new_data=new_data)
         with _timed(seconds, "serve"):
             _wait_until_serving(replica, watch, started, new_data=new_data)
     return LabStartReport(started, seconds)
@@ -122,30 +128,36 @@ def reset(
 ) -> LabStartReport:
     """Recreate every server from its image, with the initial data. Raises LabNotRunning, LabError.
 
+    After `lab converge`, the images are built first.
     `after_failure` keeps the servers' logs, and leaves out a second site that only a rehearsal has added.
     """
     seconds: dict[str, float] = {}
     with lab_lock(replica.settings), convert_docker_errors():
-        if _is_of_another_release(replica):
+        if (record := read_build_record(replica.settings)).is_of_another_release:
             return up(replica, progress, new_data=True)
         if after_failure:
             keep_server_logs(replica.topology, get_engine(replica.settings.engine).command_by_database_action["log"])
             _forget_data(replica)
-        images, golden = _read_image_tags(replica)
+        record.require_up(replica.settings, list(replica.topology.hosts))
         discarded = _describe_changes(replica)
         for line in discarded:
             progress(_("warning: {}").format(_("the reset discards the changes of {}").format(line)))
         if _follow_size_of_data(replica, progress):
             down(replica, progress=progress)
             return replace(up(replica, progress), discarded=discarded)
+        plan = None
+        if record.converged or not replica.client.images.list(name=record.golden):  # another lab may have removed it
+            with _timed(seconds, "images"):
+                store = prepare_image_store(replica, progress)
+                store.build_missing_images(plan := store.make_plan(store.ensure_sources()))
         with _timed(seconds, "refill"):
             progress(_("restoring all servers and the initial data"))
             remove_containers(replica.client, cleanup.list_lab_containers(replica.client, replica.settings, "server"))
             mark_disks_for_reset(replica.settings)
-            _ensure_volumes(replica, golden, progress)
+            _ensure_volumes(replica, (plan or record).golden, progress)
         watch = ReplicaStartupMonitor(replica.topology, progress)
         with _timed(seconds, "start"):
-            started = _start_servers(replica, images)
+            started = _start_as_planned(replica, plan, {}) if plan else _start_servers(replica, record.hosts)
         with _timed(seconds, "serve"):
             _wait_until_serving(replica, watch, started)
     return LabStartReport(started, seconds, discarded)
@@ -160,7 +172,7 @@ def down(replica: SiteReplica, *, purge: bool = False, progress: Say = ignore_pr
     with suppress(DockerNotInstalled), lab_lock(replica.settings), convert_docker_errors():
         progress(_("removing the servers"))
         removed = cleanup.remove_lab(replica.client, replica.settings, progress)
-        _tags_file(replica).unlink(missing_ok=True)
+        record_path(replica.settings).unlink(missing_ok=True)
         replica.settings.control_file.unlink(missing_ok=True)
         _forget_data(replica)
         if purge:
@@ -296,26 +308,49 @@ def _check_machine(replica: SiteReplica, progress: Say, servers_to_start: int) -
     )
 
 
-def _save_image_tags(replica: SiteReplica, images: LabDockerImageTags) -> None:
-    """Save the current Docker image tags in images.json. If they have changed, delete outdated images."""
-    record = json.dumps({"hosts": images.hosts, "golden": images.golden, "release": version(DISTRIBUTION)})
-    if not _tags_file(replica).exists() or _tags_file(replica).read_text() != record:
-        _tags_file(replica).write_text(record)
-        remove_obsolete_images(replica.client, replica.settings, images.all_tags())
+def _find_converged(replica: SiteReplica, plan: ImagePlan) -> dict[str, str]:
+    """Return the servers that `lab converge` has made equal to their planned images, each with its older image."""
+    record, kept = read_build_record(replica.settings), {}
+    for name in record.converged.keys() & plan.hosts.keys():
+        container = find_container(replica.client, replica.topology.host(name).container)
+        if container and record.converged[name] == describe_converged(container.id, plan.hosts[name]):
+            kept[name] = record.hosts[name]
+    return kept
 
 
-def _is_of_another_release(replica: SiteReplica) -> bool:
-    with suppress(OSError, ValueError):
-        return bool(json.loads(_tags_file(replica).read_text()).get("release") != version(DISTRIBUTION))
-    return False
+def _start_as_planned(replica: SiteReplica, plan: ImagePlan, kept: Mapping[str, str]) -> list[str]:
+    """Start the servers from the plan's images, but those `kept` from their own. Record that, and remove old images."""
+    old = read_build_record(replica.settings)
+    # One that was converged with another edit differs from its image, even if that is the planned one.
+    names = (replica.topology.all_hosts[name].container for name in old.converged if name not in kept)
+    remove_containers(replica.client, filter(None, (find_container(replica.client, name) for name in names)))
+    new = BuildRecord(
+        hosts=plan.hosts | dict(kept),
+        golden=plan.golden,
+        release=version(DISTRIBUTION),
+        sources=plan.sources,
+        frame=plan.frame,
+        roles=plan.roles | {name: old.roles[name] for name in kept},
+        installed=plan.installed,
+        converged={name: old.converged[name] for name in kept},
+    )
+    started = _start_servers(replica, new.hosts)
+    if new != old:
+        new.save(replica.settings)
+        current = {*new.hosts.values(), *plan.hosts.values(), *plan.parents.values(), plan.golden}
+        remove_obsolete_images(replica.client, replica.settings, current)
+    return started
 
 
-def _read_image_tags(replica: SiteReplica) -> tuple[dict[str, str], str]:
-    try:
-        record = json.loads(_tags_file(replica).read_text())
-        return {name: record["hosts"][name] for name in replica.topology.hosts}, record["golden"]
-    except OSError, ValueError, KeyError:
-        raise LabNotRunning(_("Lab {!r} is not up").format(replica.settings.name), todo=_("Run `lab up`")) from None
+def _needs_filling(replica: SiteReplica, initial_db_image: str, new_data: bool) -> bool:
+    """Return whether the array has no data or, if `new_data` is true, data from a different image."""
+    current_image = _find_image_of_data(replica)
+    return current_image is None or (new_data and current_image != initial_db_image)
+
+
+def _find_image_of_data(replica: SiteReplica) -> str | None:
+    disks = list_volume_names_for_server_type(replica.topology, "disk")
+    return find_image_that_initialised_disks(replica.client, replica.settings, disks)
 
 
 def _ensure_volumes(replica: SiteReplica, initial_db_image: str, progress: Say, new_data: bool = True) -> None:
@@ -324,13 +359,12 @@ def _ensure_volumes(replica: SiteReplica, initial_db_image: str, progress: Say, 
     If `new_data` is true, also replace data that came from a different image. The standby and the
     emergency server lose their copies of the replaced data.
     """
-    disks = list_volume_names_for_server_type(replica.topology, "disk")
-    current_image = find_image_that_initialised_disks(replica.client, replica.settings, disks)
-    if current_image is None or (new_data and current_image != initial_db_image):
+    if _needs_filling(replica, initial_db_image, new_data):
+        disks = list_volume_names_for_server_type(replica.topology, "disk")
         progress(_("filling the disk array with the hospital's initial data"))
         _remove_data_servers(replica)
         ensure_disk_volumes_initialised(replica.client, replica.settings, disks, initial_db_image)
-    elif current_image != initial_db_image:
+    elif _find_image_of_data(replica) != initial_db_image:
         progress(_("keeping the hospital's data, which an earlier build made; `lab reset` replaces them"))
     for volume in (
         *list_volume_names_for_server_type(replica.topology, "emergency"),
@@ -402,6 +436,9 @@ def _wait_for_database(replica: SiteReplica, monitor: ReplicaStartupMonitor) -> 
     progress(_("waiting for the cluster to start the database"))
     timeout_s = 60 + max(60, get_engine(replica.settings.engine).default_timeouts["start"])
     monitor.wait(replica.find_active_node, timeout_s, _("the cluster to start the database"))
+    if read_passwords_hash(replica.settings) != (passwords := hash_values(*map(replica.secrets.get, PASSWORDS))):
+        monitor.wait(partial(set_own_passwords, replica), 120, _("the database to take the lab's passwords"))
+        store_passwords_hash(replica.settings, passwords)
     delete = ["cibadmin", "--delete", "--xml-text", f'<cluster_property_set id="{FIRST_BOOT}"/>']
     monitor.wait(lambda: replica.exec(replica.find_active_node() or "", delete), 30, _("the steady state"))
     if replica.settings.standby:
@@ -426,10 +463,6 @@ def _forget_data(replica: SiteReplica) -> None:
     mark_disks_for_reset(replica.settings)
     if replica.settings.standby and not replica.settings.keep_standby:
         replica.change_settings(standby=False)
-
-
-def _tags_file(replica: SiteReplica) -> Path:
-    return replica.settings.state / IMAGE_TAGS_FILE
 
 
 @contextmanager

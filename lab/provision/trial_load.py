@@ -14,10 +14,8 @@ from lab.core.settings import state_root_folder
 from lab.core.text import _
 from lab.provision.database import SiteDatabase, hash_schema
 from lab.provision.dump import import_dump
-from lab.replica.docker.lock import lock_image_cache
 from lab.replica.docker.networks import ensure_networks
 from lab.replica.docker.preflight import GIB
-from lab.replica.images.base import ensure_base_image
 from lab.replica.images.engines.registry import get_engine
 from lab.replica.images.store import ImageStore
 from lab.schema.scripts.left_out import format_warnings
@@ -45,8 +43,7 @@ def load_on_temporary_server(store: ImageStore, site: Site) -> int:
     engine = store.topology.settings.engine
     network = store.topology.networks["management"]
     address = str(IPv4Network(network.subnet)[-2])  # above those of the inventory
-    with lock_image_cache(store.say):
-        builder = store.make_initial_database_builder(ensure_base_image(store.client, store.say))
+    builder = store.make_initial_database_builder()
     ensure_networks(store.client, store.topology)
     store.say(_("loading your hospital's schema on a temporary server first"))
     with (

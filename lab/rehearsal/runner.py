@@ -19,6 +19,7 @@ from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.clause import ClauseKind
 from lab.plan.limits import limits_from_dict
 from lab.provision import replicas
+from lab.provision.built import read_build_record
 from lab.provision.configuration import hash_configuration_parts
 from lab.provision.hospital import SiteReplica
 from lab.rehearsal import lifecycle
@@ -182,6 +183,7 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
         machine=describe_machine(),
         plan_hash=read_emergency_plan().hash,
         configuration=hash_configuration_parts(replica.settings),
+        roles=read_build_record(replica.settings).roles,
         seed=scenario.seed,
         purpose=scenario.purpose,
         wanted=scenario.wanted,

@@ -167,6 +167,7 @@ class RunMetadata(Record):
         machine: The processors and the memory, in words. For a measurement, the host name.
         plan_hash: The hash of the emergency plan.
         configuration: A hash for each part of the configuration; see `lab.provision.configuration`.
+        roles: For each server, a hash of each role as the server had it, from its image or from `lab converge`.
         seed: The seed of the clients' random choices.
         site: The site's folder; empty for the default site.
         package: The package with the site's plug-ins; see `plugin_package`.
@@ -226,6 +227,7 @@ class RunMetadata(Record):
     machine: str = ""
     plan_hash: str = ""
     configuration: Mapping[str, str] | None = None
+    roles: Mapping[str, Mapping[str, str]] | None = None
     seed: int | None = None
     site: str = ""
     package: str = ""

@@ -51,6 +51,7 @@ lab faults heal --all
 lab stop
 lab stop
 lab up
+lab converge common disks --idempotence
 lab reset
 lab status
 """

@@ -125,7 +125,7 @@ def estimate_remaining_needs(
         return Needs(OWN_DISK // 2 + database, max(instance, OWN_MEMORY // 4) if is_running else memory)
     if client.images.list(name=f"lab-{settings.engine}"):
         disk -= IMAGES * image + (0 if before_trial else OWN_DISK // 2)
-        disk -= database if client.images.list(name=f"lab-{settings.name}-oradata") else 0
+        disk -= database if client.images.list(name=f"lab-oradata-{settings.engine}-*") else 0
     return Needs(disk, memory)
 
 

@@ -89,15 +89,15 @@ def _generate_secrets(bmc_addresses: Mapping[str, str]) -> Secrets:
         "dump_source_client_public_key": client_public,
         "dump_source_host_key": host,
         "dump_source_host_public_key": host_public,
-        "oracle_password": _generate_password(),
-        "his_password": _generate_password(),
-        "copy_password": _generate_password(),
-        "burst_password": _generate_password(),
+        "oracle_password": generate_password(),
+        "his_password": generate_password(),
+        "copy_password": generate_password(),
+        "burst_password": generate_password(),
         "bmc_addresses": dict(bmc_addresses),
-        "bmc_passwords": {server: _generate_password() for server in bmc_addresses},
+        "bmc_passwords": {server: generate_password() for server in bmc_addresses},
         "bmc_tls": {server: {"key": key, "certificate": certificate} for server, (key, certificate) in issued.items()},
         "bmc_authority": authority.certificate,
-        "dump_password": _generate_password(),
+        "dump_password": generate_password(),
         "seal_key": secrets.token_urlsafe(24),  # 32 characters
         "corosync_authkey": base64.b64encode(secrets.token_bytes(128)).decode(),
         "standby_keys": {
@@ -117,6 +117,6 @@ def _default_cluster_name() -> str:
     return str(yaml.load(defaults.read_text(encoding="utf-8"), LOADER)["db_cluster_name"])
 
 
-def _generate_password() -> str:
+def generate_password() -> str:
     """Generate a 24-character password that needs no quoting and starts with a letter, as Oracle requires."""
     return "L" + secrets.token_hex(12)[:23]

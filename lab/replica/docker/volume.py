@@ -10,6 +10,7 @@ import docker
 from docker.errors import NotFound
 from docker.models.containers import Container
 
+from lab.core.atomic import write_atomically
 from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
 from lab.core.text import _
@@ -71,6 +72,18 @@ def mark_disks_for_reset(settings: LabSettings) -> None:
     The function only deletes the state file that says that the disks are initialised.
     """
     _storage_state_path(settings).unlink(missing_ok=True)
+
+
+def read_passwords_hash(settings: LabSettings) -> str:
+    """Return the hash of the passwords that the database on the disks has; "" while it has the initial ones."""
+    record = _read_json_or_none(_storage_state_path(settings))
+    return str(record.get("passwords", "")) if isinstance(record, dict) else ""
+
+
+def store_passwords_hash(settings: LabSettings, digest: str) -> None:
+    """Note which passwords the database has got. Filling the disks again removes the note."""
+    path = _storage_state_path(settings)
+    write_atomically(path, json.dumps(json.loads(path.read_text()) | {"passwords": digest}).encode())
 
 
 def _read_volume_ids(client: docker.DockerClient, volume_names: Sequence[str]) -> dict[str, str]:

@@ -5,7 +5,6 @@ import importlib.metadata
 import io
 import json
 import tarfile
-from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
@@ -42,35 +41,34 @@ def list_files_except_caches_tests(directory: Path) -> list[Path]:
     return sorted(path for path in files if not IGNORED & set(path.relative_to(directory).parts))
 
 
+def read_plays(playbook: Path) -> list[dict[str, Any]]:
+    """Read one of the lab's playbooks, with each play's `hosts` and `roles` as lists."""
+    plays = yaml.load(playbook.read_text(), LOADER) or []
+    for play in plays:
+        hosts = play.get("hosts", [])
+        play["hosts"] = [name.strip() for name in hosts.split(",")] if isinstance(hosts, str) else hosts
+        play["roles"] = play.get("roles") or []
+    return plays
+
+
 def list_ansible_roles_for_group(playbook: Path, group: str) -> list[str]:
     """List the roles that a playbook applies to a group, in order. Raises BadInput."""
-    plays = yaml.load(playbook.read_text(), LOADER) or []
-    names = [
-        _get_ansible_role_name(role)
-        for play in plays
-        if group in _list_ansible_play_host_groups(play)
-        for role in play.get("roles") or []
-    ]
+    names = [get_role_name(role) for play in read_plays(playbook) if group in play["hosts"] for role in play["roles"]]
     for name in names:
         if not (ANSIBLE / "roles" / name).is_dir():
             raise BadInput(_("The role {!r} is missing").format(name), where=str(playbook))
     return names
 
 
-def _list_ansible_play_host_groups(play: dict[str, Any]) -> list[str]:
-    hosts = play.get("hosts", [])
-    return [name.strip() for name in hosts.split(",")] if isinstance(hosts, str) else list(hosts)
-
-
-def _get_ansible_role_name(role: str | dict[str, Any]) -> str:
+def get_role_name(role: str | dict[str, Any]) -> str:
+    """Return the name in an entry of a play's `roles`."""
     return role if isinstance(role, str) else str(role.get("role") or role.get("name"))
 
 
-def hash_ansible_roles_and_playbook(names: Iterable[str], playbook: Path) -> str:
-    """Return one hash of the named Ansible roles' files, the playbook's text and the Ansible version."""
+def hash_playbook(playbook: Path) -> str:
+    """Hash a playbook with what Ansible runs it with: its version and the lab's filters."""
     version = importlib.metadata.version("ansible-core")
-    trees = {name: hash_directory(ANSIBLE / "roles" / name) for name in names}
-    return hash_values(version, playbook.read_text(), trees)
+    return hash_values(version, playbook.read_text(), hash_directory(ANSIBLE / "filter_plugins"))
 
 
 def add_file_to_tar(archive: tarfile.TarFile, name: str, content: bytes, executable: int = 0) -> None:

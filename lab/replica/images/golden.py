@@ -1,8 +1,11 @@
-"""The golden data: a database with the hospital's schema and data in it, made once and copied into each new lab."""
+"""The golden data: a database with the hospital's schema and data in it, made once and copied into each new lab.
 
-from collections.abc import Iterator
+All labs share it, so its passwords are random ones that nobody keeps. A lab sets its own when it first opens its copy.
+"""
+
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import docker
@@ -12,16 +15,48 @@ from lab.core.settings import ANSIBLE, LabSettings
 from lab.core.text import Say, _
 from lab.core.topology import Topology
 from lab.replica.docker.execution import run_in_container
-from lab.replica.docker.labels import docker_labels_for_lab_object, shared_image_labels
+from lab.replica.docker.labels import NAME, docker_labels_for_lab_object, shared_image_labels
+from lab.replica.docker.secrets import generate_password
 from lab.replica.docker.servers import ORADATA, SERVER_REQUIREMENTS
 from lab.replica.docker.volume import save_initial_database_as_image
 from lab.replica.images.builder import build_container_name, temporary_booted_container
-from lab.replica.images.content import hash_ansible_roles_and_playbook, hash_values, list_ansible_roles_for_group
+from lab.replica.images.content import (
+    hash_playbook,
+    hash_values,
+    list_ansible_roles_for_group,
+)
 from lab.replica.images.payload import hash_code_installed_by_ansible_role, pack_code_and_get_ansible_variables
+from lab.replica.images.role_inputs import hash_role
 from lab.replica.playbook import run_playbook
 
 PLAYBOOK, GROUP, HOST = ANSIBLE / "golden.yml", "dbservers", "golden"
 ON_A_VOLUME = ("env", "LAB_STORAGE_KIND=volume")  # there is no array yet whose LUN could be used
+REPOSITORY = "lab-oradata"
+PASSWORDS = ("oracle_password", "his_password")
+CREATING_ROLES = ("common", "db_storage", "db_engine")  # what they install creates the database, and formats the disks
+
+
+def compute_golden_tag(topology: Topology, engine_image_id: str, installed: Mapping[str, str]) -> str:
+    """Return the tag of the image with the initial database. `installed` has a hash of what each role installs.
+
+    Each size has its own repository, because the lab removes the older images of one repository.
+    """
+    settings, roles = topology.settings, list_ansible_roles_for_group(PLAYBOOK, GROUP)
+    variant = hash_values(settings.size, topology.lun_size_bytes, find_schema_owner(topology))
+    prefixes = tuple(f"{role}_" for role in (*CREATING_ROLES, *roles))
+    content = hash_values(
+        engine_image_id,
+        hash_playbook(PLAYBOOK),
+        [installed[role] for role in CREATING_ROLES if role in installed],
+        [(hash_role(role), hash_code_installed_by_ansible_role(role)) for role in roles],
+        {name: value for name, value in topology.raw["vars"].items() if name.startswith(prefixes)},
+    )
+    return f"{REPOSITORY}-{settings.engine}-{variant[:6]}:{content}"
+
+
+def find_schema_owner(topology: Topology) -> str:
+    """Return the account that has the initial data."""
+    return str(topology.group(GROUP)[0].vars.get("his_schema_owner", "his"))
 
 
 @dataclass(frozen=True)
@@ -38,53 +73,19 @@ class GoldenImageBuilder:
     secrets: dict[str, Any]
     say: Say
 
-    def build_if_missing(self) -> str:
-        """Build the Docker image with the initial database files, unless it exists. Return the image's tag.
-
-        Raises:
-            StepFailed: The build failed.
-        """
-        tag = self.tag()
-        if not self.client.images.list(name=tag):
-            self._build_image(tag)
-        return tag
-
-    def tag(self) -> str:
-        """Return the tag of the Docker image that holds the initial database files.
-
-        The tag contains a hash of the database software, the schema and its owner, the data size and the passwords.
-        """
-        roles = list_ansible_roles_for_group(PLAYBOOK, GROUP)
-        content = hash_values(
-            self.client.images.get(self.image).id,
-            hash_ansible_roles_and_playbook(roles, PLAYBOOK),
-            [hash_code_installed_by_ansible_role(role) for role in roles],
-            self.settings.size,
-            self._owner,
-            [self.secrets["oracle_password"], self.secrets["his_password"]],
-            self.topology.lun_size_bytes,
-        )
-        return f"lab-{self.settings.name}-oradata:{content}"
-
-    @property
-    def _owner(self) -> str:
-        return str(self.topology.group(GROUP)[0].vars.get("his_schema_owner", ""))
-
-    def _build_image(self, tag: str) -> None:
+    def build_image(self, tag: str) -> None:
+        """Build the image with the initial database files. Raises StepFailed."""
         self.say(_("creating the hospital's database"))
+        anonymous = replace(self, secrets={name: generate_password() for name in PASSWORDS})
         with self.temporary_volume() as volume:
             with self.temporary_server(volume) as name:
-                self.create_database(name)
-                self.load_schema_and_data(name, self._owner)
+                anonymous.create_database(name)
+                anonymous.load_schema_and_data(name, find_schema_owner(self.topology))
                 run_in_container(name, [*ON_A_VOLUME, "lab-engine", "stop"], timeout=120)
                 run_in_container(name, [*ON_A_VOLUME, "lab-storage", "detach"], timeout=60)
-            settings = self.settings
-            labels = {
-                **shared_image_labels("golden", tag.rsplit(":", 1)[1]),
-                **docker_labels_for_lab_object(settings, "golden"),
-            }
+            labels = shared_image_labels("golden", tag.rsplit(":", 1)[1]) | {NAME: ""}  # it would inherit the lab's
             save_initial_database_as_image(
-                self.client, settings, volume, self.image, tag, labels, self.topology.lun_size_bytes
+                self.client, self.settings, volume, self.image, tag, labels, self.topology.lun_size_bytes
             )
 
     @contextmanager
@@ -121,6 +122,7 @@ class GoldenImageBuilder:
         hosts = {HOST: {"ansible_host": container}}
         inventory.write_text(yaml.safe_dump({"all": {"vars": shared, "children": {GROUP: {"hosts": hosts}}}}))
         variables = pack_code_and_get_ansible_variables(list_ansible_roles_for_group(PLAYBOOK, GROUP))
+        variables |= {name: self.secrets[name] for name in PASSWORDS}
         run_playbook(
             self.settings, PLAYBOOK, variables, inventory=inventory, log_name="golden", tags=["run"], timeout_s=900
         )

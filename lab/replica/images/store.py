@@ -1,9 +1,10 @@
 """Which images a lab needs, and building those that are missing."""
 
 import copy
+from collections.abc import Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Any
 
 import docker
@@ -18,10 +19,15 @@ from lab.replica.docker.servers import SERVER_REQUIREMENTS
 from lab.replica.images.apt import temporary_apt_config
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.builder import BUILDING_VERSION, DockerImageBuildSpec, build_images
-from lab.replica.images.content import hash_ansible_roles_and_playbook, hash_values, list_ansible_roles_for_group
+from lab.replica.images.content import (
+    hash_playbook,
+    hash_values,
+    list_ansible_roles_for_group,
+)
 from lab.replica.images.engines.registry import get_engine
-from lab.replica.images.golden import GoldenImageBuilder
+from lab.replica.images.golden import GoldenImageBuilder, compute_golden_tag
 from lab.replica.images.payload import hash_code_installed_by_ansible_role, pack_code_and_get_ansible_variables
+from lab.replica.images.role_inputs import PHASES, hash_role
 
 BAKE, SITE = ANSIBLE / "bake.yml", ANSIBLE / "site.yml"
 # The shared parent images: one with a database engine, one without.
@@ -31,22 +37,26 @@ KIND_TITLES = {DATABASE: _("with a database"), PLAIN: _("without a database")}
 
 
 @dataclass(frozen=True)
-class LabDockerImageTags:
-    """The tags of all Docker images that one lab uses.
+class ImagePlan:
+    """The images that a lab needs, built or not. Each tag has a hash of what goes into the image.
 
     Attributes:
+        sources: The id of the base image (PLAIN) and of the engine's (DATABASE).
+        parents: The shared image of each kind of server.
         hosts: The image of each server, by host name.
         golden: The image that holds the initial database files.
-        shared: The parent images from which the servers' images are built.
+        frame: A hash of all that goes into the servers besides their roles.
+        roles: For each server, a hash of each of its roles, with the code that the role installs.
+        installed: The same for only what the tasks of `bake` use.
     """
 
+    sources: dict[str, str]
+    parents: dict[str, str]
     hosts: dict[str, str]
     golden: str
-    shared: tuple[str, ...]
-
-    def all_tags(self) -> set[str]:
-        """Return the tags of all the lab's images."""
-        return {*self.hosts.values(), *self.shared, self.golden}
+    frame: str
+    roles: dict[str, dict[str, str]]
+    installed: dict[str, dict[str, str]]
 
 
 @dataclass(frozen=True)
@@ -59,17 +69,62 @@ class ImageStore:
     secrets: dict[str, Any]
     say: Say
 
-    def build_missing_images(self) -> LabDockerImageTags:
-        """Build the missing images in parallel, and return all tags. Raises MachineNotReady, StepFailed."""
-        with lock_image_cache(self.say), ThreadPoolExecutor(max_workers=2) as pool:
+    def ensure_sources(self) -> dict[str, str]:
+        """Build the base image and the engine's if they are missing, and return their ids by kind. Raises LabError."""
+        return {kind: self._image_id(tag) for kind, tag in self._ensure_source_tags().items()}
+
+    def _ensure_source_tags(self) -> dict[str, str]:
+        with lock_image_cache(self.say):
             base = ensure_base_image(self.client, self.say)
+            return {PLAIN: base, DATABASE: get_engine(self.settings.engine).ensure_image(self.client, base, self.say)}
+
+    def make_plan(self, sources: Mapping[str, str]) -> ImagePlan:
+        """Return the images that the checkout's files give on these sources. Nothing is built. Raises BadInput."""
+        hosts = self.topology.hosts.values()
+        groups = {host.groups[0]: list_ansible_roles_for_group(SITE, host.groups[0]) for host in hosts}
+        baked = {kind: list_ansible_roles_for_group(BAKE, kind) for kind in KIND_TITLES}
+        names = {role for roles in (*groups.values(), *baked.values()) for role in roles}
+        code = {role: hash_code_installed_by_ansible_role(role) for role in names}
+        installed, configured, whole = (
+            {role: hash_values(hash_role(role, phase), code[role]) for role in names} for phase in PHASES
+        )
+        bake_frame = hash_values(BUILDING_VERSION, hash_playbook(BAKE), self._list_application_debian_packages())
+        parents = {}
+        for kind, roles in baked.items():
+            engine = self.settings.engine if kind == DATABASE else ""
+            inputs = [(installed[role], self._select_global_variables(role)) for role in roles]
+            parents[kind] = f"lab-{kind}:{hash_values(bake_frame, sources[kind], engine, inputs)}"
+        site_frame = hash_values(hash_playbook(SITE), self._inventory_without_own_sql(), self.secrets)
+        tags = {}
+        for host in hosts:
+            own = [configured[role] for role in groups[host.groups[0]]]
+            content = hash_values(parents[parent_image_kind(host)], site_frame, host.vars.get(OWN_SQL), own)
+            name = host.groups[0] if host.vars.get("lab_one_image") else host.name  # such hosts share an image
+            tags[host.name] = f"lab-{self.settings.name}-{name}:{content}"
+        return ImagePlan(
+            dict(sources),
+            parents,
+            tags,
+            golden=compute_golden_tag(self.topology, sources[DATABASE], installed),
+            frame=hash_values(
+                bake_frame, site_frame, [host.vars.get(OWN_SQL) for host in self.topology.group("emergency")]
+            ),
+            roles={host.name: {role: whole[role] for role in groups[host.groups[0]]} for host in hosts},
+            installed={host.name: {role: installed[role] for role in groups[host.groups[0]]} for host in hosts},
+        )
+
+    def build_missing_images(self, plan: ImagePlan, kept: Collection[str] = ()) -> None:
+        """Build a plan's missing images in parallel, but none for the servers `kept`. Raises LabError."""
+        with lock_image_cache(self.say), ThreadPoolExecutor(max_workers=2) as pool:
             try:
-                others = pool.submit(self._ensure_parent_and_host_images, PLAIN, base)
-                data = self.make_initial_database_builder(base)
-                pair = pool.submit(self._ensure_host_images, DATABASE, data.image)
-                golden = data.build_if_missing()
-                plain, hosts = others.result()
-                return LabDockerImageTags(pair.result() | hosts, golden, (data.image, plain))
+                others = pool.submit(self._ensure_host_images, plan, PLAIN, kept)
+                if needs_data := plan.golden not in self._list_local_image_tags():
+                    self._ensure_parent_image(plan, DATABASE)
+                pair = pool.submit(self._ensure_host_images, plan, DATABASE, kept)
+                if needs_data:
+                    self._make_database_builder(plan.parents[DATABASE]).build_image(plan.golden)
+                others.result()
+                pair.result()
             except BaseException:
                 # the others are not waited for
                 kill_processes_with_env(env_entry_marking_lab_processes(self.settings.state))
@@ -77,22 +132,20 @@ class ImageStore:
 
     def build_shared_images(self) -> list[str]:
         """Build the missing images that hold no passwords and no data, and return their tags. Raises LabError."""
+        plan = self.make_plan(self.ensure_sources())
         with lock_image_cache(self.say):
-            base = ensure_base_image(self.client, self.say)
-            engine = get_engine(self.settings.engine).ensure_image(self.client, base, self.say)
-            return [base, engine, self._ensure_parent_image(DATABASE, engine), self._ensure_parent_image(PLAIN, base)]
+            parents = [self._ensure_parent_image(plan, kind) for kind in (DATABASE, PLAIN)]
+        return [*self._ensure_source_tags().values(), *parents]
 
-    def make_initial_database_builder(self, base_image: str) -> GoldenImageBuilder:
-        """Return a builder for the golden image, the Docker image that holds the initial database files.
-
-        The builder needs an image with the database software. That image is built from `base_image` if missing.
+    def make_initial_database_builder(self) -> GoldenImageBuilder:
+        """Return a builder of databases on the shared image with an engine, which is built if it is missing.
 
         Raises:
             LabError: An image cannot be built.
         """
-        source = get_engine(self.settings.engine).ensure_image(self.client, base_image, self.say)
-        image = self._ensure_parent_image(DATABASE, source)
-        return GoldenImageBuilder(self.client, self.settings, self.topology, image, self.secrets, self.say)
+        plan = self.make_plan(self.ensure_sources())
+        with lock_image_cache(self.say):
+            return self._make_database_builder(self._ensure_parent_image(plan, DATABASE))
 
     def make_db_builder_from_host_image(self, group: str) -> GoldenImageBuilder:
         """Return a builder that creates a database using the Docker image of this inventory group's first host.
@@ -102,56 +155,41 @@ class ImageStore:
         Raises:
             LabError: An image cannot be built.
         """
+        plan = self.make_plan(self.ensure_sources())
         with lock_image_cache(self.say):
-            data = self.make_initial_database_builder(ensure_base_image(self.client, self.say))
-            images = self._ensure_host_images(DATABASE, data.image)
-            return replace(data, image=images[self.topology.group(group)[0].name])
+            self._ensure_host_images(plan, DATABASE)
+            return self._make_database_builder(plan.hosts[self.topology.group(group)[0].name])
 
-    def _ensure_parent_and_host_images(self, kind: str, source_image: str) -> tuple[str, dict[str, str]]:
-        shared = self._ensure_parent_image(kind, source_image)
-        return shared, self._ensure_host_images(kind, shared)
+    def _make_database_builder(self, image: str) -> GoldenImageBuilder:
+        return GoldenImageBuilder(self.client, self.settings, self.topology, image, self.secrets, self.say)
 
-    def _ensure_parent_image(self, kind: str, source_image: str) -> str:
-        """Build the common Docker image for one kind of server, unless it exists. Return the image's tag.
-
-        `kind` is DATABASE or PLAIN (no database software). `source_image` is the image to start from.
-        """
-        tag = self._compute_parent_image_tag(kind, source_image)
+    def _ensure_parent_image(self, plan: ImagePlan, kind: str) -> str:
+        """Build the shared image of the servers of one kind, DATABASE or PLAIN, unless it exists. Return its tag."""
+        tag = plan.parents[kind]
         if tag not in self._list_local_image_tags():
             self.say(_("installing what the servers {} need").format(KIND_TITLES[kind]))
-            self._build_parent_image(kind, source_image, tag)
+            self._build_parent_image(kind, plan.sources[kind], tag)
         return tag
 
-    def _ensure_host_images(self, kind: str, parent_image: str) -> dict[str, str]:
-        """Build each server's Docker image from the image `parent_image` if needed, and return {host name: tag}.
-
-        `kind` selects the servers with database software (DATABASE) or those without it (PLAIN).
-        """
+    def _ensure_host_images(self, plan: ImagePlan, kind: str, kept: Collection[str] = ()) -> None:
+        """Build the missing images of the servers of one kind, but for the servers `kept`."""
+        local_tags = self._list_local_image_tags()
         hosts = [host for host in self.topology.hosts.values() if parent_image_kind(host) == kind]
-        tags, local_tags = self._compute_host_image_tags(hosts, parent_image), self._list_local_image_tags()
-        missing = {tags[host.name]: host for host in hosts if tags[host.name] not in local_tags}
-        if missing:
+        missing = {plan.hosts[host.name]: host for host in hosts if host.name not in kept}
+        if missing := {tag: host for tag, host in missing.items() if tag not in local_tags}:
+            parent = self._ensure_parent_image(plan, kind)
             self.say(_("configuring the servers {}").format(KIND_TITLES[kind]))
-            plans = [
+            specs = [
                 DockerImageBuildSpec(
-                    host.name, parent_image, tag, _make_image_labels(self.settings, "host", tag), host.groups[0]
+                    host.name, parent, tag, _make_image_labels(self.settings, "host", tag), host.groups[0]
                 )
                 for tag, host in missing.items()
             ]
-            build_images(self.client, self.settings, SITE, plans, inventory=self.topology.inventory, tag="configure")
-        return tags
+            build_images(self.client, self.settings, SITE, specs, inventory=self.topology.inventory, tag="configure")
 
-    def _compute_parent_image_tag(self, kind: str, source_image: str) -> str:
-        roles = list_ansible_roles_for_group(BAKE, kind)
-        content = hash_values(
-            BUILDING_VERSION,
-            self._image_id(source_image),
-            hash_ansible_roles_and_playbook(roles, BAKE),
-            [hash_code_installed_by_ansible_role(role) for role in roles],
-            self.settings.engine if kind == DATABASE else "",
-            *self._list_application_debian_packages(),
-        )
-        return f"lab-{kind}:{content}"
+    def _select_global_variables(self, role: str) -> dict[str, Any]:
+        """Return the role's variables that the inventory sets for all hosts. A shared image gets no others."""
+        return {name: value for name, value in self.topology.raw["vars"].items() if name.startswith(f"{role}_")}
 
     def _list_application_debian_packages(self) -> list[str]:
         """List the extra Debian packages that the hospital's application needs.
@@ -176,24 +214,12 @@ class ImageStore:
                 self.client, self.settings, BAKE, [plan], inventory=inventory, tag="bake", extra_vars=variables, apt=apt
             )
 
-    def _compute_host_image_tags(self, hosts: list[Host], parent_image: str) -> dict[str, str]:
-        """Return the image tag of each host, by host name. Each tag contains a hash of the configuration.
-
-        The hosts of a group share one tag if they set the inventory variable `lab_one_image`.
-        """
-        inventory = copy.deepcopy(self.topology.with_second_site.inventory["all"])
+    def _inventory_without_own_sql(self) -> dict[str, Any]:
+        inventory: dict[str, Any] = copy.deepcopy(self.topology.with_second_site.inventory["all"])
         emergency = inventory["children"]["emergency"]
         for variables in (emergency.get("vars", {}), *emergency["hosts"].values()):
             variables.pop(OWN_SQL, None)
-        source, config_hash = self._image_id(parent_image), hash_values(inventory, self.secrets)
-        roles = {
-            group: hash_ansible_roles_and_playbook(list_ansible_roles_for_group(SITE, group), SITE)
-            for group in {host.groups[0] for host in hosts}
-        }
-        lab = self.settings.name
-        names = {host.name: host.groups[0] if host.vars.get("lab_one_image") else host.name for host in hosts}
-        contents = {h.name: hash_values(source, config_hash, roles[h.groups[0]], h.vars.get(OWN_SQL)) for h in hosts}
-        return {name: f"lab-{lab}-{names[name]}:{content}" for name, content in contents.items()}
+        return inventory
 
     def _image_id(self, tag: str) -> str:
         return self.client.images.get(tag).id or ""

@@ -12,8 +12,8 @@ from pydantic import BaseModel
 from lab.core.errors import BadInput, LabBusy
 from lab.core.settings import selected_site_folder, state_root_folder
 from lab.core.text import Language, Text, _, labelled
+from lab.provision.built import FILE as BUILD_RECORD
 from lab.provision.hospital import SiteReplica
-from lab.provision.replicas import IMAGE_TAGS_FILE
 from lab.replica.faults.catalogue import fault_title, load_fault_definitions
 from lab.replica.faults.registry import read_unhealed_faults_file
 from lab.site.lab_name import load_saved_lab_settings
@@ -242,7 +242,7 @@ class TraineeLabCollection:
 
     def seats(self) -> dict[str, TraineeLabController]:
         """Return the labs of this site that have servers now, and those that the instructor has added, by name."""
-        built = {path.parent.name for path in state_root_folder().glob(f"*/{IMAGE_TAGS_FILE}")}
+        built = {path.parent.name for path in state_root_folder().glob(f"*/{BUILD_RECORD}")}
         wanted = built | self._added
         for name in sorted(wanted - self._seats.keys()):
             settings = load_saved_lab_settings(name)

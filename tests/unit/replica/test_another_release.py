@@ -10,6 +10,7 @@ import pytest
 from lab.core.errors import BadInput
 from lab.core.settings import DISTRIBUTION, LabSettings, make_state_folder
 from lab.provision import replicas
+from lab.provision.built import BuildRecord
 from lab.provision.hospital import SiteReplica
 from lab.replica.docker import cleanup
 
@@ -55,7 +56,7 @@ def test_lab_up_keeps_its_data_and_names_the_command_that_replaces_them(lab):
 @pytest.mark.parametrize("was_up", [True, False])
 def test_a_replica_of_this_release_keeps_its_data(lab, was_up):
     if was_up:
-        replicas._save_image_tags(lab, Mock(hosts={}, golden="earlier build"))
+        BuildRecord(golden="earlier build", release=version(DISTRIBUTION)).save(lab.settings)
     with pytest.raises(BuildBegan):
         replicas.up(lab)
     assert not cleanup.remove_lab.called

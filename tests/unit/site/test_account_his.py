@@ -1,14 +1,13 @@
 """A site may call its account HIS. The lab's own application then has another one, and stays out of the site's."""
 
 from shutil import copytree
-from unittest.mock import Mock
 
 import pytest
 
 from lab.core.errors import BadInput
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.replica.images.golden import GoldenImageBuilder
+from lab.replica.images.golden import compute_golden_tag
 from lab.site.loader import read_site
 from lab.site.scaffold import EXAMPLE
 from lab.site.values import SPARE_ACCOUNT
@@ -55,10 +54,7 @@ def test_a_sites_own_application_logs_on_as_his(site_of, tmp_path):
 
 
 def test_the_initial_database_with_the_samples_his_is_not_used(site_of):
-    client = Mock(**{"images.get.return_value.id": "engine"})
-    secrets = {"oracle_password": "a", "his_password": "b"}
-    topologies = [topology_of(site_of(owner)) for owner in ("HIS", "CLINIC")]
-    assert len({GoldenImageBuilder(client, item.settings, item, "", secrets, print).tag() for item in topologies}) == 2
+    assert len({compute_golden_tag(topology_of(site_of(owner)), "engine", {}) for owner in ("HIS", "CLINIC")}) == 2
 
 
 def test_no_drill_locks_the_sites_account_in_place_of_the_applications(site_of):

@@ -9,7 +9,7 @@ from starlette.testclient import TestClient
 
 from lab.core.errors import LabError
 from lab.core.settings import LabSettings, save_lab_settings
-from lab.provision.replicas import IMAGE_TAGS_FILE
+from lab.provision import built
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.report import follower as ledger
 from lab.results.report.follower import LiveClientRequestStats, find_folder_of_run_in_progress
@@ -204,7 +204,7 @@ def test_outages_are_shown_from_run_to_run(
 def test_a_removed_lab_leaves_no_seat(browser: TestClient) -> None:
     settings = LabSettings("tests-1234")
     save_lab_settings(settings)
-    (settings.state / IMAGE_TAGS_FILE).touch()
+    (settings.state / built.FILE).touch()
     assert settings.name in browser.get("/?token=break").text
-    (settings.state / IMAGE_TAGS_FILE).unlink()
+    (settings.state / built.FILE).unlink()
     assert settings.name not in browser.get("/desk").text

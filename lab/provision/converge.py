@@ -1,0 +1,150 @@
+"""Applying edited roles to the running servers, which keep their data. No image is built.
+
+A server that has all edits afterwards equals the image that would be built, so `lab up` leaves it alone.
+Any other server that was touched is made again from its image.
+"""
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+import yaml
+
+from lab.core.errors import BadInput, StepFailed, suggest_names
+from lab.core.text import COMMA, Say, _
+from lab.core.topology import Host
+from lab.provision import replicas
+from lab.provision.built import BuildRecord, describe_converged, read_build_record
+from lab.provision.hospital import SiteReplica
+from lab.replica.docker.containers import RUNNING, find_container
+from lab.replica.docker.lock import lab_lock
+from lab.replica.handle import convert_docker_errors
+from lab.replica.images.content import get_role_name, read_plays
+from lab.replica.images.role_inputs import BAKE, CONFIGURE, RUN
+from lab.replica.images.store import SITE, ImagePlan
+from lab.replica.playbook import PlaybookResult
+
+LEFT_OUT = "not-converged"  # the tag of the other roles, which stay in the play for their variables
+
+
+@dataclass(frozen=True)
+class ConvergeReport:
+    """What `converge` has done.
+
+    Attributes:
+        roles: The roles that were applied, by server.
+        changed: The tasks that changed something, each with its server.
+        changed_again: Those that did so when the roles were applied a second time.
+        outdated: The servers that still lack an edit.
+        needs_new_data: Whether the initial database depends on an edit.
+    """
+
+    roles: Mapping[str, Sequence[str]]
+    changed: Sequence[str] = ()
+    changed_again: Sequence[str] = ()
+    outdated: Sequence[str] = ()
+    needs_new_data: bool = False
+
+
+def converge(replica: SiteReplica, names: Sequence[str], say: Say, *, idempotence: bool = False) -> ConvergeReport:
+    """Apply the edited roles to the running servers that have them, with their handlers.
+
+    Args:
+        names: Roles and groups that narrow this. A role that is named is applied even without an edit.
+        idempotence: Whether to apply the roles twice. Without any edit, all roles are then applied.
+
+    Raises:
+        BadInput: A name is unknown, or an edit needs a rebuild.
+        LabError: The lab is not up, or a task has failed.
+    """
+    settings, hosts = replica.settings, replica.topology.hosts
+    with lab_lock(settings), convert_docker_errors():
+        record = read_build_record(settings)
+        record.require_up(settings, list(hosts))
+        plan = replicas.prepare_image_store(replica, say).make_plan(record.sources) if record.sources else None
+        if plan is None or plan.frame != record.frame or record.is_of_another_release:
+            what = _("The inventory, a playbook or the lab has changed, and that needs a rebuild")
+            raise BadInput(what, todo=_("Run `lab up`"))
+        containers = {name: find_container(replica.client, host.container) for name, host in hosts.items()}
+        running = {name: found.id for name, found in containers.items() if found and found.status == RUNNING}
+        chosen = _choose_roles(plan, record, [hosts[name] for name in running], names, idempotence)
+        changed, changed_again = _apply(replica, plan, record, chosen, say, idempotence) if chosen else ([], [])
+        outdated = [name for name in hosts if record.roles[name] != plan.roles[name]]
+        for name, container in running.items():  # one whose own roles have no edit may share a parent image with one
+            if name not in outdated and (name in record.converged or record.hosts[name] != plan.hosts[name]):
+                record.converged[name] = describe_converged(container, plan.hosts[name])
+        record.save(settings)
+    return ConvergeReport(chosen, changed, changed_again, outdated, needs_new_data=plan.golden != record.golden)
+
+
+def _choose_roles(
+    plan: ImagePlan, record: BuildRecord, running: Sequence[Host], names: Sequence[str], idempotence: bool
+) -> dict[str, list[str]]:
+    """Return the roles to apply, by server. Raises BadInput if a name is unknown, or no running server fits."""
+    known_roles = {role for roles in plan.roles.values() for role in roles}
+    known_groups = {group for host in running for group in host.groups}
+    for name in names:
+        if name not in (known := sorted(known_roles | known_groups)):
+            what = _("{!r} is neither a role nor a group of the running servers").format(name)
+            raise BadInput(what, todo=suggest_names(name, known))
+    roles, groups = known_roles.intersection(names), known_groups.intersection(names)
+    fitting = {
+        host.name: [role for role in plan.roles[host.name] if role in roles or not roles]
+        for host in running
+        if groups.intersection(host.groups) or not groups
+    }
+    if not any(fitting.values()):
+        raise BadInput(_("No running server fits {}").format(COMMA.join(names) or "all"), todo=_("See `lab status`"))
+    edited = {
+        name: [role for role in own if record.roles[name].get(role) != plan.roles[name][role]]
+        for name, own in fitting.items()
+    }
+    chosen = fitting if roles or (idempotence and not any(edited.values())) else edited
+    return {name: own for name, own in chosen.items() if own}
+
+
+def _apply(
+    replica: SiteReplica, plan: ImagePlan, record: BuildRecord, chosen: Mapping[str, list[str]], say: Say, twice: bool
+) -> tuple[list[str], list[str]]:
+    """Apply the roles, and note that in the record. Return the tasks that changed something, for each time."""
+    pairs = [(name, role) for name, roles in chosen.items() for role in roles]
+    installs = any(record.installed[name].get(role) != plan.installed[name][role] for name, role in pairs)
+    for name, role in pairs:  # until it has ended, nobody knows what the servers have
+        record.converged[name] = record.roles[name][role] = ""
+        if installs:
+            record.installed[name][role] = ""
+    record.save(replica.settings)
+    say(_("applying {} to {}").format(COMMA.join(dict.fromkeys(role for _name, role in pairs)), COMMA.join(chosen)))
+    changed = _list_changed_tasks(_run_roles(replica, chosen, installs))
+    for name, role in pairs:
+        record.roles[name][role], record.installed[name][role] = plan.roles[name][role], plan.installed[name][role]
+    if not twice:
+        return changed, []
+    say(_("applying them again"))
+    return changed, _list_changed_tasks(_run_roles(replica, chosen, installs))
+
+
+def _run_roles(replica: SiteReplica, chosen: Mapping[str, list[str]], installs: bool) -> PlaybookResult:
+    """Run site.yml with only the chosen roles. If `installs`, the tasks of `bake` run too. Raises StepFailed."""
+    plays = []
+    for play in read_plays(SITE):
+        by_roles: dict[tuple[str, ...], list[str]] = {}
+        for name, roles in chosen.items():
+            if replica.topology.host(name).groups[0] in play["hosts"]:
+                by_roles.setdefault(tuple(roles), []).append(name)
+        for wanted, servers in by_roles.items():
+            entries = [role if isinstance(role, dict) else {"role": role} for role in play["roles"]]
+            entries = [role if get_role_name(role) in wanted else role | {"tags": [LEFT_OUT]} for role in entries]
+            plays.append(play | {"hosts": servers, "roles": entries})
+    playbook = replica.settings.state / "converge.yml"
+    playbook.write_text(yaml.safe_dump(plays, sort_keys=False, allow_unicode=True))
+    tags = [*([BAKE] if installs else []), CONFIGURE, RUN]
+    try:
+        return replicas.apply(replica, playbook, tags=tags, environment={"ANSIBLE_SKIP_TAGS": LEFT_OUT})
+    except StepFailed as error:
+        if installs:
+            error.todo = _("{}. A task that downloads something needs a rebuild: run `lab up`").format(error.todo)
+        raise
+
+
+def _list_changed_tasks(result: PlaybookResult) -> list[str]:
+    return [f"{task.host}: {task.name}" for task in result.tasks if task.status == "changed"]
