@@ -56,7 +56,7 @@ def compute_golden_tag(topology: Topology, engine_image_id: str, installed: Mapp
 
 def find_schema_owner(topology: Topology) -> str:
     """Return the account that has the initial data."""
-    return str(topology.group(GROUP)[0].vars.get("his_schema_owner", "his"))
+    return str(topology.group(GROUP)[0].vars.get("his_schema_owner", "HIS"))
 
 
 @dataclass(frozen=True)

@@ -87,7 +87,7 @@ def test_the_packages_that_read_users_files_do_not_decode_them():
     exceptions = {
         "site/locust_imports.py",  # the lab's own files, like the next three
         "site/scaffold.py",
-        "provision/replicas.py",
+        "provision/built.py",
         "provision/trial_load.py",
         "verify/change/inventory_files.py",  # it looks for ASCII names in files of any kind
     }
