@@ -322,7 +322,8 @@ def _start_as_planned(replica: SiteReplica, plan: ImagePlan, kept: Mapping[str, 
     """Start the servers from the plan's images, but those `kept` from their own. Record that, and remove old images."""
     old = read_build_record(replica.settings)
     # One that was converged with another edit differs from its image, even if that is the planned one.
-    names = (replica.topology.all_hosts[name].container for name in old.converged if name not in kept)
+    changed = old.converged.keys() - kept.keys()
+    names = (host.container for host in replica.topology.hosts.values() if host.name in changed)
     remove_containers(replica.client, filter(None, (find_container(replica.client, name) for name in names)))
     new = BuildRecord(
         hosts=plan.hosts | dict(kept),
