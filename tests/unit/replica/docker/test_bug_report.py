@@ -56,7 +56,7 @@ def report(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
 
 def test_no_marked_value_is_in_the_report(report: dict[str, str], tmp_path: Path) -> None:
     assert find_marks(tmp_path / "out") == []
-    assert len(find_marks(tmp_path)) == 4
+    assert len(find_marks(tmp_path)) == 5
 
 
 def test_a_run_of_release_3_0_with_a_rows_keys_is_left_out(report: dict[str, str]) -> None:
