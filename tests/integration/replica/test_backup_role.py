@@ -5,7 +5,7 @@ import os
 import subprocess
 import sys
 import time
-from dataclasses import asdict, replace
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -21,7 +21,7 @@ from lab.services.emergency.settings import EmergencySettings
 from standin.datapump.dumpfile import DumpReader
 from standin.datapump.messages import JobFailed
 from tests.integration.services.emergency.test_dump_source import COMMAND
-from tests.integration.services.emergency.test_nightly import settings_in
+from tests.integration.services.emergency.test_nightly import format_settings, settings_in
 from tests.playbooks import unguarded
 
 pytestmark = pytest.mark.thorough
@@ -63,7 +63,7 @@ def settings(database: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> 
     settings.parfile.write_text("ENCRYPTION_PASSWORD=hush\n")
     Path("backup.par").write_text("USERID=system/manager@//127.0.0.1:1521/XEPDB1\nENCRYPTION_PASSWORD=hush\n")
     Path("source.env").write_text(f"DIRECTORY={tmp_path}\nSCHEMA=BACKED\n")
-    Path("emergency.json").write_text(json.dumps(asdict(settings), default=str))
+    Path("emergency.json").write_text(format_settings(settings))
     for tool in ("expdp", "impdp", "lab-dumpcheck"):
         install_data_pump(tool)
     install("sqlplus", f'{SQLPLUS} "$@"')

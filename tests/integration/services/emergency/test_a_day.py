@@ -3,7 +3,7 @@
 import json
 from collections.abc import Iterator
 from contextlib import ExitStack, suppress
-from dataclasses import asdict, replace
+from dataclasses import replace
 from pathlib import Path
 from random import Random
 from typing import Any
@@ -24,7 +24,7 @@ from lab.services.emergency.checksums import with_current_checksums
 from lab.services.emergency.copies import DatabaseCopy, DatabaseCopyCatalog, utc_now, write_database_copy_catalog
 from tests.integration.connection_loss import Dying
 from tests.integration.sample.his.hospital import Hospital, hospital_of_its_own
-from tests.integration.services.emergency.test_nightly import settings_in
+from tests.integration.services.emergency.test_nightly import format_settings, settings_in
 
 BUSINESS = ("operations", "registrations", "prescriptions", "prescription_lines", "invoices", "charges")
 
@@ -288,7 +288,7 @@ def test_commands_run_and_report_missing_input(emergency: Hospital, main: Hospit
     copy = with_current_checksums(settings, DatabaseCopy("HIS", utc_now().isoformat(), 1, 1, "whole", 1, {}))
     write_database_copy_catalog(settings.state, DatabaseCopyCatalog(copy))
     path = tmp_path / "emergency.json"
-    path.write_text(json.dumps(asdict(settings), default=str))
+    path.write_text(format_settings(settings))
 
     def say(*words: str, types: str = "") -> Result:
         return CliRunner().invoke(load_cli(), ["--settings", str(path), *words], input=types)

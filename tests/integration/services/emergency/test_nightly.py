@@ -77,6 +77,11 @@ def settings_in(directory: Path, **changed: Any) -> EmergencySettings:
     return replace(made, **changed)
 
 
+def format_settings(settings: EmergencySettings) -> str:
+    """The settings as the role writes them for a site without a file of SQL."""
+    return json.dumps(asdict(settings) | {"own": ""}, default=str)
+
+
 @pytest.fixture
 def settings(tmp_path: Path) -> EmergencySettings:
     made = settings_in(tmp_path)
@@ -144,7 +149,7 @@ def world(monkeypatch: pytest.MonkeyPatch) -> World:
     monkeypatch.setattr(nightly, "open_connection", made.connected)
     monkeypatch.setattr(nightly, "read_schema_statistics", lambda facts, _: facts)
     monkeypatch.setattr(nightly, "read_main_code", lambda _: SchemaCode(OwnerNames("HIS", ())))
-    monkeypatch.setattr(nightly, "list_transaction_tables", lambda _: ["OPERATIONS"])
+    monkeypatch.setattr(nightly, "list_transaction_tables", lambda *_: ["OPERATIONS"])
     return made
 
 
@@ -408,7 +413,7 @@ def test_settings_that_cannot_be_used_give_a_one_line_error(tmp_path: Path) -> N
     path = tmp_path / "emergency.json"
     with pytest.raises(BadInput, match="settings cannot be read"):
         read_settings(path)
-    values = json.loads(json.dumps(asdict(settings_in(tmp_path, scope="half")), default=str))
+    values = json.loads(format_settings(settings_in(tmp_path, scope="half")))
     path.write_text(json.dumps(values))
     with pytest.raises(BadInput, match="Unknown scope"):
         read_settings(path)
@@ -417,7 +422,7 @@ def test_settings_that_cannot_be_used_give_a_one_line_error(tmp_path: Path) -> N
 def test_a_custom_site_has_its_own_ledger_table(tmp_path: Path) -> None:
     path, own = tmp_path / "emergency.json", tmp_path / "own.json"
     own.write_text(json.dumps({"ledger": "lab_operations", "operations": {"hire": [["DELETE FROM t", []]]}}))
-    values = json.loads(json.dumps(asdict(settings_in(tmp_path)), default=str))
+    values = json.loads(format_settings(settings_in(tmp_path)))
     for setting, ledger in (("", "operations"), (str(own), "lab_operations")):
         path.write_text(json.dumps({**values, "own": setting}))
         assert read_settings(path).own.ledger == ledger

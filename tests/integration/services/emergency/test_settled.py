@@ -2,7 +2,6 @@
 
 import json
 from collections.abc import Callable
-from dataclasses import asdict
 from pathlib import Path
 from unittest.mock import MagicMock
 
@@ -14,7 +13,7 @@ from lab.services.emergency import declaration
 from lab.services.emergency.business import MergeResult, UnresolvedMergeConflict
 from lab.services.emergency.merge_script import MERGE_SCRIPT
 from lab.services.emergency.settings import EmergencySettings
-from tests.integration.services.emergency.test_nightly import settings_in
+from tests.integration.services.emergency.test_nightly import format_settings, settings_in
 
 STOCK = UnresolvedMergeConflict("op-1", "drug 3 is not in stock")
 INVOICE = UnresolvedMergeConflict("op-2", "invoice 7 is on no roll")
@@ -34,7 +33,7 @@ def settings(tmp_path: Path) -> EmergencySettings:
 @pytest.fixture
 def merge(settings: EmergencySettings, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Merge:
     """Provide a function that runs a merge with the given conflicts, and returns whether the day counts as merged."""
-    (path := tmp_path / "emergency.json").write_text(json.dumps(asdict(settings), default=str))
+    (path := tmp_path / "emergency.json").write_text(format_settings(settings))
     monkeypatch.setattr(command, "open_connection", MagicMock())
     monkeypatch.setattr(EmergencySettings, "hooks", hooks := MagicMock())
 

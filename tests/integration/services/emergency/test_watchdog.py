@@ -20,6 +20,7 @@ from lab.services.emergency.copies import (
 from lab.services.emergency.notification import FILE, read_saved_alarm_message, save_and_send_alarm_message
 from lab.services.emergency.settings import EmergencySettings
 from lab.services.emergency.watchdog import alarm_if_nightly_copy_missing
+from tests.integration.services.emergency.test_nightly import format_settings
 
 from .test_nightly import YESTERDAY, settings_in
 
@@ -94,7 +95,7 @@ def test_an_undeliverable_notice_is_reported_and_kept(settings: EmergencySetting
 
 def test_the_command_answers_by_its_exit_status(settings: EmergencySettings, tmp_path: Path) -> None:
     path = tmp_path / "emergency.json"
-    path.write_text(json.dumps(asdict(settings), default=str))
+    path.write_text(format_settings(settings))
     done = CliRunner().invoke(cli, ["--settings", str(path), "watch"])
     assert done.exit_code == 1
     assert "hours old" in json.loads(done.stdout)["missed"]
