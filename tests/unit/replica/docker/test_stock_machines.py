@@ -152,6 +152,7 @@ def test_a_bug_report_has_the_logs_and_no_secret(tmp_path: Path, monkeypatch) ->
     bug_report.keep_server_logs(topology.read_topology(LabSettings()), "true")
     log = log.replace("ORA-01017", "after the reset")
     (tmp_path / "procedure" / "2026").mkdir(parents=True)
+    (tmp_path / "procedure" / "2026" / "run.json").write_text('{"schema": 9, "real_data": false}')
     (tmp_path / "procedure" / "2026" / "state.json").write_text('{"servers": "PARAMETER", "tables": "a patient"}')
     bug_report.write_bug_report(tmp_path / "a.zip", topology.read_topology(LabSettings()), "true")
     with zipfile.ZipFile(tmp_path / "a.zip") as archive:
