@@ -108,7 +108,7 @@ def _apply(
     """Apply the roles, and note that in the record. Return the tasks that changed something, for each time."""
     pairs = [(name, role) for name, roles in chosen.items() for role in roles]
     installs = any(record.installed[name].get(role) != plan.installed[name][role] for name, role in pairs)
-    for name, role in pairs:  # until it has ended, nobody knows what the servers have
+    for name, role in pairs:  # if the playbook stops half-way, the servers' state is unknown
         record.converged[name] = record.roles[name][role] = ""
         if installs:
             record.installed[name][role] = ""

@@ -63,7 +63,7 @@ def store_schema_load(cursor: oracledb.Cursor, load: SchemaLoad) -> None:
 
 
 def read_schema_load(cursor: oracledb.Cursor) -> SchemaLoad:
-    """Read the record. Raises oracledb.Error, and StepFailed if somebody has deleted its rows."""
+    """Read the record. Raises oracledb.Error, and StepFailed if its rows were deleted."""
     text = "".join(part for (part,) in cursor.execute(READ_PARTS))
     if not text:
         raise StepFailed(_("The record of how the schema was loaded is gone"), todo=_("Run `lab reset`"))

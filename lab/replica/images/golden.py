@@ -1,6 +1,6 @@
 """The golden data: a database with the hospital's schema and data in it, made once and copied into each new lab.
 
-All labs share it, so its passwords are random ones that nobody keeps. A lab sets its own when it first opens its copy.
+All labs share it, so its passwords are random, and are not stored. A lab sets its own when it first opens its copy.
 """
 
 from collections.abc import Iterator, Mapping

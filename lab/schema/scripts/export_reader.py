@@ -271,7 +271,7 @@ def _read_part(path: Path, text: str, line: int) -> list[ExportedStatement]:
 
 
 def _refuse_unclosed_remark(last: ExportedStatement) -> None:
-    """Such a statement holds all that follows it, which would be passed over or left out with it."""
+    """Such a statement holds all that follows it, which would be skipped or left out with it."""
     if STORED_CODE.match(last.sql) or COMMAND.match(last.sql):  # they end with a line, whatever stands before it
         return
     for token in REMARK.finditer(last.sql):
