@@ -1,5 +1,6 @@
 """Applying edited roles to the running servers, which keep their data. No image is built.
 
+A cold spare is switched on for that, so that it has the edits however it is started later.
 A server that has all edits afterwards equals the image that would be built, so `lab up` leaves it alone.
 Any other server that was touched is made again from its image.
 """
@@ -15,6 +16,7 @@ from lab.core.topology import Host
 from lab.provision import replicas
 from lab.provision.built import BuildRecord, describe_converged, read_build_record
 from lab.provision.hospital import SiteReplica
+from lab.provision.spares import spares_switched_on
 from lab.replica.docker.containers import RUNNING, find_container
 from lab.replica.docker.lock import lab_lock
 from lab.replica.handle import convert_docker_errors
@@ -65,7 +67,11 @@ def converge(replica: SiteReplica, names: Sequence[str], say: Say, *, idempotenc
             what = _("The inventory, a playbook or the lab has changed, and that needs a rebuild")
             raise BadInput(what, todo=_("Run `lab up`"))
         containers = {name: find_container(replica.client, host.container) for name, host in hosts.items()}
-        running = {name: found.id for name, found in containers.items() if found and found.status == RUNNING}
+        running = {
+            name: container.id
+            for name, container in containers.items()
+            if container and (container.status == RUNNING or hosts[name].is_cold_spare)
+        }
         chosen = _choose_roles(plan, record, [hosts[name] for name in running], names, idempotence)
         changed, changed_again = _apply(replica, plan, record, chosen, say, idempotence) if chosen else ([], [])
         outdated = [name for name in hosts if record.roles[name] != plan.roles[name]]
@@ -114,13 +120,14 @@ def _apply(
             record.installed[name][role] = ""
     record.save(replica.settings)
     say(_("applying {} to {}").format(COMMA.join(dict.fromkeys(role for _name, role in pairs)), COMMA.join(chosen)))
-    changed = _list_changed_tasks(_run_roles(replica, chosen, installs))
-    for name, role in pairs:
-        record.roles[name][role], record.installed[name][role] = plan.roles[name][role], plan.installed[name][role]
-    if not twice:
-        return changed, []
-    say(_("applying them again"))
-    return changed, _list_changed_tasks(_run_roles(replica, chosen, installs))
+    with spares_switched_on(replica, chosen):
+        changed = _list_changed_tasks(_run_roles(replica, chosen, installs))
+        for name, role in pairs:
+            record.roles[name][role], record.installed[name][role] = plan.roles[name][role], plan.installed[name][role]
+        if not twice:
+            return changed, []
+        say(_("applying them again"))
+        return changed, _list_changed_tasks(_run_roles(replica, chosen, installs))
 
 
 def _run_roles(replica: SiteReplica, chosen: Mapping[str, list[str]], installs: bool) -> PlaybookResult:
@@ -139,7 +146,7 @@ def _run_roles(replica: SiteReplica, chosen: Mapping[str, list[str]], installs: 
     playbook.write_text(yaml.safe_dump(plays, sort_keys=False, allow_unicode=True))
     tags = [*([BAKE] if installs else []), CONFIGURE, RUN]
     try:
-        return replicas.apply(replica, playbook, tags=tags, environment={"ANSIBLE_SKIP_TAGS": LEFT_OUT})
+        return replicas.apply(replica, playbook, limit="", tags=tags, environment={"ANSIBLE_SKIP_TAGS": LEFT_OUT})
     except StepFailed as error:
         if installs:
             error.todo = _("{}. A task that downloads something needs a rebuild: run `lab up`").format(error.todo)

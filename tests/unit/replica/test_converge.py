@@ -1,5 +1,6 @@
 """Which roles `lab converge` applies, and which servers a later `lab up` keeps. Docker and Ansible are doubles."""
 
+from contextlib import nullcontext
 from copy import deepcopy
 from importlib.metadata import version
 from types import SimpleNamespace
@@ -18,7 +19,7 @@ from lab.provision.hospital import SiteReplica
 from lab.replica.images.store import DATABASE, PLAIN, ImageStore
 from lab.replica.playbook import AnsibleTaskResult, PlaybookResult
 
-APPLICATION = ["appserver-1", "appserver-2", "emergency-server"]
+APPLICATION = ["appserver-1", "appserver-2", "appserver-3", "emergency-server"]
 
 
 class Lab:
@@ -37,7 +38,7 @@ class Lab:
             host.container: SimpleNamespace(id=host.name, status="created" if host.is_cold_spare else "running")
             for host in topology.hosts.values()
         }
-        self.changes, self.runs = [], []
+        self.changes, self.runs, self.switched_on = [], [], []
 
     def edit(self, role, installed=False):
         for name, roles in self.plan.roles.items():
@@ -46,7 +47,7 @@ class Lab:
                 self.plan.hosts[name] += "x"
                 self.plan.installed[name][role] += "x" * installed
 
-    def apply(self, _replica, playbook, tags, environment):
+    def apply(self, _replica, playbook, limit, tags, environment):
         applied = {
             host: [
                 role["role"] for role in play["roles"] if environment["ANSIBLE_SKIP_TAGS"] not in role.get("tags", ())
@@ -75,16 +76,20 @@ def lab(tmp_path, monkeypatch):
     lab = Lab()
     monkeypatch.setattr(replicas, "prepare_image_store", lambda *_: Mock(make_plan=lambda _sources: lab.plan))
     monkeypatch.setattr(replicas, "apply", lab.apply)
+    monkeypatch.setattr(
+        converging, "spares_switched_on", lambda _replica, names: nullcontext(lab.switched_on.extend(names))
+    )
     for module in (replicas, converging):
         monkeypatch.setattr(module, "find_container", lambda _client, name: lab.containers.get(name))
     return lab
 
 
-def test_only_the_edited_role_goes_to_the_running_servers_that_have_it(lab):
+def test_only_the_edited_role_goes_to_the_servers_that_have_it_and_to_the_spare(lab):
     lab.edit("app_server")
     report = lab.converge()
     assert lab.runs == [(dict.fromkeys(APPLICATION, ["app_server"]), ["configure", "run"])]
-    assert report.outdated == ["appserver-3"]
+    assert report.outdated == []
+    assert lab.switched_on == APPLICATION
     assert lab.list_kept() == APPLICATION
     assert not lab.converge().roles
 
