@@ -5,6 +5,7 @@ import platform
 import re
 import subprocess
 from contextlib import suppress
+from functools import cache
 from importlib.metadata import PackageNotFoundError, version
 
 from lab.core.errors import LabError
@@ -19,6 +20,7 @@ from lab.workload.config import RateAndTimeouts
 PACKAGES = ("lab", "ansible-core", "oracledb", "docker")
 
 
+@cache
 def package_versions() -> dict[str, str]:
     """Return the versions of Python and the main packages, by name."""
     numbers = {"python": platform.python_version()}

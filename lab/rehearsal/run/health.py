@@ -234,22 +234,38 @@ class _SteadyStateProbe:
     def is_settled(self) -> bool:
         if self.power_on and registry.start_stopped_servers(self.replica):
             clear_cluster_failures(self.replica)
+            self.healthy_since = None
+        # The full set includes the quick checks, so these need not run just before it.
+        if (self.quick or not self._has_stayed_healthy()) and not self._passes_quick_checks():
+            return False
+        if not self._has_stayed_healthy():
+            return False
+        if not self.quick:
+            self.on_status(status := run_replica_health_checks(self.replica, parallel=PARALLEL_CHECKS))
+            self.errors = [*filterfalse(self.ignore, status.errors)]
+        return self._judge_errors()
+
+    def _has_stayed_healthy(self) -> bool:
+        return self.healthy_since is not None and time.monotonic() - self.healthy_since >= self.stay_healthy_s
+
+    def _judge_errors(self) -> bool:
+        """Tell whether waiting is of no use. If it is, the replica must stay healthy anew."""
+        if all(error.code in PERMANENT_ERRORS for error in self.errors):
+            return True
+        self.healthy_since = None
+        self.stay_healthy_s = min(self.stay_healthy_s, RECHECK_S)
+        return False
+
+    def _passes_quick_checks(self) -> bool:
         self.errors = [*filterfalse(self.ignore, _run_quick_health_checks(self.replica))]
         if self.power_on and self.errors:
             registry.finish_healing(self.replica)
         if self.power_on and any(error.code is Code.ARRAY_DISK for error in self.errors):
             with suppress(StepFailed):  # the disk may still be starting
                 rebuild_failed_disks(self.replica.topology)
-        if any(error.code not in PERMANENT_ERRORS for error in self.errors):
-            self.healthy_since, self.stay_healthy_s = None, min(self.stay_healthy_s, RECHECK_S)
-            return False
-        self.healthy_since = time.monotonic() if self.healthy_since is None else self.healthy_since
-        if time.monotonic() - self.healthy_since < self.stay_healthy_s:
-            return False
-        if not self.quick:
-            self.on_status(status := run_replica_health_checks(self.replica, parallel=PARALLEL_CHECKS))
-            self.errors = [*filterfalse(self.ignore, status.errors)]
-        return all(error.code in PERMANENT_ERRORS for error in self.errors)
+        if self._judge_errors() and self.healthy_since is None:
+            self.healthy_since = time.monotonic()
+        return self.healthy_since is not None
 
 
 def wait_for_steady_state(

@@ -17,7 +17,7 @@ from lab.core.terms import translate_status_word
 from lab.core.text import restored
 from lab.core.topology import Host, Topology
 from lab.replica.docker.array import ArrayStatus, array_status, read_controller_status
-from lab.replica.docker.containers import RUNNING, SWITCHED_OFF, find_container
+from lab.replica.docker.containers import MAX_PARALLEL, RUNNING, SWITCHED_OFF, find_container
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.standby import (
     APPSERVER_GROUPS,
@@ -142,18 +142,17 @@ def read_lab_status(client: docker.DockerClient, topology: Topology, *, ask_serv
     """
     hosts = tuple(_host_status(client, host) for host in topology.hosts.values())
     running = {host.name for host in hosts if host.state == RUNNING}
-    sites = read_status_of_both_sites(topology, examine=ask_servers) if running else {}
-    expected = tuple(host.name for host in topology.group(APPSERVER_GROUPS[choose_site_to_serve_clients(sites)]))
-    with ThreadPoolExecutor() as pool:
-        serving = tuple(
-            compress(
-                expected,
-                pool.map(lambda name: name in running and can_appserver_commit_transaction(topology, name), expected),
-            )
-        )
-    array = (array_status if ask_servers else read_controller_status)(topology, running)
-    settings, active = topology.settings, _find_node_with_vip(topology, running) if ask_servers else None
-    return LabStatus(settings.name, settings.engine, array, hosts, active, serving, expected, sites=sites)
+    with ThreadPoolExecutor(MAX_PARALLEL) as pool:
+        array = pool.submit(array_status if ask_servers else read_controller_status, topology, running)
+        active = pool.submit(_find_node_with_vip, topology, running if ask_servers else ())
+        sites = read_status_of_both_sites(topology, examine=ask_servers) if running else {}
+        expected = tuple(host.name for host in topology.group(APPSERVER_GROUPS[choose_site_to_serve_clients(sites)]))
+        commits = pool.map(lambda name: name in running and can_appserver_commit_transaction(topology, name), expected)
+        serving = tuple(compress(expected, commits))
+    settings = topology.settings
+    return LabStatus(
+        settings.name, settings.engine, array.result(), hosts, active.result(), serving, expected, sites=sites
+    )
 
 
 def active_node(client: docker.DockerClient, topology: Topology) -> str | None:

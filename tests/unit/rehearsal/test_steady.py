@@ -42,6 +42,17 @@ def test_waiting_for_steady_state_checks_health_and_times_out(
     assert (now[0], check.call_count) == (seconds, full_checks)
 
 
+def test_the_quick_checks_do_not_run_just_before_the_full_set_that_includes_them(monkeypatch) -> None:
+    calls, now = [], [0.0]
+    monkeypatch.setattr("time.monotonic", lambda: now[0])
+    monkeypatch.setattr("lab.core.wait._sleep_or_raise_on_cancel", lambda slept, _: now.__setitem__(0, now[0] + slept))
+    monkeypatch.setattr(health, "_run_quick_health_checks", lambda _: calls.append(("quick", now[0])) or [])
+    full = lambda *_, **__: calls.append(("full", now[0])) or Mock(errors=[])  # noqa: E731
+    monkeypatch.setattr(health, "run_replica_health_checks", full)
+    assert health.wait_for_steady_state(Mock(), 9, 2) == []
+    assert calls == [("quick", 0), ("quick", 1), ("full", 2)]
+
+
 @pytest.mark.parametrize(("errors", "timeouts_s"), [(FAILED, [10]), (OFF + FAILED, [10]), (OFF, [10, 110])])
 def test_a_failed_unit_ends_the_first_wait_and_no_wait_is_silent(monkeypatch, errors: list, timeouts_s: list) -> None:
     wait = Mock(return_value=format_problem_lines(errors))
