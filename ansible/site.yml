@@ -64,3 +64,9 @@
   roles:
     - common
     - bmc
+
+- name: Configure a site's own servers, before its playbook does
+  hosts: plain_servers
+  gather_facts: false
+  roles:
+    - common

@@ -18,7 +18,7 @@ import pytest
 from lab.core.settings import PROJECT, make_state_folder, state_root_folder
 from lab.results.store import list_runs_in_folder
 from lab.results.verdict import Outcome
-from tests import dba_site
+from tests import dba_site, own_servers_site
 from tests.oracle_double import EDITIONS, build_double
 from tests.replica.test_login_application import write_site
 from tests.tiers import VERSION
@@ -64,6 +64,10 @@ SETUPS = {
             [*LAB, "drill", "selftest", "back-from-lunch", "half-way", "flooded", "not-before-tomorrow"],
             [*LAB, "verify", "county/changes/column.yml"],
         ),
+    ),
+    "own-servers": Setup(
+        [*LAB, "rehearse"],
+        lambda folder: {"LAB_SITE": str(own_servers_site.write_site(folder / "city", with_application=True))},
     ),
     "xe-double": Setup(["make", "--no-print-directory", "-C", str(PROJECT), "rehearse-oracle"], build_xe_double),
 }

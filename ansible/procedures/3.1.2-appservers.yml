@@ -3,7 +3,7 @@
 #
 #   ansible-playbook -i .lab/hospital/inventory ansible/procedures/3.1.2-appservers.yml -e failed_server=appserver-1
 #
-# other_server_failed_too: true where both have failed, both named in failed_server, separated by a comma; the spare server is
+# other_server_failed_too: true where all have failed, all named in failed_server, separated by commas; the spare server is
 # then brought up.
 # Where only one program fails there is nothing to do: the server's HttpServer goes on with the other one.
 - name: Preflight, which changes nothing
@@ -15,7 +15,7 @@
     - name: Require the name of the failed server
       ansible.builtin.assert:
         that: failed_server is defined and failed_server.split(',') is subset(groups['appservers'])
-        fail_msg: "failed_server must name one of {{ groups['appservers'] | join(', ') }}, or both, separated by a comma"
+        fail_msg: "failed_server must name one of {{ groups['appservers'] | join(', ') }}, or several, separated by commas"
         quiet: true
       run_once: true
 
@@ -70,7 +70,7 @@
   gather_facts: false
   tags: [B]
   vars:
-    other_server: "{{ groups['appservers'] | difference([failed_server]) | first }}"
+    other_server: "{{ groups['appservers'] | reject('in', failed_server.split(',')) | first | default('') }}"
   roles:
     - role: human_step
       human_step_clause: 3.1.2-B

@@ -6,8 +6,10 @@ from contextlib import suppress
 from pathlib import Path
 
 from lab.core.errors import BadInput, suggest_names
+from lab.core.site_servers import OWN_GROUPS
 from lab.core.suffixes import list_by_suffix
-from lab.core.text import SEMICOLON, Text, _, labelled
+from lab.core.text import COMMA, SEMICOLON, Text, _, labelled
+from lab.core.topology import Host
 from lab.plan.catalogue import EmergencyPlan, read_base_plan, read_emergency_plan
 from lab.plan.letterhead import read_letterhead
 from lab.plan.procedure import Procedure
@@ -26,18 +28,21 @@ from lab.training.drills.drill import SITE_DRILLS_FOLDER, load_drills_from_folde
 SCRIPTS = {"merge": MERGE_SCRIPT, "counters": COUNTERS_SCRIPT}  # by the attribute of `Site`
 
 
-def find_plan_drill_and_form_errors(folder: Path) -> Iterator[str]:
+def find_plan_drill_and_form_errors(folder: Path, site: Site | None = None) -> Iterator[str]:
     """Validate a hospital's emergency plan and related files, and yield a message for each error.
 
     `folder` is the hospital's configuration folder. The check covers the plan's procedures, the runbook
     letterhead, the production inventory, the training drills and the staff roles that are named for paper forms.
     """
+    replica = list_replica_servers()
     try:
         plan = read_emergency_plan(site_plan=folder / "plan")
         for procedure in plan.procedures.values():
             for problem in _find_procedure_problems(procedure):
                 yield _("plan/procedures/{}.yml: {}").format(procedure.id, problem)
-        yield from _find_unknown_servers(plan, folder / "production")
+        with suppress(BadInput):  # the inventory's errors are reported by the other site checks
+            replica = [*site.topology.all_hosts.values()] if site else replica
+        yield from _find_unknown_servers(plan, folder / "production", replica)
         read_letterhead(folder)
         deque(load_drills_from_folder(folder / SITE_DRILLS_FOLDER, plan), maxlen=0)
         for name, role in _read_paper_form_role_per_operation(folder / "operations"):
@@ -48,6 +53,19 @@ def find_plan_drill_and_form_errors(folder: Path) -> Iterator[str]:
     except BadInput as error:
         file, line = error.where.removeprefix(f"{folder}/"), BadInput(error.what, todo=error.todo).format_one_line()
         yield labelled(file, line) if file else line
+
+
+def describe_servers(site: Site) -> Iterator[str]:
+    """Yield a line for each of the lab's groups in which the site's inventory has servers. Raises BadInput."""
+    names: dict[str, list[str]] = {}
+    for name, host in site.servers.get("hosts", {}).items():
+        own = site.topology.with_second_site.host(name).name
+        title = _("your own servers") if host["groups"][0] in OWN_GROUPS else host["groups"][0]
+        names.setdefault(title, []).append(name if own == name else _("{} (the lab's {})").format(name, own))
+    if names:
+        yield _("Servers:")
+    for title, members in names.items():
+        yield Text("  ", "  ") + labelled(title, COMMA.join(members))
 
 
 def describe_procedures(site: Site, rehearsals: Sequence[Rehearsal], obstacles: Sequence[Obstacle]) -> Iterator[str]:
@@ -91,13 +109,13 @@ def find_unknown_accepted_checkers(names: Sequence[str]) -> Iterator[str]:
             yield labelled("site.yml: accept_unchecked", error.format_one_line())
 
 
-def _find_unknown_servers(plan: EmergencyPlan, inventory: Path) -> Iterator[str]:
+def _find_unknown_servers(plan: EmergencyPlan, inventory: Path, replica: Sequence[Host]) -> Iterator[str]:
     """Yield a message for each `at` that selects no server, in the replica or in production. Raises BadInput."""
     production = read_production_inventory(inventory) if inventory.is_dir() else []
     for clause in plan.clauses.values():
         for entry in clause.hand:
             for pattern in entry.at:
-                if not select_servers(pattern, list_replica_servers()) and not select_servers(pattern, production):
+                if not select_servers(pattern, replica) and not select_servers(pattern, production):
                     yield _("plan/clauses: {}: `at` has {!r}, which is in none of the plan's groups").format(
                         clause.id, pattern
                     )

@@ -15,6 +15,7 @@ from typing import Any
 
 from lab.core.errors import BadInput, format_valid_choices_hint
 from lab.core.plugins import PrivacyPlugin, find_package, load_plugin
+from lab.core.site_servers import SiteServers
 from lab.core.text import _
 
 DISTRIBUTION = "failover-lab"
@@ -51,6 +52,7 @@ class LabSettings:
         standby: Whether the replica has the second site, with the standby database.
         keep_standby: Whether the user asked for that site. If not, a rehearsal that does not need it removes it.
         data_gib: The measured size of a site's own data, rounded up. It is 0 if they are small.
+        servers: The servers and addresses of a site's inventory.
     """
 
     name: str = DEFAULT_NAME
@@ -63,6 +65,7 @@ class LabSettings:
     standby: bool = False
     keep_standby: bool = False
     data_gib: int = 0
+    servers: SiteServers = field(default_factory=SiteServers)
 
     @property
     def data_allowance_s(self) -> int:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ipaddress
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any
@@ -14,6 +14,7 @@ import yaml
 from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import ANSIBLE, LabSettings, merge_ansible_group_variables
+from lab.core.site_servers import CLIENT_ADDRESS, add_site_servers, list_free_numbers, parse_address
 from lab.core.text import _
 from lab.core.textfile import read_user_file
 from lab.core.yamlsyntax import LOADER
@@ -53,6 +54,7 @@ class Host:
 
     Attributes:
         container: The name of the server's Docker container.
+        groups: Its group in the lab's inventory, and then those in a site's.
         addresses: The server's IPv4 address in each network, by network name.
     """
 
@@ -84,13 +86,19 @@ class Host:
 
 @dataclass(frozen=True)
 class Topology:
-    """The networks, hosts and service addresses of one lab."""
+    """The networks, hosts and service addresses of one lab.
+
+    Attributes:
+        aliases: The host that each other name stands for: a site's name for one of the lab's servers, or the lab's
+            name for one of a site's.
+    """
 
     settings: LabSettings
     networks: dict[str, Network]
     all_hosts: dict[str, Host]
     service_addresses: dict[str, str]
     raw: dict[str, Any]
+    aliases: dict[str, str] = field(default_factory=dict)
 
     @cached_property
     def hosts(self) -> dict[str, Host]:
@@ -129,8 +137,40 @@ class Topology:
         """The IP addresses of every host and service name. Only the SCAN name has several."""
         hosts = {host.name: next(iter(host.addresses.values())) for host in self.all_hosts.values() if host.addresses}
         service = {name.replace("_", "-"): address for name, address in self.service_addresses.items()}
-        single = {name: (address,) for name, address in (hosts | service).items()}
+        others = {alias: hosts[name] for alias, name in self.aliases.items()}
+        for name, server in self.settings.servers.get("hosts", {}).items():
+            if server["address"] and not parse_address(server["address"]):
+                others[server["address"]] = (others | hosts)[name]
+        single = {name: (address,) for name, address in (others | hosts | service).items()}
         return {**single, SCAN_NAME: self.scan_addresses}
+
+    @cached_property
+    def production_addresses(self) -> dict[str, str]:
+        """The address on the replica's LAN that replaces each of those in a site's inventory."""
+        servers, lan, numbers = self.settings.servers, self.networks[LAN], list_free_numbers(self.raw)
+        owners = {host["address"]: name for name, host in servers.get("hosts", {}).items()}
+        owners = servers.get("addresses", {}) | owners
+        return {
+            address: self.addresses_by_name[name][0] if name else lan.address(next(numbers))
+            for address, name in owners.items()
+            if parse_address(address)
+        }
+
+    def list_unused_addresses(self) -> list[str]:
+        """List the addresses on the LAN that nothing has, beginning with the highest."""
+        addresses = map(self.networks[LAN].address, reversed([*list_free_numbers(self.raw)]))
+        return [address for address in addresses if address not in self.production_addresses.values()]
+
+    @property
+    def client_address(self) -> str:
+        """The one address on the LAN that a site's clients use; empty if each uses its own application server."""
+        return self.production_addresses.get(self.settings.servers.get("client_address", ""), "")
+
+    def url_of(self, server: str) -> str:
+        """Return the URL on the LAN of an application server, or of CLIENT_ADDRESS. Raises BadInput."""
+        if server == CLIENT_ADDRESS and self.client_address:
+            return f"http://{self.client_address}:{self.settings.servers['client_port']}"
+        return f"http://{self.with_second_site.host(server).addresses[LAN]}"
 
     def require_second_site(self, needed_by: str) -> None:
         """Raise BadInput if this lab has no second site. `needed_by` names a host, a target or a fault."""
@@ -150,7 +190,8 @@ class Topology:
         return [host for host in self.hosts.values() if not host.is_cold_spare]
 
     def host(self, name: str) -> Host:
-        """Return the host with this name. Raises BadInput."""
+        """Return the host with this name, or with this alias. Raises BadInput."""
+        name = name if name in self.all_hosts else self.aliases.get(name, name)
         if name in self.all_hosts.keys() - self.hosts.keys():
             self.require_second_site(name)
         if name not in self.hosts:
@@ -244,15 +285,19 @@ def read_topology(settings: LabSettings, source: Path = INVENTORY_FILE) -> Topol
     if not has_ext4_encryption() and "emergency" in raw["children"]:
         raw["children"]["emergency"]["vars"]["emergency_server_sealed"] = False
     _override_last_octets(raw, settings.addresses)
+    aliases = add_site_servers(raw, settings.servers["hosts"]) if settings.servers else {}
     networks = _build_networks(raw, settings, source)
     hosts = {host.name: host for host in _build_hosts(raw, settings, networks, source)}
+    for name, server in settings.servers.get("hosts", {}).items():
+        host = hosts.get(name) or hosts[aliases[name]]
+        hosts[host.name] = replace(host, groups=tuple(server["groups"]))
     service = {
         name: _resolve_ip_address(networks, item["network"], item["number"], name, source)
         for name, item in raw["vars"].get("lab_service_addresses", {}).items()
     }
     _require_unique_ip_addresses(hosts, service, source)
     _require_referenced_hosts_exist(hosts, source)
-    return Topology(settings, networks, hosts, service, raw)
+    return Topology(settings, networks, hosts, service, raw, aliases)
 
 
 def _parse_inventory(source: Path) -> dict[str, Any]:

@@ -4,13 +4,14 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 
 from lab.core.problems import Code, Problem
+from lab.core.site_servers import OWN_GROUPS
 
 Problems = Iterator[Problem]
 CheckFunction = Callable[..., Problems]
 PAIR, STANDBY, APPSERVERS = ("dbservers",), ("standby",), ("appservers", "standby_appservers")
 DATABASE_SERVERS = (*PAIR, *STANDBY)
 RUNNING = (*DATABASE_SERVERS, *APPSERVERS, "emergency")  # a spare is switched off
-APPLIANCES = ("controllers", "disks", "bmcs")  # only a replica's have a shell
+APPLIANCES = ("controllers", "disks", "bmcs", *OWN_GROUPS)  # only a replica's are checked
 ONE_NODE, BOTH_NODES, ARRAY = "3.1-one-node", "3.1-both-nodes", "3.1.1-array"
 NIGHTLY, EMERGENCY, DESKTOP = "3.2.1-nightly-copy", "3.2.1-emergency-server", "3.3.1-desktop"
 SWITCHOVER, FAILOVER, REINSTATE = "dr-switchover", "dr-failover", "dr-reinstate"

@@ -11,6 +11,7 @@ from typing import Any
 
 from lab.core.installation import adapt_playbook_command
 from lab.core.settings import DEFAULT_NAME, LabSettings
+from lab.core.site_servers import SiteServers
 from lab.core.topology import LAN, read_topology
 from lab.core.yamlfile import read_site_text
 from lab.plan import runbook_words as words
@@ -197,6 +198,18 @@ def replica_command_formatters(settings: LabSettings) -> Mapping[str, ReplicaCom
         address = host.addresses.get(LAN, "")
         servers[name] = ReplicaCommandFormatter(name, host.groups, host.container, address, system, authority)
     return servers
+
+
+def site_command_formatters(servers: SiteServers) -> Mapping[str, CommandFormatter]:
+    """Map each server of a site's inventory/ to a formatter that writes runbook steps as ssh commands."""
+    formatters = {}
+    for name, host in servers["hosts"].items():
+        groups = tuple(host["groups"])
+        described = ProductionServerSettings(
+            name=name, group=groups[0], groups=groups, ansible_host=host["address"] or name
+        )
+        formatters[name] = ProductionCommandFormatter(name, groups, described)
+    return formatters
 
 
 def production_command_formatters(inventory: Path, plan: EmergencyPlan | None = None) -> Mapping[str, CommandFormatter]:

@@ -35,6 +35,7 @@ MAX_TEMPLATE_DEPTH = 10
 YAML_SUFFIXES = (".yml", ".yaml", ".json")
 # Stands for a file that was refused. Ansible's error would not name the file, but it quotes this unknown tag.
 REFUSED = "!refused-file-{}-"
+VAULT = "$ANSIBLE_VAULT"
 
 
 @dataclass(frozen=True)
@@ -88,7 +89,29 @@ def read_inventory_hosts(path: Path, leading_groups: Iterable[str] = ()) -> list
     Raises:
         BadInput: Ansible cannot read it, or would skip a part of it.
     """
-    listing = _run_ansible_inventory(path.absolute(), tuple(_read_files(path.absolute()).items()))
+    path = path.absolute()
+    return list_hosts(list_inventory(path.parent, {path: path.suffix.lower() in YAML_SUFFIXES}), leading_groups)
+
+
+def list_inventory(folder: Path, sources: Mapping[Path, bool], *, with_values: bool | None = None) -> dict[str, Any]:
+    """Return what `ansible-inventory --list` prints. Raises BadInput.
+
+    Args:
+        folder: The inventory's folder.
+        sources: The files in it that have the hosts, each with whether it is YAML, and not INI.
+        with_values: False lists only the variables of the sources, where they are written. Otherwise each host has all
+            of its own, with those of group_vars/ and host_vars/. True leaves out the files that are vaults.
+    """
+    files: dict[Path, str | BadInput] = {path: read_site_text(path) for path in sources}
+    for path in filter(sources.get, sources):
+        _check_yaml(str(files[path]), path)
+    values = {} if with_values is False else _read_variable_files(folder)
+    files |= {path: text for path, text in values.items() if not (with_values and str(text).startswith(VAULT))}
+    return _run_ansible_inventory(folder, tuple(sources.items()), tuple(files.items()), export=with_values is False)
+
+
+def list_hosts(listing: Mapping[str, Any], leading_groups: Iterable[str] = ()) -> list[InventoryHost]:
+    """List the hosts in a result of `list_inventory`, those of `leading_groups` first."""
     groups_by_host: dict[str, list[str]] = {}
     for root in (*leading_groups, "all"):
         for name, groups in _walk_groups(listing, (root,)):
@@ -125,13 +148,10 @@ def _check_yaml(text: str, path: Path) -> None:
         compose_yaml(text, str(path))
 
 
-def _read_files(path: Path) -> dict[Path, str | BadInput]:
-    """Return the text of an inventory's files. One with variables may give an error instead. Raises BadInput."""
-    text = read_site_text(path)
-    if path.suffix.lower() in YAML_SUFFIXES:
-        _check_yaml(text, path)
-    files: dict[Path, str | BadInput] = {path: text}
-    for file in _list_variable_files(path.parent):
+def _read_variable_files(folder: Path) -> dict[Path, str | BadInput]:
+    """Return the text of each file in group_vars/ and host_vars/, or else its error."""
+    files: dict[Path, str | BadInput] = {}
+    for file in _list_variable_files(folder):
         try:
             files[file] = text = read_site_text(file)
             _check_yaml(text, file)
@@ -141,26 +161,32 @@ def _read_files(path: Path) -> dict[Path, str | BadInput]:
 
 
 @cache
-def _run_ansible_inventory(path: Path, files: tuple[tuple[Path, str | BadInput], ...]) -> dict[str, Any]:
+def _run_ansible_inventory(
+    home: Path, sources: tuple[tuple[Path, bool], ...], files: tuple[tuple[Path, str | BadInput], ...], *, export: bool
+) -> dict[str, Any]:
     """Let Ansible list a copy of the inventory, because it reads only UTF-8. Raises BadInput."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")} | SETTINGS
     # Scripts and dynamic inventories stay off: they would run programs and contact other machines.
-    environment["ANSIBLE_INVENTORY_ENABLED"] = "yaml" if path.suffix.lower() in YAML_SUFFIXES else "ini"
+    formats = {"yaml" if is_yaml else "ini" for _path, is_yaml in sources}
+    environment["ANSIBLE_INVENTORY_ENABLED"] = ",".join(sorted(formats, reverse=True))
     with temporary_locked_folder("lab-inventory-") as folder:
-        copies = {file: _lower_suffix(folder / "copy" / file.relative_to(path.parent)) for file, _text in files}
+        copies = {file: _lower_suffix(folder / "copy" / file.relative_to(home)) for file, _text in files}
         for number, (file, text) in enumerate(files):
             copies[file].parent.mkdir(parents=True, exist_ok=True)
             copies[file].write_text(text if isinstance(text, str) else REFUSED.format(number), encoding="utf-8")
         (folder / "ansible.cfg").touch()
         environment |= {"ANSIBLE_CONFIG": str(folder / "ansible.cfg"), "ANSIBLE_HOME": str(folder)}
-        command = [sys.executable, "-m", "ansible.cli.inventory", "--list", "--inventory", str(copies[path])]
+        command = [sys.executable, "-m", "ansible.cli.inventory", "--list", *(["--export"] if export else [])]
+        command += [f"--inventory={copies[path]}" for path, _is_yaml in sources]
         result = subprocess.run(command, env=environment, cwd=folder, input="", capture_output=True, encoding="utf-8")
     if result.returncode or "Skipping" in result.stderr:
         for number, (_file, text) in enumerate(files):
             if isinstance(text, BadInput) and REFUSED.format(number) in result.stderr:
                 raise text
-        raise _describe_failure(result.stderr.replace(str(folder / "copy"), str(path.parent)), path)
-    listing: dict[str, Any] = json.loads(result.stdout, object_hook=lambda item: item.get("__ansible_unsafe", item))
+        raise _describe_failure(result.stderr.replace(str(folder / "copy"), str(home)), sources[0][0])
+    # An export is read by Ansible again, which must still know what is no template.
+    unwrap = None if export else lambda item: item.get("__ansible_unsafe", item)
+    listing: dict[str, Any] = json.loads(result.stdout, object_hook=unwrap)
     return listing
 
 

@@ -53,6 +53,11 @@ class Procedure:
         return tuple(clause for clause in self.clauses if clause.kind is ClauseKind.STEP and not clause.struck)
 
     @property
+    def has_own_playbook(self) -> bool:
+        """Whether the playbook is a site's."""
+        return self.own is not None and self.playbook.is_relative_to(self.own)
+
+    @property
     def playbook(self) -> Path:
         """The path of the Ansible playbook that performs this procedure, with one play for each step.
 

@@ -273,6 +273,8 @@ def _describe_unused_parts(inventory: Path) -> list[Text]:
 
 def describe_replica_shape(inventory: Path) -> list[Text]:
     """Return a sentence if a described group has more or fewer servers than the replica's. Raises BadInput."""
+    if inventory.absolute().with_name("inventory").is_dir():  # the site's own, which the replica follows
+        return []
     differences = []
     for group, count in Counter(server.group for server in read_production_inventory(inventory)).items():
         in_replica = len(name_replica_servers([group]))

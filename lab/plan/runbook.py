@@ -8,6 +8,7 @@ from importlib.metadata import version
 from pathlib import Path
 
 from lab.core.settings import DISTRIBUTION, LabSettings
+from lab.core.site_servers import SiteServers
 from lab.core.text import COMMA, local
 from lab.core.timing import TimingProfile
 from lab.plan import runbook_words as words
@@ -21,6 +22,7 @@ from lab.plan.commands import (
     playbook_command,
     production_command_formatters,
     replica_command_formatters,
+    site_command_formatters,
 )
 from lab.plan.letterhead import read_letterhead
 from lab.plan.limits import Limits
@@ -43,6 +45,7 @@ class Runbook:
         fault_titles: The Chinese title of each fault, by fault name.
         failover_limits: The site's limits for the failure of one database node.
         schema: The owner of the site's tables.
+        servers: The servers of `inventory`, if that is a site's inventory/ and no description for `lab ready`.
     """
 
     catalogue: EmergencyPlan
@@ -54,6 +57,7 @@ class Runbook:
     fault_titles: Mapping[str, str] = field(default_factory=dict)
     failover_limits: Limits = field(default_factory=Limits)
     schema: str = "HIS"
+    servers: SiteServers = field(default_factory=SiteServers)
 
     def render_markdown(self, measured_times: str = "") -> str:
         """Return the whole runbook as Markdown text.
@@ -148,6 +152,8 @@ class Runbook:
         return "servers" if self.on == "servers" else "replica"
 
     def _command_formatters_by_server(self) -> Mapping[str, CommandFormatter]:
+        if self.on == "servers" and self.servers:
+            return site_command_formatters(self.servers)
         if self.on == "servers":
             return production_command_formatters(self.inventory, self.catalogue)
         return replica_command_formatters(self.lab) if self.on == "replica" else drill_command_formatters(self.lab)

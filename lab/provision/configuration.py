@@ -6,16 +6,20 @@ from lab.core.settings import ANSIBLE, LabSettings
 from lab.core.suffixes import find_file
 from lab.replica.images.application_files import hash_application_folder
 from lab.replica.images.content import hash_directory, hash_values, list_files_except_caches_tests
+from lab.site.loader import read_site
 from lab.workload.locust_users import list_locust_files
 
 
 def hash_configuration_parts(settings: LabSettings) -> dict[str, str]:
     """Return a digest for each part of the configuration, ignoring the lab's name, subnet and data size."""
+    playbook = read_site(settings.site).playbook if settings.site else None
     return {
         "engine": settings.engine,
         "settings": hash_values(settings.variables, settings.addresses),
         "servers": hash_values(*(hash_directory(ANSIBLE / name) for name in ("roles", "procedures", "inventory/lab"))),
         "site": _hash_site_folder(Path(settings.site)) if settings.site else "",
+        **({"playbook": playbook.hash_inputs()} if playbook else {}),
+        **({"inventory": hash_values(settings.servers)} if settings.servers else {}),
     }
 
 

@@ -14,8 +14,9 @@ from lab.core.errors import BadInput, StepFailed, suggest_names
 from lab.core.text import COMMA, Say, _
 from lab.core.topology import Host
 from lab.provision import replicas
-from lab.provision.built import BuildRecord, describe_converged, read_build_record
+from lab.provision.built import BuildRecord, describe_converged, noting_applied_files, read_build_record
 from lab.provision.hospital import SiteReplica
+from lab.provision.site_playbook import apply_site_playbook, needs_site_playbook
 from lab.provision.spares import spares_switched_on
 from lab.replica.docker.containers import RUNNING, find_container
 from lab.replica.docker.lock import lab_lock
@@ -23,7 +24,8 @@ from lab.replica.handle import convert_docker_errors
 from lab.replica.images.content import get_role_name, read_plays
 from lab.replica.images.role_inputs import BAKE, CONFIGURE, RUN
 from lab.replica.images.store import SITE, ImagePlan
-from lab.replica.playbook import PlaybookResult
+from lab.replica.playbook import AnsibleTaskResult, PlaybookResult
+from lab.site.loader import read_site
 
 LEFT_OUT = "not-converged"  # the tag of the other roles, which stay in the play for their variables
 
@@ -38,6 +40,7 @@ class ConvergeReport:
         changed_again: Those that did so when the roles were applied a second time.
         outdated: The servers that still lack an edit.
         needs_new_data: Whether the initial database depends on an edit.
+        playbook: The name of the site's playbook, if that was applied.
     """
 
     roles: Mapping[str, Sequence[str]]
@@ -45,13 +48,15 @@ class ConvergeReport:
     changed_again: Sequence[str] = ()
     outdated: Sequence[str] = ()
     needs_new_data: bool = False
+    playbook: str = ""
 
 
 def converge(replica: SiteReplica, names: Sequence[str], say: Say, *, idempotence: bool = False) -> ConvergeReport:
-    """Apply the edited roles to the running servers that have them, with their handlers.
+    """Apply the edited roles to the running servers that have them, with their handlers, and then the site's playbook.
 
     Args:
         names: Roles and groups that narrow this. A role that is named is applied even without an edit.
+            The site's playbook always runs whole.
         idempotence: Whether to apply the roles twice. Without any edit, all roles are then applied.
 
     Raises:
@@ -63,7 +68,8 @@ def converge(replica: SiteReplica, names: Sequence[str], say: Say, *, idempotenc
         record = read_build_record(settings)
         record.require_up(settings, list(hosts))
         plan = replicas.prepare_image_store(replica, say).make_plan(record.sources) if record.sources else None
-        if plan is None or plan.frame != record.frame or record.is_of_another_release:
+        site = read_site(settings.site)
+        if not plan or plan.frame != record.frame or record.is_of_another_release or site.servers != settings.servers:
             what = _("The inventory, a playbook or the lab has changed, and that needs a rebuild")
             raise BadInput(what, todo=_("Run `lab up`"))
         containers = {name: find_container(replica.client, host.container) for name, host in hosts.items()}
@@ -72,14 +78,22 @@ def converge(replica: SiteReplica, names: Sequence[str], say: Say, *, idempotenc
             for name, container in containers.items()
             if container and (container.status == RUNNING or hosts[name].is_cold_spare)
         }
-        chosen = _choose_roles(plan, record, [hosts[name] for name in running], names, idempotence)
+        own_roles = site.playbook.list_role_names() if site.playbook else []
+        lab_names = [name for name in names if name not in own_roles]
+        chosen = _choose_roles(plan, record, [hosts[name] for name in running], lab_names, idempotence)
+        chosen = chosen if lab_names or not names else {}
         changed, changed_again = _apply(replica, plan, record, chosen, say, idempotence) if chosen else ([], [])
         outdated = [name for name in hosts if record.roles[name] != plan.roles[name]]
         for name, container in running.items():  # one whose own roles have no edit may share a parent image with one
             if name not in outdated and (name in record.converged or record.hosts[name] != plan.hosts[name]):
                 record.converged[name] = describe_converged(container, plan.hosts[name])
         record.save(settings)
-    return ConvergeReport(chosen, changed, changed_again, outdated, needs_new_data=plan.golden != record.golden)
+        playbook = ""
+        if site.playbook and (chosen or names or idempotence or needs_site_playbook(replica, record)):
+            playbook = site.playbook.path.name
+            changed += _list_changed_tasks(apply_site_playbook(replica, say))
+            changed_again += _list_changed_tasks(apply_site_playbook(replica, say)) if idempotence else []
+    return ConvergeReport(chosen, changed, changed_again, outdated, plan.golden != record.golden, playbook)
 
 
 def _choose_roles(
@@ -116,18 +130,20 @@ def _apply(
     installs = any(record.installed[name].get(role) != plan.installed[name][role] for name, role in pairs)
     for name, role in pairs:  # if the playbook stops half-way, the servers' state is unknown
         record.converged[name] = record.roles[name][role] = ""
+        if name in record.playbook:  # a role may undo what the site's playbook has done
+            record.playbook[name] += " undone"
         if installs:
             record.installed[name][role] = ""
     record.save(replica.settings)
     say(_("applying {} to {}").format(COMMA.join(dict.fromkeys(role for _name, role in pairs)), COMMA.join(chosen)))
-    with spares_switched_on(replica, chosen):
-        changed = _list_changed_tasks(_run_roles(replica, chosen, installs))
+    with spares_switched_on(replica, chosen), noting_applied_files(replica, record, chosen):
+        changed = _list_changed_tasks(_run_roles(replica, chosen, installs).tasks)
         for name, role in pairs:
             record.roles[name][role], record.installed[name][role] = plan.roles[name][role], plan.installed[name][role]
         if not twice:
             return changed, []
         say(_("applying them again"))
-        return changed, _list_changed_tasks(_run_roles(replica, chosen, installs))
+        return changed, _list_changed_tasks(_run_roles(replica, chosen, installs).tasks)
 
 
 def _run_roles(replica: SiteReplica, chosen: Mapping[str, list[str]], installs: bool) -> PlaybookResult:
@@ -153,5 +169,5 @@ def _run_roles(replica: SiteReplica, chosen: Mapping[str, list[str]], installs: 
         raise
 
 
-def _list_changed_tasks(result: PlaybookResult) -> list[str]:
-    return [f"{task.host}: {task.name}" for task in result.tasks if task.status == "changed"]
+def _list_changed_tasks(tasks: Sequence[AnsibleTaskResult]) -> list[str]:
+    return [f"{task.host}: {task.name}" for task in tasks if task.status == "changed"]

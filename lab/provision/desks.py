@@ -1,4 +1,4 @@
-"""The way of a site's SQL operations through the application servers, in a drill about those servers.
+"""The way of a site's SQL operations through the application servers, in a drill or behind a balancer.
 
 A desk first asks its application server's health page, and runs the operation only if that answers.
 So it stands still when that server fails, and can be sent to another one, or to the second site.
@@ -46,7 +46,7 @@ def route_through_appservers(
         "dsn": options["servers"][DATABASE],
         "databases": {host.addresses["lan"]: standby for host in remote},
     }
-    return build_workload_options({home: f"http://{hosts[home].addresses['lan']}" for home in homes}, own)
+    return build_workload_options({home: topology.url_of(home) for home in homes}, own)
 
 
 @dataclass
@@ -66,8 +66,8 @@ class AppserverTransport(httpx.AsyncBaseTransport):
         """Answer with 503, which means not done, unless the application server is healthy."""
         host = request.url.host
         try:
-            (await self.appservers.get(f"http://{host}{self.health}")).raise_for_status()
+            (await self.appservers.get(f"http://{request.url.netloc.decode()}{self.health}")).raise_for_status()
         except httpx.HTTPError as error:
             return httpx.Response(503, json={"error": {"code": "not_done", "message": type(error).__name__}})
-        request.url = request.url.copy_with(host=self.databases.get(host, NOT_REDIRECTED))
+        request.url = request.url.copy_with(host=self.databases.get(host, NOT_REDIRECTED), port=None)
         return await self.sql.handle_async_request(request)

@@ -9,6 +9,7 @@ import httpx
 import oracledb
 
 from lab.core.plugins import Plugin
+from lab.core.site_servers import CLIENT_ADDRESS
 from lab.core.text import Say
 from lab.provision.application_servers import let_application_create_schema, temporarily_stop_application
 from lab.provision.database import SiteDatabase
@@ -171,7 +172,10 @@ def make_default_hospital_database(
     )
     stop = partial(temporarily_stop_application, replica, [*addresses])
     logon = build_logon_config(site.connection, replica.topology.addresses_by_name) if site.connection else {}
-    locust = partial(build_locust_config, replica, site.folder, site.workload, addresses) if site.workload else None
+    homes, topology = addresses, replica.topology
+    if topology.client_address and addresses.keys() == {host.name for host in topology.group("appservers")}:
+        homes = {CLIENT_ADDRESS: topology.url_of(CLIENT_ADDRESS)}
+    locust = partial(build_locust_config, replica, site, homes, len(addresses)) if site.workload else None
     create = None
     if (own := site.application_settings) and own.creates_schema:
         adds_data = bool(site.schema or site.rows)
@@ -181,7 +185,7 @@ def make_default_hospital_database(
         dsn,
         password,
         administrator,
-        addresses,
+        homes,
         load,
         stop,
         logon,

@@ -16,7 +16,7 @@ from lab.replica.docker.labels import docker_labels_for_lab_object
 from lab.replica.handle import Replica
 from lab.replica.images.payload import ensure_python_libraries_folder
 from lab.results.history import ClientRequestState, LedgerRecord, first_success_per_keyed_operation, read_ledger
-from lab.site.values import SiteWorkloadSettings
+from lab.site.site import Site
 from lab.workload.ledger import ClientRequestLogWriter
 from lab.workload.locust_users import LOCUSTFILE, RUNNER, LocustConfig, LocustUsers
 
@@ -24,20 +24,22 @@ MIN_TASKS, MAX_TASKS = 3, 20  # of each user in a trial; the first answers of an
 TRIAL_TIMEOUT_S = 90.0
 
 
-def build_locust_config(
-    replica: Replica, folder: Path, settings: SiteWorkloadSettings, servers: Mapping[str, str]
-) -> LocustConfig:
-    """Return the settings for running the locustfile in `folder`. Raises StepFailed if Locust cannot be fetched."""
-    image = replica.container(next(iter(servers))).attrs["Image"]
+def build_locust_config(replica: Replica, site: Site, homes: Mapping[str, str], server_count: int) -> LocustConfig:
+    """Return the settings for running a site's locustfile. Raises StepFailed if Locust cannot be fetched.
+
+    The users of `server_count` application servers are shared among the URLs `homes`.
+    """
+    assert site.workload
+    image = replica.container(replica.topology.group("appservers")[0].name).attrs["Image"]
     return LocustConfig(
-        folder=str(folder),
+        folder=str(site.folder),
         image=image,
         libraries=str(ensure_python_libraries_folder(RUNNER / "requirements.lock", image)),
         labels=docker_labels_for_lab_object(replica.settings, "workload"),
-        servers=servers,
-        users=settings.users,
-        hosts=settings.hosts,
-        uses_keys=bool(settings.kept),
+        servers=homes,
+        users=site.workload.users * server_count // len(homes),
+        hosts=site.workload_hosts,
+        uses_keys=bool(site.workload.kept),
     )
 
 

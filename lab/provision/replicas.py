@@ -7,18 +7,21 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import partial
 from importlib.metadata import version
+from ipaddress import IPv4Address, IPv4Network
 from pathlib import Path
 from typing import Any
 
 from lab.core import settings as lab_settings
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, TimedOut
 from lab.core.settings import DISTRIBUTION
+from lab.core.site_servers import CLIENT_ADDRESS
 from lab.core.text import Say, _, labelled
 from lab.provision.application_servers import temporarily_stop_application, wait_for_application
-from lab.provision.built import BuildRecord, describe_converged, read_build_record, record_path
+from lab.provision.built import BuildRecord, describe_converged, read_build_record, record_path, without_applied_files
 from lab.provision.connections import set_own_passwords
 from lab.provision.diagnosis import explain_timeout_with_connect_string
 from lab.provision.hospital import SiteReplica
+from lab.provision.site_playbook import apply_site_playbook, list_servers_with_other_playbook, needs_site_playbook
 from lab.provision.trial_load import load_on_temporary_server, read_measured_gib
 from lab.replica.burst_table import prepare_burst_table
 from lab.replica.cluster_timing import restore_default_timing
@@ -39,7 +42,7 @@ from lab.replica.docker.orphans import remove_orphaned_docker_objects
 from lab.replica.docker.secrets import load_or_generate_secrets
 from lab.replica.docker.servers import ContainerSpecFactory, list_volume_names_for_server_type
 from lab.replica.docker.startup import ReplicaStartupMonitor
-from lab.replica.docker.status import can_appserver_commit_transaction
+from lab.replica.docker.status import can_appserver_commit_transaction, find_server_with_client_address
 from lab.replica.docker.volume import (
     ensure_disk_volumes_initialised,
     ensure_volume,
@@ -109,12 +112,14 @@ def up(replica: SiteReplica, progress: Say = ignore_progress_message, *, new_dat
             store = prepare_image_store(replica, progress)
             plan = store.make_plan(store.ensure_sources())
             kept = {} if _needs_filling(replica, plan.golden, new_data) else _find_converged(replica, plan)
-            store.build_missing_images(plan, kept)
+            # Disks that hold data are not touched before all images are known to build.
+            fill = partial(_ensure_volumes, replica, plan.golden, progress, new_data)
+            store.build_missing_images(plan, kept, fill if not _find_image_of_data(replica) else lambda: None)
         watch = ReplicaStartupMonitor(replica.topology, progress)
         with _timed(seconds, "start"):
             progress(_("starting the servers"))
             ensure_networks(replica.client, replica.topology)
-            _ensure_volumes(replica, plan.golden, progress, new_data)
+            fill()
             started = _start_as_planned(replica, plan, kept)
         if _find_converged(replica, plan).keys() != kept.keys():  # Docker had to replace one, from its older image
             return up(replica, progress, new_data=new_data)
@@ -273,6 +278,7 @@ def _follow_size_of_data(replica: SiteReplica, progress: Say) -> bool:
 
 
 def _prepare_machine(replica: SiteReplica, progress: Say) -> None:
+    _require_subnet_apart_from_production(replica)
     running = sum(c.status == RUNNING for c in cleanup.list_lab_containers(replica.client, replica.settings, "server"))
     preflight.install_tools_and_raise_inotify_limit(progress)
     if missing := len(replica.topology.hosts_without_cold_spares) - running:
@@ -287,6 +293,14 @@ def _prepare_machine(replica: SiteReplica, progress: Say) -> None:
             progress(line)
     for fault in registry.heal_all(replica, find_unrecorded=False):
         progress(_("healed {}, which a killed command left behind").format(fault))
+
+
+def _require_subnet_apart_from_production(replica: SiteReplica) -> None:
+    """Raise BadInput if one of production's addresses lies in the lab's subnet, where the clients would contact it."""
+    for address in replica.topology.production_addresses:
+        if IPv4Address(address) in IPv4Network(replica.settings.subnet):
+            what = _("The lab's subnet {} holds {} of your inventory").format(replica.settings.subnet, address)
+            raise BadInput(what, todo=_("Choose another `subnet` in site.yml"))
 
 
 def _check_machine(replica: SiteReplica, progress: Say, servers_to_start: int) -> None:
@@ -315,14 +329,15 @@ def _find_converged(replica: SiteReplica, plan: ImagePlan) -> dict[str, str]:
         container = find_container(replica.client, replica.topology.host(name).container)
         if container and record.converged[name] == describe_converged(container.id, plan.hosts[name]):
             kept[name] = record.hosts[name]
-    return kept
+    outdated = set(list_servers_with_other_playbook(replica, record))
+    return {name: image for name, image in kept.items() if name not in outdated}
 
 
 def _start_as_planned(replica: SiteReplica, plan: ImagePlan, kept: Mapping[str, str]) -> list[str]:
     """Start the servers from the plan's images, but those `kept` from their own. Record that, and remove old images."""
     old = read_build_record(replica.settings)
     # One that was converged with another edit differs from its image, even if that is the planned one.
-    changed = old.converged.keys() - kept.keys()
+    changed = (old.converged.keys() - kept.keys()) | set(list_servers_with_other_playbook(replica, old))
     names = (host.container for host in replica.topology.hosts.values() if host.name in changed)
     remove_containers(replica.client, filter(None, (find_container(replica.client, name) for name in names)))
     new = BuildRecord(
@@ -334,6 +349,9 @@ def _start_as_planned(replica: SiteReplica, plan: ImagePlan, kept: Mapping[str, 
         roles=plan.roles | {name: old.roles[name] for name in kept},
         installed=plan.installed,
         converged={name: old.converged[name] for name in kept},
+        playbook=old.playbook,
+        not_tried=old.not_tried,
+        applied=old.applied,
     )
     started = _start_servers(replica, new.hosts)
     if new != old:
@@ -378,6 +396,9 @@ def _ensure_volumes(replica: SiteReplica, initial_db_image: str, progress: Say, 
 def _start_servers(replica: SiteReplica, images: Mapping[str, str]) -> list[str]:
     """Start the servers, and return the names of those that were off. `images` maps each host to its image."""
     rack = ContainerSpecFactory(replica.client, replica.topology, dict(images))
+    wanted = {host.container for host in replica.topology.all_hosts.values()}
+    servers = cleanup.list_lab_containers(replica.client, replica.settings, "server")
+    remove_containers(replica.client, (server for server in servers if server.name not in wanted))  # with its address
     create_and_start_containers_as_needed(replica.client, [rack.build_docker_proxy_spec()])
     return create_and_start_containers_as_needed(replica.client, rack.specs())
 
@@ -411,6 +432,7 @@ def _wait_until_serving(
         progress(_("the standby server is the primary; see `lab status`"))
         if too_early and not standby.read_status_of_both_sites(replica.topology)[DR]["restricted"]:
             standby.move_application(replica.topology, DR, "start")
+        _configure_own_servers(replica, progress)
         return
     for name in (host.name for host in servers):
         with explain_timeout_with_connect_string(replica):
@@ -421,8 +443,33 @@ def _wait_until_serving(
                 progress(_("waiting for a commit through {}").format(name))
                 can_commit = partial(can_appserver_commit_transaction, replica.topology, name)
                 monitor.wait(can_commit, 120, _("{} to commit").format(name))
+    _configure_own_servers(replica, progress)
+    if replica.topology.client_address:
+        _wait_for_client_address(replica, monitor)
     replica.database.check_operations(progress)
     prepare_burst_table(replica.database.dsn, replica.secrets, progress)
+
+
+def _configure_own_servers(replica: SiteReplica, progress: Say) -> None:
+    if needs_site_playbook(replica, read_build_record(replica.settings)):
+        apply_site_playbook(replica, progress)
+
+
+def _wait_for_client_address(replica: SiteReplica, monitor: ReplicaStartupMonitor) -> None:
+    """Wait until the application answers at the address of the site's clients. Raises TimedOut."""
+    monitor.say(_("waiting for a commit through {}").format(CLIENT_ADDRESS))
+    can_commit = partial(can_appserver_commit_transaction, replica.topology, CLIENT_ADDRESS)
+    try:
+        monitor.wait(can_commit, 60, _("{} to commit").format(CLIENT_ADDRESS))
+    except TimedOut as error:
+        owner = find_server_with_client_address(replica.client, replica.topology)
+        todo = _("{} has it, but passes no GET /health to port 80 of an application server").format(owner)
+        what = _("The application does not answer at `client_address`, which is {} in the replica")
+        raise TimedOut(
+            what.format(replica.topology.url_of(CLIENT_ADDRESS)),
+            todo=todo if owner else _("No server has that address. Check your `playbook`"),
+            log=error.log,
+        ) from None
 
 
 def _wait_for_database(replica: SiteReplica, monitor: ReplicaStartupMonitor) -> None:
@@ -457,7 +504,7 @@ def _describe_changes(replica: SiteReplica) -> list[str]:
     changes: Facts = find_changes_since_build(replica.client, replica.topology)
     if application := read_site(replica.settings.site).application_settings:
         changes = application.without_writable_files(changes, replica.topology)
-    return [labelled(part, join_first(list(names))) for part, names in changes.items() if names]
+    return [labelled(part, join_first(names)) for part, names in without_applied_files(replica, changes).items()]
 
 
 def _forget_data(replica: SiteReplica) -> None:

@@ -33,7 +33,7 @@ from lab.rehearsal.systems.standby.counters import get_counters
 from lab.rehearsal.systems.standby.site import StandbySite
 from lab.replica.docker.backend import LabBackend
 from lab.replica.docker.standby import find_primary_site
-from lab.replica.docker.status import can_appserver_commit_transaction, http_get
+from lab.replica.docker.status import can_appserver_commit_transaction, find_server_with_client_address, http_get
 from lab.replica.faults import registry
 from lab.replica.faults.registry import get_fault_by_name
 from lab.results.details import ReplyCode
@@ -198,6 +198,9 @@ class Hospital:
         if target in (Target.ACTIVE, Target.PASSIVE):
             what = _("one node to have the service address")
             active = wait_until(self.replica.find_active_node, ACTIVE_NODE_TIMEOUT_S, what)
+        elif target == Target.CLIENT_ADDRESS and self.replica.topology.client_address:
+            find = partial(find_server_with_client_address, self.replica.client, self.replica.topology)
+            active = wait_until(find, ACTIVE_NODE_TIMEOUT_S, _("a server to have the client address"))
         return [Server(self, name, target) for name in resolve_target(self.replica.topology, target, active or "")]
 
     @cached_property
@@ -317,7 +320,7 @@ class Hospital:
         if on is None:
             self.context.clients.wait_for_service(settle_in_background=True)
         else:
-            self.context.clients.wait_for_service(on.name, settle_s=0)
+            self.context.clients.wait_for_service(self.context.clients.find_home_of(on.name), settle_s=0)
 
     def wait_for_database(self) -> None:
         """Wait until the main database answers. Clear the cluster's failures meanwhile, so that it tries again."""

@@ -22,6 +22,7 @@ from lab.provision import replicas
 from lab.provision.built import read_build_record
 from lab.provision.configuration import hash_configuration_parts
 from lab.provision.hospital import SiteReplica
+from lab.provision.site_playbook import describe_not_tried
 from lab.rehearsal import lifecycle
 from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.readings.cluster import store_cluster_state
@@ -184,6 +185,7 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
         plan_hash=read_emergency_plan().hash,
         configuration=hash_configuration_parts(replica.settings),
         roles=read_build_record(replica.settings).roles,
+        not_tried=describe_not_tried(replica),
         seed=scenario.seed,
         purpose=scenario.purpose,
         wanted=scenario.wanted,

@@ -17,7 +17,8 @@ from lab.core.errors import StepFailed
 from lab.core.interruption import defer_keyboard_interrupt, env_entry_marking_lab_processes, kill_processes_with_env
 from lab.core.privacy import mask_data_in_error, mask_secrets, mask_unknown_words
 from lab.core.settings import ANSIBLE, PROJECT, RESOURCES, LabSettings
-from lab.core.text import _
+from lab.core.text import _, labelled
+from lab.replica.tasks import PlannedTask
 
 logger = logging.getLogger(__name__)
 Event = dict[str, Any]
@@ -25,6 +26,7 @@ OnEvent = Callable[[Event], None]
 LONGEST_TMPDIR = 70  # bytes; Mitogen has a socket there, and hangs if its path has more than 107
 GUARDED = ("-P", "-m", "lab.replica.guard")  # Python's arguments for ansible-playbook
 FREE_TEXT_MODULES = ("command", "shell", "script", "raw", "expect", "fail", "assert", "debug")
+NON_ZERO = "The command exited with a non-zero return code."  # Ansible's own words
 LAST_LINES = 15  # of a log, shown with a failure
 
 
@@ -36,6 +38,7 @@ class AnsibleTaskResult:
         status: `ok`, `changed`, `skipped`, `failed` or `unreachable`.
         start: The start time in Unix seconds.
         end: The end time in Unix seconds.
+        path: The task's file and line.
     """
 
     play: str
@@ -45,6 +48,7 @@ class AnsibleTaskResult:
     start: float
     end: float
     message: str = ""
+    path: str = ""
 
 
 @dataclass(frozen=True)
@@ -125,31 +129,13 @@ def run_playbook(
     return result
 
 
-def find_playbook_problem(path: Path) -> str:
-    """Check a playbook without running it. Return the first problem, or "" if there is none.
+def find_playbook_problem(path: Path, *inventory: Path, environment: Mapping[str, str] | None = None) -> str:
+    """Check a playbook without running it, with the lab's inventory or another. Return the first problem, or "".
 
     A problem is a syntax error, or anything that could act outside the replica.
     """
-    result = _read_playbook_in_subprocess("--review", path)
+    result = _read_playbook_in_subprocess("--review", path, *inventory, environment=environment)
     return (result.stdout.strip() or result.stderr.strip().rpartition("\n")[2] or "failed") if result.returncode else ""
-
-
-@dataclass(frozen=True)
-class PlannedTask:
-    """A task that a playbook may run. `place` has its file, line and name; known variables are filled in.
-
-    `host` is where it runs, after `delegate_to`. It is empty or a template if that is known only when it runs.
-    `is_optional` means that it has a condition, or that its failure may be tolerated.
-    `registers` are the variables that get its result, and `conditions` is the text of its `when`.
-    """
-
-    module: str
-    arguments: Mapping[str, Any]
-    place: str
-    host: str = ""
-    is_optional: bool = False
-    registers: Sequence[str] = ()
-    conditions: str = ""
 
 
 def inspect_playbook(
@@ -209,9 +195,8 @@ def _parse_task_result(kind: str, data: dict[str, Any], *, real_data: bool) -> A
     if message and real_data:
         message = _mask_output_of_own_task(message, data)
     start, end = _iso_to_unix_seconds(data.get("start")), _iso_to_unix_seconds(data.get("end"))
-    return AnsibleTaskResult(
-        str(data.get("play", "")), str(data.get("task", "")), str(data.get("host", "")), status, start, end, message
-    )
+    play, name, host, path = (str(data.get(key, "")) for key in ("play", "task", "host", "task_path"))
+    return AnsibleTaskResult(play, name, host, status, start, end, message, path)
 
 
 def _mask_output_of_own_task(message: str, data: dict[str, Any]) -> str:
@@ -219,7 +204,7 @@ def _mask_output_of_own_task(message: str, data: dict[str, Any]) -> str:
     file = str(data.get("task_path", "")).rpartition(":")[0]
     if Path(file).is_relative_to(ANSIBLE) or str(data.get("task_action")).rpartition(".")[2] not in FREE_TEXT_MODULES:
         return message
-    return mask_unknown_words(message, " ".join([str(data.get("host")), *linecache.getlines(file)]))
+    return mask_unknown_words(message, " ".join([NON_ZERO, str(data.get("host")), *linecache.getlines(file)]))
 
 
 def _describe_failure(answer: dict[str, Any]) -> str:
@@ -306,9 +291,11 @@ def _make_playbook_error(path: Path, result: PlaybookResult) -> StepFailed:
     last_tasks = {task.host: task for task in result.tasks}
     causes = (task for task in result.failed if task.status == "failed" or task is last_tasks.get(task.host))
     first = next(causes, result.failed[0])
+    message = mask_data_in_error(first.message)[:300]
+    is_users_task = first.path and not Path(first.path).is_relative_to(ANSIBLE)
     return StepFailed(
         _("{}: task {!r} failed on {}").format(path.name, first.name, first.host),
-        where=mask_data_in_error(first.message)[:300],
+        where=labelled(first.path, message) if is_users_task else message,
         todo=_("See {}").format(result.log),
         log=last,
     )

@@ -168,6 +168,7 @@ class RunMetadata(Record):
         plan_hash: The hash of the emergency plan.
         configuration: A hash for each part of the configuration; see `lab.provision.configuration`.
         roles: For each server, a hash of each role as the server had it, from its image or from `lab converge`.
+        not_tried: What the site's playbook sets in production, and a container cannot have.
         seed: The seed of the clients' random choices.
         site: The site's folder; empty for the default site.
         package: The package with the site's plug-ins; see `plugin_package`.
@@ -228,6 +229,7 @@ class RunMetadata(Record):
     plan_hash: str = ""
     configuration: Mapping[str, str] | None = None
     roles: Mapping[str, Mapping[str, str]] | None = None
+    not_tried: Sequence[str] = ()
     seed: int | None = None
     site: str = ""
     package: str = ""

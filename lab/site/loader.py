@@ -1,5 +1,6 @@
 """Loading and validation of a site folder."""
 
+import os
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager, suppress
@@ -29,6 +30,7 @@ from lab.site.application import SiteApplicationSettings
 from lab.site.connection import load_site_connection
 from lab.site.counters import COUNTERS_SCRIPT, CounterScript, read_counter_script
 from lab.site.dump_file import DUMP, is_data_pump_file_name, require_safe_importable_dump
+from lab.site.inventory import find_line_in_site_file
 from lab.site.lab_name import SITE, load_saved_lab_settings
 from lab.site.locust_imports import find_import_problems, parse_python_file
 from lab.site.lookups import list_lookups
@@ -39,6 +41,7 @@ from lab.site.operation import (
     read_client_operation_file,
     read_sql_statements,
 )
+from lab.site.playbook import SitePlaybook
 from lab.site.site import Site, SitePlugin
 from lab.site.values import SiteFile, SiteWorkloadSettings, validate_site_value
 from lab.workload.locust_users import LOCUSTFILE, list_locust_files
@@ -109,6 +112,7 @@ def check_site(folder: Path) -> SiteCheck:
             application.find_port()  # asks Docker, which reading a site must not need
         except BadInput as error:
             loader.problems.append(SITE + COLON + error.format_one_line())
+    loader.problems += site.find_server_problems()
     left_out = predict_left_out(site.schema_statements) if get_engine(site.engine).capabilities.own_grammar else []
     return SiteCheck(site, left_out, [*loader.problems, *site.find_unmet_needs(left_out)])
 
@@ -150,10 +154,12 @@ class _SiteLoader:
                 rto_s = values.get("procedure_limits", {}).get("3.1-one-node", {}).get("rto_s", rto_s)
                 connection = load_site_connection(self.folder, **section, has_standby=standby, rto_s=rto_s)
         workload = self._load_workload(values.pop("workload", None))
+        playbook = self._load_playbook(values.pop("playbook", ""), values.pop("packages", []))
         schema = tuple(self._list_schema_files())
         statements = self._load_schema(schema, values.get("owner", ""), values.get("exported", ""))
         site = Site(
             workload=workload,
+            playbook=playbook,
             connection=connection,
             folder=self.folder,
             **{"name": "", "owner": "", "title": self._hooks.title or values.get("name", ""), **values},
@@ -222,6 +228,19 @@ class _SiteLoader:
             if name not in (known := [*plan.procedures, *plan.clauses]):
                 what = _("{!r} is neither a clause nor a procedure").format(name)
                 raise BadInput(what, todo=suggest_names(name, known))
+
+    def _load_playbook(self, name: str, packages: Sequence[str]) -> SitePlaybook | None:
+        files = [name, *(package for package in packages if package.endswith(".deb"))] if name else []
+        missing = [file for file in files if not os.path.isfile(self.folder / file) or file.lower() == SITE]
+        message = _("{}: there is no playbook or package {}")
+        self.problems += [message.format(find_line_in_site_file(self.folder, file), file) for file in missing]
+        if packages and not name:
+            place = find_line_in_site_file(self.folder, "packages")
+            self.problems.append(_("{}: nothing installs the `packages`. Add a `playbook`").format(place))
+        if missing or not name:
+            return None
+        paths = tuple(self.folder / package if package.endswith(".deb") else package for package in packages)
+        return SitePlaybook(self.folder, Path(os.path.normpath(self.folder / name)), paths)
 
     def _list_required_files(self, folder: str, suffixes: Sequence[str], what_to_add: str) -> list[Path]:
         """List a folder's files with these suffixes; record a problem if there are none."""

@@ -2,22 +2,25 @@
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
+from functools import cached_property
 from pathlib import Path
 from string import ascii_uppercase
 from typing import Any, Protocol, final
 
 from lab.core.capabilities import CAPABILITIES, DEFAULT_CHARACTER_SET
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, LabError
 from lab.core.plugins import P, Plugin, load_plugin
 from lab.core.settings import LabSettings, Variables, merge_ansible_group_variables, validate_settings
+from lab.core.site_servers import APPSERVERS, CLIENT_ADDRESS, SiteServers
 from lab.core.text import Text, _
 from lab.core.timing import TimingProfile
-from lab.core.topology import read_topology
+from lab.core.topology import Topology, read_topology
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import Limits
 from lab.plan.paper.forms import Forms, PaperForm
 from lab.plan.site_limits import SiteLimit, list_followed_procedures, select_general_limits, select_procedure_limits
 from lab.replica.faults.registry import get_fault_by_name
+from lab.replica.images.application import read_image_config
 from lab.replica.images.payload import write_sql_operations_json_file
 from lab.replica.playbook import find_playbook_problem
 from lab.results.history import LOCUST
@@ -28,16 +31,21 @@ from lab.schema.scripts.references import SchemaReferences
 from lab.schema.scripts.sql_text import read_sql_text
 from lab.schema.tables.queries import LEDGER
 from lab.services.emergency.own import HospitalEmergencySql
+from lab.site.ansible_project import AnsibleProject
 from lab.site.application import SiteApplicationSettings
 from lab.site.connection import SiteConnection
 from lab.site.counters import COUNTERS_SCRIPT, CounterScript
 from lab.site.dump_file import is_data_pump_file_name
+from lab.site.inventory import SiteInventory
 from lab.site.operation import ClientOperation
+from lab.site.playbook import SitePlaybook
+from lab.site.playbook_inventory import PlaybookInventory
 from lab.site.values import APPLICATION_ACCOUNT, SPARE_ACCOUNT, SiteWorkloadSettings
 
 # What a rehearsal may need -> how a site gets it.
 FEATURES = {
     "application": _("an application with HTTP operations or a locustfile"),
+    "appservers": _("two or more application servers"),
     "copy": _("the outpatient emergency server"),  # every site has it
     "paper": _("an operation with `paper`"),
     "departments": _("the sample hospital's departments"),
@@ -115,6 +123,9 @@ class Site:
         workload: The settings of the locustfile, if the site has one. It counts as one of the `operations`.
         connection: The connect string of the site's clients, if site.yml has one.
         package: The Python package with the site's plug-ins; empty if it has none.
+        playbook: The playbook that configures its servers, if it has one.
+        client_address: The one address that its clients use in production, as site.yml has it; or nothing.
+        unread_values: The files of its inventory that the replica goes without.
     """
 
     folder: Path
@@ -149,6 +160,54 @@ class Site:
     workload: SiteWorkloadSettings | None = None
     connection: SiteConnection | None = None
     package: str = ""
+    playbook: SitePlaybook | None = None
+    client_address: str = ""
+    unread_values: Sequence[str] = ()
+
+    @cached_property
+    def _inventory(self) -> tuple[SiteServers, list[str]]:
+        """The servers of inventory/, and its mistakes. Ansible reads it, so this waits until it is needed."""
+        inventory = SiteInventory(self.folder, [self.folder / name for name in self.unread_values])
+        known = self.connection.replica_names if self.connection else {}
+        return inventory.read_servers(self.client_address, known), inventory.problems
+
+    @property
+    def servers(self) -> SiteServers:
+        """The servers and addresses of inventory/; none without that folder. Raises BadInput."""
+        servers, problems = self._inventory
+        if problems:
+            raise BadInput(
+                problems[0], where=str(self.folder), todo=_("`lab site check` names everything that is wrong")
+            )
+        return servers
+
+    @cached_property
+    def topology(self) -> Topology:
+        """The servers of the site's replica, in the default subnet. Raises BadInput."""
+        return read_topology(LabSettings(site=str(self.folder), servers=self.servers, standby=self.standby))
+
+    @property
+    def client_homes(self) -> tuple[str, ...]:
+        """The application servers that have clients of their own, or CLIENT_ADDRESS for all. Raises BadInput."""
+        return (
+            (CLIENT_ADDRESS,) if self.client_address else tuple(host.name for host in self.topology.group(APPSERVERS))
+        )
+
+    @property
+    def sends_sql_through_client_address(self) -> bool:
+        """Whether its SQL operations must pass the client address, because no other requests would measure that."""
+        return bool(self.client_address) and not self.has_http_operations
+
+    def find_server_problems(self) -> list[str]:
+        """Return a message for each mistake in inventory/, in the images that it names, and in the playbook."""
+        if problems := self._inventory[1]:
+            return problems
+        try:
+            for image in sorted({host["image"] for host in self.servers.get("hosts", {}).values()} - {""}):
+                read_image_config(image)
+            return self.playbook.review(self.topology).problems if self.playbook else []
+        except LabError as error:
+            return [error.format_one_line()]
 
     def load_plugin(self, plugin_class: type[P]) -> P:
         """Return the site's hooks of this class."""
@@ -168,6 +227,7 @@ class Site:
         """The names of the site's features, which decide which rehearsals can run. See FEATURES."""
         support = {
             "application": self.has_http_operations,
+            "appservers": len(self.topology.group(APPSERVERS)) > 1,
             "copy": True,
             "paper": self.paper_forms_by_role,
             "standby": self.standby,
@@ -257,8 +317,16 @@ class Site:
 
     def validate_playbooks(self) -> None:
         """Raise BadInput if one of the site's playbooks has a syntax error or could act outside the replica."""
+        for problem in self.find_server_problems():
+            raise BadInput(problem, where=str(self.folder), todo=_("`lab site check` names everything that is wrong"))
         for playbook in sorted(self.folder.glob("plan/playbooks/[0-9]*.[yY][mM][lL]")):
-            if objection := find_playbook_problem(playbook):
+            topology, project = (
+                self.topology.with_second_site,
+                AnsibleProject(self.folder, self.folder, playbook.parent),
+            )
+            with PlaybookInventory(topology, [*topology.hosts.values()]).write() as inventory:
+                objection = find_playbook_problem(playbook, inventory, environment=project.environment)
+            if objection:
                 raise BadInput(objection, where=str(playbook))
 
     def supports_fault(self, fault: str, *, in_drill: bool = False) -> bool:
@@ -304,8 +372,9 @@ class Site:
         overrides |= {name: limit.seconds for name, limit in chosen.items()}
         if "rto_s" in chosen and plan.rac_rto_s <= min(plan.rto_s, Limits.rto_s):  # no more time under `rac`
             overrides.setdefault("rac_rto_s", min(plan.rac_rto_s, overrides["rto_s"]))
-        servers = [DATABASE] if self.sql_operations else []
-        servers += plan.servers if self.has_http_operations else ()
+        servers = [DATABASE] if self.sql_operations and not self.sends_sql_through_client_address else []
+        if self.has_http_operations or self.client_address:
+            servers += self.client_homes if self.servers else plan.servers
         return plan.with_overrides({**overrides, "operations": self.operation_names, "servers": servers})
 
     def _add_start_time(self, plan: Limits, name: str) -> float:
@@ -352,6 +421,7 @@ class Site:
         return validate_settings(
             replace(
                 stored,
+                servers=self.servers,
                 subnet=(self.subnet if stored.name == self.name else "") or stored.subnet,
                 engine=self.engine,
                 variables=merge_ansible_group_variables(variables, connect),
@@ -362,13 +432,19 @@ class Site:
             )
         )
 
+    @property
+    def workload_hosts(self) -> list[str]:
+        """The production hosts whose requests go to the replica: those of `workload`, and the client address."""
+        hosts = self.workload.hosts if self.workload else []
+        return [*hosts, *filter(None, [self.servers.get("client_address")] if self.workload else [])]
+
     def _build_application_variables(self) -> dict[str, Any]:
         if not (application := self.application_settings):
             return {}
         variables = self.ansible_variables_for_release(self.folder / "application")
-        if self.workload and self.workload.hosts:
-            groups = map(read_topology(LabSettings()).group, ("appservers", "spares", "emergency"))
-            variables["app_server_names"] = [*(host.name for hosts in groups for host in hosts), *self.workload.hosts]
+        if self.workload_hosts:
+            groups = map(self.topology.group, ("appservers", "spares", "emergency"))
+            variables["app_server_names"] = [*(host.name for hosts in groups for host in hosts), *self.workload_hosts]
         return variables | application.build_server_variables()
 
     def _build_emergency_variables(self) -> dict[str, Any]:

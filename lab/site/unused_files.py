@@ -2,12 +2,14 @@
 
 import re
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 
-from lab.core.errors import BadInput
+from lab.core.errors import BadInput, LabError
 from lab.core.suffixes import list_by_suffix
 from lab.core.tnsnames import TNSNAMES
 from lab.plan.catalogue import read_emergency_plan
+from lab.site.ansible_project import AnsibleProject
 from lab.site.connection import read_site_tnsnames
 from lab.site.loader import NOT_INPUT
 from lab.site.scaffold import EXAMPLE
@@ -42,6 +44,7 @@ def list_unused_files(site: Site, problems: Sequence[str] = ()) -> list[str]:
     """
     used = {*site.schema, *site.questions, *site.tests, *(list_locust_files(site.folder) if site.workload else ())}
     used |= _list_used_oracle_files(site, may_connect=bool(site.connection or problems))
+    used |= _list_used_ansible_files(site)
     procedures = read_emergency_plan(site_plan=site.folder / "plan").procedures
     used |= {procedure.playbook for procedure in procedures.values()}
 
@@ -58,6 +61,22 @@ def list_unused_files(site: Site, problems: Sequence[str] = ()) -> list[str]:
                 yield f"{name}/" if path.is_dir() else str(name)
 
     return list(search(site.folder))
+
+
+def _list_used_ansible_files(site: Site) -> set[Path]:
+    """Return what Ansible reads at the top of the site. Beside a playbook, it looks into its usual folders."""
+    names = ["inventory", "roles", "collections", "ansible.cfg"]
+    paths = []
+    with suppress(LabError):  # it is among the site's errors
+        paths += AnsibleProject(site.folder, site.folder, site.folder).list_search_folders()
+        paths += site.playbook.review(site.topology).files if site.playbook else ()
+    if site.playbook:
+        paths += [site.playbook.path, *(package for package in site.playbook.packages if isinstance(package, Path))]
+    if site.playbook and site.playbook.path.parent == site.folder:
+        names += ["files", "group_vars", "handlers", "host_vars", "library", "tasks", "templates", "vars"]
+        paths += site.folder.glob("*.y*ml")
+    names += [path.relative_to(site.folder).parts[0] for path in paths if site.folder in path.parents]
+    return {site.folder / name for name in names}
 
 
 def _list_used_oracle_files(site: Site, *, may_connect: bool) -> set[Path]:

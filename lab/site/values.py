@@ -2,6 +2,7 @@
 
 import re
 from dataclasses import replace
+from pathlib import Path
 from typing import Annotated, Any, Literal
 
 from pydantic import AfterValidator, Field, StrictInt, StringConstraints, create_model
@@ -22,11 +23,13 @@ from lab.core.yamlfile import (
 )
 from lab.plan.limits import FIELDS
 from lab.replica.burst_table import ACCOUNT as BURST_ACCOUNT
+from lab.replica.tasks import KERNEL, KERNEL_PACKAGE
 from lab.site.application import SiteApplicationSettings
 from lab.site.lab_name import LabName
 
 TIMINGS = load_yaml_unvalidated(ANSIBLE / "roles" / "db_cluster" / "vars" / "main.yml")["__db_cluster_timings"]["lab"]
 MAX_ROWS = 100_000
+PACKAGE = re.compile(r"[a-z0-9][a-z0-9+.-]*[a-z0-9+](=[0-9][A-Za-z0-9.+~:-]*)?")
 # The lab's own application runs where a site brings none, and answers the health checks of the application servers.
 APPLICATION_ACCOUNT = "HIS"
 SPARE_ACCOUNT = "LAB_HIS"  # the application's account at a site that has taken that name
@@ -107,6 +110,16 @@ class SiteConnectSettings(StrictYamlModel):
     )
 
 
+def validate_package_name(package: str) -> str:
+    """Return one entry of `packages`: NAME, NAME=VERSION or FILE.deb. Raises ValueError for any other."""
+    if KERNEL_PACKAGE.fullmatch(Path(package).name):
+        raise ValueError(BadInput(KERNEL[0].format(package), todo=KERNEL[1]).format_one_line())
+    is_name = PACKAGE.fullmatch(package) and not package.endswith((".rpm", ".msi", ".msu", ".exe"))
+    if not (is_name or package.endswith(".deb")):
+        raise ValueError(_("{!r} is not a Debian package. Write NAME, NAME=VERSION or FILE.deb").format(package))
+    return package
+
+
 def _validate_encoding(name: str) -> str:
     if name and not find_codec(name):
         todo = _("Use a name such as GBK, Big5 or Windows-1252. UTF-16 needs no setting")
@@ -160,6 +173,22 @@ class SiteFile(StrictYamlModel):
     workload: SiteWorkloadSettings | None = Field(None, description="How to run your `locustfile.py`.")
     connect: SiteConnectSettings | None = Field(
         None, description="The connect string that your clients use in production."
+    )
+    playbook: Stripped = Field(
+        "",
+        description="Your playbook, which configures the running servers of inventory/ after the lab's roles.",
+        examples=["playbook: playbooks/site.yml"],
+    )
+    packages: list[Annotated[str, AfterValidator(validate_package_name)]] = Field(
+        [], description="The Debian 12 packages that your playbook installs: NAME, NAME=VERSION or FILE.deb."
+    )
+    client_address: Stripped = Field(
+        "",
+        description="The IP address in production that all clients use, such as a balancer's; port 80 by default.",
+        examples=["client_address: 192.0.2.100:8080"],
+    )
+    unread_values: list[Stripped] = Field(
+        [], description="The vaults, scripts and plug-ins in inventory/ that the replica shall go without."
     )
     standby: bool = Field(False, description="Whether your hospital has a standby database in a second site.")
     exported: ExportedAccount = Field(

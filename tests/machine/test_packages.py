@@ -11,10 +11,10 @@ from lab.core.errors import StepFailed
 from lab.core.settings import make_settings
 from lab.provision import replicas
 from lab.provision.hospital import SiteReplica
+from lab.provision.packages import copy_repository_into_container, fetch_package_repository, read_package_lists
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.builder import temporary_booted_container
 from lab.replica.playbook import run_playbook
-from lab.verify.change.packages import copy_repository_into_container, fetch_package_repository, read_package_lists
 from lab.verify.checks.tasks import MISSING_PROGRAMS
 from lab.verify.replica.deployment import usual_ansible_settings
 from tests.conftest import say

@@ -40,7 +40,7 @@ def test_server_keeps_serving_when_one_program_fails(hospital: Hospital, server:
     assert server.service("ce@00").is_running or server.service("ce@01").is_running
 
 
-@rehearses("3.1.2-trigger-server", "3.1.2-A..B")
+@rehearses("3.1.2-trigger-server", "3.1.2-A..B", needs="application appservers")
 @pytest.mark.parametrize(
     "fault, target",
     [
@@ -51,7 +51,7 @@ def test_server_keeps_serving_when_one_program_fails(hospital: Hospital, server:
     ],
 )
 def test_clients_move_to_the_other_server_when_one_fails(hospital: Hospital, server: Server, fault: str):
-    (other,) = set(hospital.servers("appservers")) - {server}
+    other = next(other for other in hospital.servers("appservers") if other != server)
     server.inject(fault)
     hospital.run_runbook("3.1.2-appservers", {"3.1.2-B": lambda: hospital.redirect_clients(server, use=other)})
     hospital.wait_for_service()
@@ -81,7 +81,7 @@ def test_clients_wait_for_the_repair_when_the_spare_fails_too(hospital: Hospital
 
 
 def move_to_the_spare(hospital: Hospital) -> Server:
-    failed, spare = hospital.servers("appservers"), hospital.server("appserver-3")
+    failed, spare = hospital.servers("appservers"), hospital.server("spares")
     assert not spare.is_on
     hospital.inject("power-loss", "appservers")
     hospital.wait_for_outage()

@@ -19,10 +19,10 @@ all:
     lab_empty_gib: {oracle-xe: 4, oracle-free: 4}
     # Dumps are plain on an engine that cannot encrypt them (lab/core/capabilities.py); `lab up` and `lab doctor` warn of that.
     lab_dump_password: "{{ dump_password if lab_encrypts_dumps else '' }}"
-    # Each server's own BMC; what the procedures switch it with.
+    # Each server's own BMC; what the procedures switch it with. `lab_host` is set where a playbook has a site's name for it.
     server_power_address: "{{ hostvars[bmc].lab_addresses.management }}"
-    server_power_system: "{{ inventory_hostname }}"
-    server_power_password: "{{ bmc_passwords[inventory_hostname] }}"
+    server_power_system: "{{ lab_host | default(inventory_hostname) }}"
+    server_power_password: "{{ bmc_passwords[lab_host | default(inventory_hostname)] }}"
     # The named services of whichever database is the open primary. The application servers use the first.
     db_engine_services: [HIS]
     # The brokers of the standby database. The emergency server counts as a third location.
@@ -42,7 +42,7 @@ all:
         db_cluster_timing: lab
         dump_source_encryption_password: "{{ lab_dump_password }}"
         dump_source_backup_logon: "system/{{ oracle_password }}@//127.0.0.1:1521/XEPDB1"
-        logical_backup_keeper: emergency-server
+        logical_backup_keeper: "{{ groups['emergency'][0] }}"
         db_restore_encryption_password: "{{ lab_dump_password }}"
         db_cluster_nodes:
           - name: dbserver-a
@@ -74,10 +74,7 @@ all:
         db_cluster_vip: "{{ db_vip }}"
         db_engine_address: "{{ db_vip }}"
         db_cluster_scan_addresses: ["{{ db_scan_1 }}", "{{ db_scan_2 }}", "{{ db_scan_3 }}"]
-        db_cluster_reach:
-          - "{{ hostvars['appserver-1'].lab_addresses.lan }}"
-          - "{{ hostvars['appserver-2'].lab_addresses.lan }}"
-          - "{{ hostvars['emergency-server'].lab_addresses.lan }}"
+        db_cluster_reach: "{{ (groups['appservers'] + groups['emergency']) | map('extract', hostvars, ['lab_addresses', 'lan']) | list }}"
         db_cluster_auth_key: "{{ corosync_authkey }}"
         db_cluster_witness: "{{ hostvars['emergency-server'].lab_addresses.lan }}"
         quorum_device_part: node

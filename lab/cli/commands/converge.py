@@ -35,7 +35,10 @@ def command(options: Options, names: tuple[str, ...], idempotence: bool) -> int:
 
 def _describe(report: ConvergeReport, lab: str, seconds: float, idempotence: bool) -> list[str]:
     lines: list[str] = [_("changed: {}").format(task) for task in report.changed]
-    if report.roles:
+    if report.playbook:
+        text = _("lab {}: converged in {:.1f} s, with {}; changes: {}")
+        lines.append(text.format(lab, seconds, report.playbook, len(report.changed)))
+    elif report.roles:
         text = _("lab {}: converged in {:.1f} s; servers: {}, changes: {}")
         lines.append(text.format(lab, seconds, len(report.roles), len(report.changed)))
     else:

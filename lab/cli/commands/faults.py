@@ -23,6 +23,7 @@ REPAIRER_LABELS = {
     RepairerRole.ENGINEER: _("repaired by the engineer"),
     RepairerRole.SYSTEM: _("recovers by itself"),
 }
+OF_UNITS = _("stop:UNIT, kill:UNIT and hang:UNIT fit any systemd unit of any server, as in stop:keepalived")
 ON, ANYWHERE, PLAN = _("on "), _("on any server"), _("plan ")
 NO_SECOND_SITE = _("needs the second site: run `lab up --standby`")
 NONE = _("no fault found")
@@ -65,14 +66,14 @@ def list_faults_command(options: Options, names: tuple[str, ...], present: bool)
         require_no_running_drill(settings)
         with progress(_("checking the servers"), quiet=options.json):
             detected = describe_detected_faults(SiteReplica(settings))
-            present_now = [entry for entry in detected if entry.split()[0] in faults]
+            present_now = [entry for entry in detected if not names or entry.split()[0] in faults]
         options.print_json_or_text({"present": present_now}, NEWLINE.join(present_now) or NONE.in_(language))
         return
     topology = read_topology(settings)
     answer = {name: _fault_as_dict(fault, topology) for name, fault in faults.items()}
-    options.print_json_or_text(
-        {"faults": answer}, NEWLINE.join(_format_fault_lines(fault, topology, language) for fault in faults.values())
-    )
+    lines = [_format_fault_lines(fault, topology, language) for fault in faults.values()]
+    lines += [] if names else [OF_UNITS.in_(language)]
+    options.print_json_or_text({"faults": answer}, NEWLINE.join(lines))
 
 
 def _fault_as_dict(fault: Fault, topology: Topology) -> dict[str, Any]:

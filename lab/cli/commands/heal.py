@@ -35,6 +35,7 @@ def command(options: Options, fault: str | None, host: str | None, everything: b
     replica = SiteReplica(options.load_saved_lab_settings())
     if everything == bool(fault) or bool(fault) != bool(host):
         raise BadInput(_("Say what to heal"), todo=_("Give FAULT and HOST, or --all"))
+    host = host and replica.topology.host(host).name
     standby_steps: list[str] = []
     with lab_lock(replica.settings), progress(_("healing the replica"), quiet=options.json):
         for proxy in list_lab_containers(replica.client, replica.settings, "proxy"):

@@ -10,6 +10,7 @@ from lab.core.text import Text, _
 from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.targets import Target, resolve_target
 from lab.replica.docker.lock import lab_lock
+from lab.replica.docker.status import find_server_with_client_address
 from lab.replica.faults import registry
 
 
@@ -26,7 +27,7 @@ def command(options: Options, fault: str, host: str) -> None:
     if registry.get_fault_by_name(fault, replica.settings.site).needs_second_site:
         replica.topology.require_second_site(fault)
     with lab_lock(replica.settings), progress(_("injecting the fault"), quiet=options.json):
-        hosts = _resolve_fault_target_hosts(replica, Target(host)) if host in set(Target) else [host]
+        hosts = _resolve_fault_target_hosts(replica, host)
         for name in hosts:
             replica.container(name)
         registry.prepare_fault_on_hosts(replica, fault, hosts)
@@ -41,7 +42,11 @@ def command(options: Options, fault: str, host: str) -> None:
     )
 
 
-def _resolve_fault_target_hosts(replica: SiteReplica, target: Target) -> list[str]:
+def _resolve_fault_target_hosts(replica: SiteReplica, target: str) -> list[str]:
+    if target == Target.CLIENT_ADDRESS:
+        return resolve_target(
+            replica.topology, target, find_server_with_client_address(replica.client, replica.topology) or ""
+        )
     active = replica.find_active_node() if target in (Target.ACTIVE, Target.PASSIVE) else ""
     if active is None:
         raise BadInput(

@@ -147,11 +147,14 @@ def print_or_write_runbook(
     )
     if not write or procedure.own:  # the project's own pages are for the example's servers
         runbook = replace(runbook, inventory=options.inventory or default_production_inventory() or EXAMPLE)
+        if runbook.inventory == EXAMPLE and site.servers:
+            runbook = replace(runbook, inventory=site.folder / "inventory", servers=site.servers)
     if not write:
         settings = options.load_saved_lab_settings()
+        settings = replace(settings, servers=site.servers) if site.servers else settings  # even before `lab up`
         on = on or ("drill" if DrillState.for_lab(settings).is_process_active() else "servers")
         runbook = replace(runbook, language=options.language, lab=settings, on=on)
-        for sentence in list_notes_on_inventory(runbook.inventory if on == "servers" else None):
+        for sentence in list_notes_on_inventory(runbook.inventory if on == "servers" and not runbook.servers else None):
             echo(sentence, err=True)
         if out:
             echo(write_new_file(out, runbook.render_pdf(times), force=force))

@@ -48,6 +48,7 @@ def command(options: Options, host: str, words: tuple[str, ...]) -> int:
     replica = SiteReplica(options.load_saved_lab_settings())
     if host in (Target.ACTIVE, Target.PASSIVE):
         (host,) = resolve_target(replica.topology, host, _require_active_node(replica))
+    host = replica.topology.host(host).name
     container = replica.container(host)
     if container.status != "running":
         raise LabNotRunning(_("{} does not answer").format(host), todo=_("Check that it is switched on"))

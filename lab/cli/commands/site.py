@@ -10,6 +10,7 @@ import click
 from lab.cli.bilingual import echo, option
 from lab.cli.site_check import (
     describe_procedures,
+    describe_servers,
     find_plan_drill_and_form_errors,
     find_unknown_accepted_checkers,
 )
@@ -19,7 +20,7 @@ from lab.core.settings import selected_site_folder
 from lab.core.text import COMMA, NEWLINE, _, escaped, local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import list_commands_without_equivalent
-from lab.plan.production import list_notes_on_inventory
+from lab.plan.production import describe_replica_shape, list_notes_on_inventory
 from lab.rehearsal.obstacles import find_obstacles
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.schema.scripts.export_reader import PASSED_OVER, PRIVATE_VALUES, format_notes
@@ -120,7 +121,7 @@ def validate_site_folder(folder: Path | None) -> int:
     """
     place = folder or selected_site_folder() or Path()
     site, left_out, problems = check_site(place)
-    problems += find_plan_drill_and_form_errors(place.resolve())
+    problems += find_plan_drill_and_form_errors(place.resolve(), site)
     problems += find_unknown_accepted_checkers(site.accept_unchecked)
     warnings = [*format_warnings(left_out), *_warn_of_private_values(site), *_warn_of_renamed_dumps(site)]
     warnings += warn_of_outdated_job_script(place)
@@ -133,6 +134,9 @@ def validate_site_folder(folder: Path | None) -> int:
         return 2
     click.get_current_context().with_resource(reuse_site(site))
     site.validate_playbooks()
+    not_tried = site.playbook.review(site.topology).not_tried if site.playbook else []
+    for line in (*describe_servers(site), *map(_("warning: {}").format, not_tried)):
+        echo(line)
     has_gaps = _print_warnings_about_production(place.resolve())
     has_unused_files = _print_what_is_not_used(site)
     collected = collect_rehearsals(site.folder, not_offered_too=True)
@@ -156,6 +160,7 @@ def validate_site_folder(folder: Path | None) -> int:
         echo(NEWLINE.join(site.connection.describe()))
     if (
         warnings
+        or not_tried
         or unused_limits
         or obstacles
         or has_gaps
@@ -193,6 +198,8 @@ def _print_warnings_about_production(site: Path) -> bool:
     if not inventory.is_dir():
         return False
     warnings = list_notes_on_inventory(inventory)
+    if describe_replica_shape(inventory):
+        warnings.append(_("To give the replica your own servers, see docs/how-to/own-servers.md."))
     for run in list_commands_without_equivalent(inventory, read_emergency_plan(site_plan=site / "plan")):
         warnings.append(_("The runbooks lack your command for `{}`. Give it its own key in `commands`.").format(run))
     for warning in warnings:

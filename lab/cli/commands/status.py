@@ -13,6 +13,7 @@ from lab.cli.output import wrap_to_terminal
 from lab.cli.progress import progress
 from lab.core.errors import LabNotRunning
 from lab.core.problems import format_problem_lines
+from lab.core.site_servers import CLIENT_ADDRESS
 from lab.core.terms import translate_status_word
 from lab.core.text import COMMA, NEWLINE, SEMICOLON, Text, _, labelled, local
 from lab.core.topology import Topology
@@ -105,7 +106,8 @@ def format_prometheus_metrics(status: LabStatus, emergency_status: EmergencyServ
 def web_page_urls(topology: Topology) -> dict[str, str]:
     """Map each application server to the URL of its web pages."""
     hosts = (host for host in topology.hosts.values() if "serves" in host.vars or "standby_appservers" in host.groups)
-    return {host.name: f"http://{host.addresses['lan']}/" for host in hosts}
+    names = [*([CLIENT_ADDRESS] if topology.client_address else []), *(host.name for host in hosts)]
+    return {name: f"{topology.url_of(name)}/" for name in names}
 
 
 def _build_server_table(status: LabStatus, emergency_status: EmergencyServerStatus | None, topology: Topology) -> Table:

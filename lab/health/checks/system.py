@@ -6,10 +6,12 @@ from fnmatch import fnmatchcase
 
 from lab.core.problems import Code, Severity
 from lab.core.shell import ShellScript
+from lab.core.site_servers import OWN_GROUPS
 from lab.core.terms import translate_status_word
 from lab.core.text import _
 from lab.health.check import APPLIANCES, APPSERVERS, PAIR, RUNNING, Check, HealthCheckAborted, Problems
 from lab.health.server import HealthCheckTarget
+from lab.provision.built import list_applied_files
 from lab.replica.docker.changes import is_harmless_file, without_comments
 
 MAX_CLOCK_SKEW_S = 5.0
@@ -74,7 +76,7 @@ def check_systemd_units_running(server: HealthCheckTarget) -> Problems:
             continue
         if active == "failed":
             yield Code.UNIT_FAILED(name)
-        if _is_job(unit):
+        if _is_job(unit) or (server.described.group in OWN_GROUPS and _has_unmet_condition(unit)):
             continue
         if (enabled, active) == ("enabled", "inactive") and name != NIGHTLY_TIMER:
             yield Code.UNIT_STOPPED(name)
@@ -113,6 +115,11 @@ def _find_absent_units(server: HealthCheckTarget, pattern: str) -> Problems:
                 yield Code.UNIT_DISABLED(unit["Id"])
 
 
+def _has_unmet_condition(unit: dict[str, str]) -> bool:
+    """Tell whether a unit of a site's playbook does not start in a container, as a time service does not."""
+    return unit.get("ConditionResult") == "no" and unit.get("ConditionTimestampMonotonic", "0") != "0"
+
+
 def _is_job(unit: dict[str, str]) -> bool:
     return (unit.get("Type"), unit.get("RemainAfterExit")) == ("oneshot", "no")
 
@@ -138,7 +145,10 @@ def list_differing_files(server: HealthCheckTarget, peer: HealthCheckTarget, roo
     for path in sorted(path for path in paths if not is_harmless_file(path)):
         try:
             if not _is_file_same_on_peer(path, server, peer, ours.get(path, ("", "")), theirs.get(path, ("", ""))):
-                yield Code.SERVERS_DIFFER(path, *sorted([server.name, peer.name]))
+                names = sorted([server.name, peer.name])
+                # A site's playbook may give each server values of its own.
+                if not (server.replica and path in list_applied_files(server.replica, names)):
+                    yield Code.SERVERS_DIFFER(path, *names)
         except HealthCheckAborted as stopped:
             yield stopped.problem
 

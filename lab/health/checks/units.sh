@@ -11,6 +11,7 @@ list_units() {
 }
 
 properties=Id,Type,RemainAfterExit,ActiveState,UnitFileState,MainPID,NRestarts,InactiveExitTimestampMonotonic
+properties=$properties,ConditionResult,ConditionTimestampMonotonic
 list_units "$1" 2>/dev/null | sort -u | xargs -d '\n' systemctl show -p "$properties" -- || exit
 echo
 echo "Uptime=$(cut -d' ' -f1 /proc/uptime)"

@@ -9,6 +9,7 @@ from dataclasses import replace
 from typing import Any
 
 from lab.core.capabilities import CAPABILITIES
+from lab.core.site_servers import APPSERVER_NAMES
 from lab.core.suffixes import list_by_suffix
 from lab.core.text import Text, _
 from lab.core.timing import TimingProfile
@@ -64,7 +65,7 @@ def _find_departures(plan: EmergencyPlan, run_data: RunData) -> Iterator[Departu
                 yield _make_departure(rehearsed, entry.kind, entry.text)
     for step in steps:
         procedure = plan.procedures[plan.clauses[step.clause].procedure]
-        if _has_own_playbook(procedure) and procedure.id not in plan.own_departures:
+        if procedure.has_own_playbook and procedure.id not in plan.own_departures:
             yield _make_departure(procedure.id, NOT_COMPARED, OWN_PLAYBOOK)
         yield from _list_known_departures(plan, run_data, procedure, procedure.id)
         if step.detail.status == "ok":
@@ -82,7 +83,7 @@ def _list_known_departures(
     if is_reworded:
         yield _make_departure(subject, NOT_COMPARED, REWORDED)
     for entry in _select_entries(plan, run_data, subject):
-        describes_playbook = is_own or entry.kind is DepartureKind.WAIT or not _has_own_playbook(procedure)
+        describes_playbook = is_own or entry.kind is DepartureKind.WAIT or not procedure.has_own_playbook
         if entry.kind is DepartureKind.OMITTED or not describes_playbook:
             continue
         if is_reworded:
@@ -100,10 +101,6 @@ def _select_entries(plan: EmergencyPlan, run_data: RunData, subject: str) -> Ite
 
 def _make_departure(subject: str, kind: str, text: Text, wait_s: float = 0) -> Departure:
     return Departure(subject, kind, text.en, text.zh, wait_s)
-
-
-def _has_own_playbook(procedure: Procedure) -> bool:
-    return procedure.own is not None and procedure.playbook.is_relative_to(procedure.own)
 
 
 def _is_reworded(plan: EmergencyPlan, clause: str) -> bool:
@@ -171,7 +168,7 @@ def find_unproved_clauses(plan: EmergencyPlan, site: Site, run_data: RunData) ->
             allowed = replace(allowed, rto_s=own.rto_s)
         if run_data.limits.list_limits_looser_than(allowed):
             reasons[clause.id] = LOOSER_LIMITS
-        elif not _was_required_fault_injected(plan, clause, injected):
+        elif not _was_required_fault_injected(plan, site, clause, injected):
             reasons[clause.id] = NOT_TRIGGERED
     return reasons
 
@@ -185,7 +182,7 @@ def _get_procedure_limits(plan: EmergencyPlan, site: Site, procedure: str, claus
 
 
 def _was_required_fault_injected(
-    plan: EmergencyPlan, clause: Clause, injected: Sequence[TimelineEntry[FaultDetail]]
+    plan: EmergencyPlan, site: Site, clause: Clause, injected: Sequence[TimelineEntry[FaultDetail]]
 ) -> bool:
     """Return whether the run injected the fault that is needed to test this clause of the plan.
 
@@ -193,15 +190,15 @@ def _was_required_fault_injected(
     fault that matches any trigger of its procedure. A step needs no fault. Otherwise any fault is enough.
     """
     if clause.kind is ClauseKind.TRIGGER:
-        return _is_trigger_fault_injected(plan, clause, injected)
+        return _is_trigger_fault_injected(plan, site, clause, injected)
     triggers = [other for other in plan.procedures[clause.procedure].clauses if other.kind is ClauseKind.TRIGGER]
     if clause.kind is ClauseKind.AUTOMATIC and triggers:
-        return any(_is_trigger_fault_injected(plan, trigger, injected) for trigger in triggers)
+        return any(_is_trigger_fault_injected(plan, site, trigger, injected) for trigger in triggers)
     return clause.kind is ClauseKind.STEP or bool(injected)
 
 
 def _is_trigger_fault_injected(
-    plan: EmergencyPlan, trigger: Clause, injected: Sequence[TimelineEntry[FaultDetail]]
+    plan: EmergencyPlan, site: Site, trigger: Clause, injected: Sequence[TimelineEntry[FaultDetail]]
 ) -> bool:
     proof = plan.procedures[trigger.procedure].proofs.get(trigger.id)
     faults = {fault.name for fault in load_fault_definitions().values() if trigger.id in fault.clauses}
@@ -213,5 +210,7 @@ def _is_trigger_fault_injected(
         for host, confirmed in (mark.detail.proof or {}).items()
         if confirmed
     ]
-    patterns = proof.hosts if proof else ()
+    hosts += [alias for alias, name in site.topology.aliases.items() if name in hosts]
+    absent = {*APPSERVER_NAMES} - site.topology.addresses_by_name.keys()
+    patterns = [pattern for pattern in proof.hosts if pattern not in absent] if proof else []
     return bool(hosts) and all(any(re.fullmatch(pattern, host) for host in hosts) for pattern in patterns)

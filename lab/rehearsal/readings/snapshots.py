@@ -11,6 +11,7 @@ import oracledb
 from lab.core.errors import TimedOut
 from lab.core.text import Say, _
 from lab.core.wait import wait_until
+from lab.provision.built import without_applied_files
 from lab.provision.connections import (
     connect_as_schema_owner,
     connect_as_system,
@@ -70,13 +71,14 @@ class Snapshots:
         noise = folder.run.control.noise if folder.run.control else ()
         servers = mark_noise_harmless(noise, before.servers, after.servers)
         server_states = _diff_servers(*without_changes_by_application(self.replica, *servers))
+        by_hand = without_applied_files(self.replica, server_states.modified or {})
         state = RunState(
             run=require(folder.run.key_prefix, "run.json: parameters"),
             time=round(now, 3),
             unix=round(wall, 3),
             zone=before.zone,
             tables=hospital.compare_snapshots(before.data, after.data, [record.request for record in ledger]),
-            servers=replace(server_states, parts=list_compared_parts(self.replica)),
+            servers=replace(server_states, parts=list_compared_parts(self.replica), modified=by_hand),
         )
         folder.write_json("state.json", state.to_json(), indent=None)
         # A late answer to the rehearsal before may be of a row that was there already, and would pass for lost.

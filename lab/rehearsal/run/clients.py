@@ -7,6 +7,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 
 from lab.core.errors import LabError, TimedOut
+from lab.core.site_servers import APPSERVERS, CLIENT_ADDRESS
 from lab.core.text import COMMA, _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.provision.desks import route_through_appservers
@@ -157,8 +158,9 @@ class Clients:
         """
         folder, run = self.record.folder, uuid.uuid4().hex[:8]
         module, options = self.replica.database.workload_config(self.scenario.home_servers)
-        if homes := self.scenario.through_appservers:
-            options = route_through_appservers(options, self.replica.site, self.replica.topology, homes)
+        site = self.replica.site
+        if homes := site.client_homes if site.sends_sql_through_client_address else self.scenario.through_appservers:
+            options = route_through_appservers(options, site, self.replica.topology, homes)
         config = WorkloadConfig(
             epoch=self.record.epoch,
             history=str(folder.ledger_path),
@@ -207,13 +209,28 @@ class Clients:
         self.session.release_clients(self.process)
 
     def redirect(self, home_server: str, server: str) -> str:
-        """Redirect the clients of the application server `home_server` to `server`, and return a message."""
+        """Redirect the clients of the application server `home_server` to `server`, and return a message.
+
+        Clients with a client address keep it, or return to it, whenever they are sent to a server behind it.
+        """
+        is_return = home_server == server
+        home_server, server = map(self.find_home_of, (home_server, server))
+        has_moved = self.process.used.get(home_server) != server
+        if home_server == CLIENT_ADDRESS and not has_moved and (is_return or server != CLIENT_ADDRESS):
+            return _("the clients of {} now use {}").format(home_server, server)
         self.begin_disturbance()
         begin = self.record.now()
-        self.process.redirect(RedirectClientsMessage(home_server, server, app_server_url(self.replica, server)))
+        if has_moved or home_server != CLIENT_ADDRESS:
+            self.process.redirect(RedirectClientsMessage(home_server, server, app_server_url(self.replica, server)))
         detail = RedirectDetail(desks_of=home_server, to=server)
         self.record.add_timeline_entry(Kind.ADDRESS_CHANGE, begin, detail, name=f"{home_server} to {server}")
         return _("the clients of {} now use {}").format(home_server, server)
+
+    def find_home_of(self, server: str) -> str:
+        """Return the name that the ledger has for a server: CLIENT_ADDRESS if the clients reach it through that."""
+        topology = self.replica.topology
+        is_behind = topology.client_address and any(host.name == server for host in topology.group(APPSERVERS))
+        return CLIENT_ADDRESS if is_behind and CLIENT_ADDRESS in self.process.used else server
 
     def begin_disturbance(self) -> None:
         """Prepare for an action that may interrupt the clients, such as injecting a fault."""
@@ -367,7 +384,7 @@ def app_server_url(replica: Replica, server: str) -> str:
     """Return an application server's URL on the LAN. Clients that use SQL take a database's address from it."""
     if server == DATABASE:
         return f"http://{replica.topology.service_addresses['db_vip']}"
-    return f"http://{replica.topology.host(server).addresses['lan']}"
+    return replica.topology.url_of(server)
 
 
 def is_served_promptly(attempts: Iterable[ClientRequestAttempt], now: float) -> bool:

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field, replace
 import oracledb
 
 from lab.core.errors import LabError, TimedOut
+from lab.core.site_servers import APPSERVERS, CLIENT_ADDRESS
 from lab.core.text import Text, _
 from lab.core.wait import deliberate_sleep, wait_until
 from lab.health.checks.database import BLOCKERS, OBJECT
@@ -21,6 +22,7 @@ from lab.rehearsal.run.sampler import DatabaseNodeSampler
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.run.targets import IDLE_TARGETS, SWITCHES, Target, resolve_target
 from lab.replica.docker.array import PATH_NAME, array_status, read_controller_status
+from lab.replica.docker.status import find_server_with_client_address
 from lab.replica.faults import registry
 from lab.replica.faults.application_programs import ApplicationInstanceFault, HangApplicationFault
 from lab.replica.faults.cut_networks import UnplugNetworkCablesFault
@@ -124,6 +126,8 @@ class Faults:
         if target in (Target.ACTIVE, Target.PASSIVE):
             timeout_s = 30 + self.scenario.timing.misscount_s
             active = wait_until(lambda: self.sampler.active_node, timeout_s, _("one node to have the database open"))
+        elif target == Target.CLIENT_ADDRESS:
+            active = find_server_with_client_address(self.replica.client, self.replica.topology)
         return resolve_target(self.replica.topology, target, active or "")
 
     def heal(self, *fault_names: str, host: str = "", power_on: bool = False) -> str:
@@ -217,7 +221,19 @@ class BrokenPart:
         """
         if isinstance(self.fault, ApplicationInstanceFault):
             cookie = f"HIS_CE={self.fault.instance.lower()}"
-            self.clients.use_program(UseProgramMessage(host, cookie, all_clients=True))
+            self.clients.use_program(UseProgramMessage(self._find_home(host), cookie, all_clients=True))
+
+    def _find_home(self, name: str) -> str:
+        """Return the name of a host in the ledger, which is CLIENT_ADDRESS for those that the clients reach by it.
+
+        These are the server that has the address and, if that is a balancer, all application servers.
+        """
+        topology = self.replica.topology
+        if CLIENT_ADDRESS not in self.clients.used.values():
+            return name
+        owner = find_server_with_client_address(self.replica.client, topology)
+        is_behind = owner and APPSERVERS in topology.host(name).groups and APPSERVERS not in topology.host(owner).groups
+        return CLIENT_ADDRESS if name == owner or is_behind else name
 
     def _list_dependants(self, name: str) -> list[str]:
         """List the servers in use whose answers need this host."""
@@ -225,7 +241,7 @@ class BrokenPart:
         host = topology.host(name)
         used = list(self.clients.used.values())
         if not self._holds_database(name):
-            return [name] if name in used else []
+            return [home] if (home := self._find_home(name)) in used else []
         second_site = [other.name for other in topology.hosts.values() if other.is_in_second_site]
         if host.is_in_second_site:
             return [server for server in used if server in second_site]
@@ -253,7 +269,7 @@ class BrokenPart:
         for _move in range(MAX_MOVES):
             if self._gets_requests(host, program):
                 return True
-            self.clients.use_program(UseProgramMessage(host, f"HIS_CE={program}"))
+            self.clients.use_program(UseProgramMessage(self._find_home(host), f"HIS_CE={program}"))
             deliberate_sleep(MOVING_S)
         return self._gets_requests(host, program)
 

@@ -2,7 +2,7 @@
 
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import closing
+from contextlib import AbstractContextManager, closing, nullcontext
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import partial
@@ -15,6 +15,7 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.plan.clause import CLAUSE_ID, ManualStepSimulation
 from lab.plan.commands import playbook_tags_of_non_excluded_steps
 from lab.plan.procedure import Procedure
+from lab.provision.user_playbooks import production_surroundings
 from lab.rehearsal.run.clients import Clients
 from lab.rehearsal.run.faults import Faults
 from lab.rehearsal.run.masking import describe_error
@@ -24,6 +25,8 @@ from lab.replica.handle import Replica
 from lab.replica.playbook import run_playbook
 from lab.results.details import BackupFigures, PlannedStopDetail, ReplyCode, StepDetail
 from lab.results.timeline import NO_DETAIL, Kind
+from lab.site.ansible_project import AnsibleProject
+from lab.site.playbook_inventory import PlaybookInventory
 
 Step = Callable[[], str]
 Steps = Mapping[str, Step]
@@ -100,12 +103,28 @@ class Runbook:
         extra = {"failed_server": self.faults.find_failed_server(), **places, **self.variables, **(variables or {})}
         with (
             requests,
+            self._prepare_own_playbook(definition, extra) as options,
             ManualStepResponder(Path(requests.name), work, partial(describe_error, self.replica)) as people,
             closing(PlaybookStepRecorder(self.record, definition, people, on_backup, repetition)) as watch,
         ):
             play_tags, name = tags or playbook_tags_of_non_excluded_steps(definition), f"{folder.name}-{definition.id}"
-            run_playbook(self.replica.settings, definition.playbook, extra, watch, tags=play_tags, log_name=name)
+            run_playbook(
+                self.replica.settings, definition.playbook, extra, watch, tags=play_tags, log_name=name, **options
+            )
         self.clients.mark_disturbed()
+
+    def _prepare_own_playbook(
+        self, procedure: Procedure, variables: dict[str, str]
+    ) -> AbstractContextManager[dict[str, Any]]:
+        """Give a site's own playbook its roles and its inventory, and name the failed servers as that does."""
+        if not procedure.has_own_playbook:
+            return nullcontext({})
+        site, topology = Path(self.replica.settings.site), self.replica.topology
+        inventory = PlaybookInventory(topology, [*topology.hosts.values()])
+        variables["failed_server"] = ",".join(map(inventory.name_of, variables["failed_server"].split(",")))
+        return production_surroundings(
+            self.replica, inventory, AnsibleProject(site, site, procedure.playbook.parent), gathers_facts=False
+        )
 
     def list_staff_actions(self, procedure: Procedure, steps: Steps | None) -> Steps:
         """Return what simulated staff do for each manual step: the test's `steps`, or else the clause's `person`."""

@@ -4,6 +4,7 @@ from enum import StrEnum
 from typing import NamedTuple, Self
 
 from lab.core.errors import BadInput, suggest_names
+from lab.core.site_servers import CLIENT_ADDRESS
 from lab.core.text import NEWLINE, _
 from lab.core.topology import Topology
 from lab.replica.docker.array import read_controller_status
@@ -18,8 +19,9 @@ class Target(StrEnum):
     OUTPATIENT = "appserver-1", _("the outpatients' application server")
     INPATIENT = "appserver-2", _("the inpatients' application server")
     SPARE = "appserver-3", _("the spare application server")
-    APPSERVERS = "appservers", _("both application servers, without the spare")
-    EVERYTHING = ("everything", _("both database servers and both application servers"))
+    APPSERVERS = "appservers", _("all application servers, without the spare")
+    EVERYTHING = ("everything", _("both database servers and all application servers"))
+    CLIENT_ADDRESS = CLIENT_ADDRESS, _("the server that has a site's `client_address`")
     EMERGENCY = "emergency-server", _("the outpatient emergency server")
     STANDBY = "standby", _("the database server of the second site")
     MAIN_ROOM = "main-room", _("the main computer room: its servers, their BMCs and the disk array")
@@ -66,14 +68,20 @@ CLASSES = {
 def resolve_target(topology: Topology, target: str, active: str = "") -> list[str]:
     """Return the host names of the servers that `target` selects.
 
-    `target` is a host name, or a role or group such as `passive` or `appservers`. `active` is the host
-    name of the active database node. Raises BadInput if `target` is unknown.
+    `target` is a host name, or a role or group such as `passive` or `appservers`. `active` is the host name
+    of the active database node, or of the server with the client address. Raises BadInput if `target` is unknown.
     """
-    if target in topology.all_hosts:
+    if target in topology.all_hosts or target in topology.aliases or target == Target.INPATIENT:
         return [topology.host(target).name]
     if target not in set(Target):
+        if members := [host.name for host in topology.hosts.values() if target in host.groups]:
+            return members
         raise BadInput(_("Unknown target {!r}").format(target), todo=suggest_names(target, [*Target, *topology.hosts]))
     target = Target(target)
+    if target is Target.CLIENT_ADDRESS:
+        if not active:
+            raise BadInput(_("No server has the client address"), todo=_("See `client_address` in site.yml"))
+        return [active]
     main_room = [host for host in topology.main_room_hosts if not host.is_cold_spare]
     if target in CLASSES:
         return [host.name for host in main_room if host.server_class in CLASSES[target]]

@@ -19,6 +19,7 @@ from lab.plan.procedure import Procedure
 from lab.plan.site_limits import OUTAGE_LIMITS
 from lab.rehearsal.hospital import Hospital
 from lab.rehearsal.run.scenario import Scenario
+from lab.rehearsal.run.targets import Target
 from lab.site.site import FEATURES, Site
 
 SUITES = RESOURCES / "tests" / "rehearsals"
@@ -51,7 +52,8 @@ def rehearses(
             With "fallback", it is included only if the site lacks the feature `departments`.
         label: The name in result tables. The default is the fault and target, or the test's name.
         needs: The features that the site must have, separated by spaces: `application` (clients of the application
-            servers), `paper` (operations that can be written on forms), `departments` (the sample's departments)
+            servers), `appservers` (two or more of those),
+            `paper` (operations that can be written on forms), `departments` (the sample's departments)
             or `standby` (a standby database).
         recovers: Whether the service returns without the runbook. Comparisons can then skip the runbook.
         idle: Whether the faults are meant for parts that carry no work. Otherwise such a run is "unknown".
@@ -163,6 +165,7 @@ def build_rehearsal_from_test(item: pytest.Function, plan: EmergencyPlan, site: 
     name = by_file or (claimed[0].procedure if claimed else item.path.stem.removeprefix("test_").replace("_", "-"))
     parameters = item.callspec.params if hasattr(item, "callspec") else {}
     trigger, target = _name_failure(item, parameters, options.pop("label", ""))
+    target = target if target in site.topology.all_hosts else site.topology.aliases.get(target, target)
     needs = set(options.pop("needs", "").split())
     if unknown := needs - set(FEATURES):
         raise BadInput(
@@ -190,7 +193,7 @@ def build_rehearsal_from_test(item: pytest.Function, plan: EmergencyPlan, site: 
         idle=options.pop("idle", False),
         standby="standby" in needs,
         purpose=options.pop("purpose", ""),
-        why_not_offered=_explain_why_not_offered(site, plan.procedures.get(name), needs, fault),
+        why_not_offered=_explain_why_not_offered(site, plan.procedures.get(name), needs, fault, target),
         recovery_timeout_s=max(
             Rehearsal.recovery_timeout_s, site.limits.get("rto_s", 0), site.limits.get("rac_rto_s", 0), *outages
         ),
@@ -200,11 +203,12 @@ def build_rehearsal_from_test(item: pytest.Function, plan: EmergencyPlan, site: 
     ).with_application_start_time(site.application.get("start_timeout_s", 0), plan.traits(name))
 
 
-def _explain_why_not_offered(site: Site, procedure: Procedure | None, needs: set[str], fault: str) -> str:
+def _explain_why_not_offered(site: Site, procedure: Procedure | None, needs: set[str], fault: str, target: str) -> str:
     if fault and not site.supports_fault(fault):
         return _("its fault needs the sample application, or two programs on a server")
     if procedure and procedure.is_excluded_by_site and "standby" not in needs - site.features:
         return _("your plan does not have this procedure")
+    needs = needs | ({"appservers"} if target == Target.INPATIENT else set())
     missing = [FEATURES[name] for name in sorted(needs - site.features)]
     return _("it needs {}").format(SEMICOLON.join(missing)) if missing else ""
 

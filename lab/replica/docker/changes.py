@@ -94,12 +94,7 @@ def find_files_differing_from_image(container: Container) -> dict[str, str]:
     their access times. Raises DockerException.
     """
     facts = {}
-    layers = _list_overlayfs_layers(container)
-    if layers and os.path.isdir(layers[0]):
-        pairs = read_overlayfs_changes(layers[0], layers[1:])
-    else:
-        pairs = read_docker_diff_changes(container)
-    for path, old, new in pairs:
+    for path, old, new in _read_changes(container):
         if old == new or (old is None and new and new.content is None):  # a new directory counts by its files
             continue
         if old and new and _is_link_to_shared_oracle_config(path, new):
@@ -109,6 +104,19 @@ def find_files_differing_from_image(container: Container) -> dict[str, str]:
         if not is_harmless_file(path) and in_image != now:
             facts[path] = now
     return facts
+
+
+def hash_changed_files(container: Container) -> dict[str, str]:
+    """Return a hash of each file that differs from the image, by path. It has no salt, so it must stay private."""
+    pairs = _read_changes(container)
+    return {path: hashlib.sha256(repr(new).encode()).hexdigest()[:16] for path, old, new in pairs if old != new}
+
+
+def _read_changes(container: Container) -> FilePairs:
+    layers = _list_overlayfs_layers(container)
+    if layers and os.path.isdir(layers[0]):
+        return read_overlayfs_changes(layers[0], layers[1:])
+    return read_docker_diff_changes(container)
 
 
 def get_file_version(path: str, facts: Mapping[str, str], other: Mapping[str, str]) -> str:

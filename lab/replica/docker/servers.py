@@ -4,6 +4,7 @@ from dataclasses import dataclass, field, replace
 
 import docker
 
+from lab.core.site_servers import PLAIN_CLASS
 from lab.core.topology import Host, Topology
 from lab.replica.docker.boot import BOOT
 from lab.replica.docker.containers import INIT, ContainerSpec
@@ -51,6 +52,7 @@ SERVER_REQUIREMENTS = {
     "emergency": ServerContainerRequirements(("NET_ADMIN", "SYS_ADMIN"), engine=True, storage=ORADATA, mounts=True),
     "standby": ServerContainerRequirements(("NET_ADMIN", "SYS_ADMIN"), engine=True, storage=ORADATA, mounts=True),
     "bmc": ServerContainerRequirements(storage="/run/engine"),
+    PLAIN_CLASS: ServerContainerRequirements(("NET_ADMIN",)),
 }
 
 

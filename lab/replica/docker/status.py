@@ -8,11 +8,13 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 from itertools import compress
+from urllib.parse import urlsplit
 
 import docker
 
 from lab.core.errors import LabError
 from lab.core.problems import Code, Problem, Severity
+from lab.core.site_servers import APPSERVERS, CLIENT_ADDRESS, PLAIN_CLASS
 from lab.core.terms import translate_status_word
 from lab.core.text import restored
 from lab.core.topology import Host, Topology
@@ -25,7 +27,7 @@ from lab.replica.docker.standby import (
     list_standby_problems,
     read_status_of_both_sites,
 )
-from lab.services.standby.state import SiteStatus
+from lab.services.standby.state import MAIN, SiteStatus
 
 CONNECT_SECONDS, ANSWER_SECONDS = 1.0, 3.0
 
@@ -148,11 +150,12 @@ def read_lab_status(client: docker.DockerClient, topology: Topology, *, ask_serv
         sites = read_status_of_both_sites(topology, examine=ask_servers) if running else {}
         expected = tuple(host.name for host in topology.group(APPSERVER_GROUPS[choose_site_to_serve_clients(sites)]))
         commits = pool.map(lambda name: name in running and can_appserver_commit_transaction(topology, name), expected)
+        # Without a server that is on, a request might reach a machine outside the lab.
+        is_used = running and topology.client_address and choose_site_to_serve_clients(sites) == MAIN
+        is_closed = is_used and not can_appserver_commit_transaction(topology, CLIENT_ADDRESS)
         serving = tuple(compress(expected, commits))
-    settings = topology.settings
-    return LabStatus(
-        settings.name, settings.engine, array.result(), hosts, active.result(), serving, expected, sites=sites
-    )
+    lab, problems = topology.settings, (Code.COMMIT_FAILS(host=CLIENT_ADDRESS),) if is_closed else ()
+    return LabStatus(lab.name, lab.engine, array.result(), hosts, active.result(), serving, expected, problems, sites)
 
 
 def active_node(client: docker.DockerClient, topology: Topology) -> str | None:
@@ -161,14 +164,23 @@ def active_node(client: docker.DockerClient, topology: Topology) -> str | None:
     return _find_node_with_vip(topology, {host.name for host in pair if host.state == RUNNING})
 
 
+def find_server_with_client_address(client: docker.DockerClient, topology: Topology) -> str | None:
+    """Return the running server that has the address of a site's clients, or None."""
+    for host in topology.hosts.values() if topology.client_address else ():
+        may_have_it = host.server_class == PLAIN_CLASS or APPSERVERS in host.groups
+        if may_have_it and _host_status(client, host).state == RUNNING and _has_address(host, topology.client_address):
+            return host.name
+    return None
+
+
 def can_appserver_commit_transaction(topology: Topology, appserver: str) -> bool:
-    """Tell whether a test transaction through this application server succeeds."""
+    """Tell whether a test transaction through this application server, or through CLIENT_ADDRESS, succeeds."""
     return http_get(topology, appserver, "/health")[0] == HTTPStatus.OK
 
 
 def http_get(topology: Topology, appserver: str, path: str, **headers: str) -> tuple[int, bytes]:
     """Send a GET to an application server; return the status (0 without a response) and the body."""
-    with closing(HTTPConnection(topology.host(appserver).addresses["lan"], timeout=CONNECT_SECONDS)) as connection:
+    with closing(HTTPConnection(urlsplit(topology.url_of(appserver)).netloc, timeout=CONNECT_SECONDS)) as connection:
         try:
             connection.connect()
             connection.sock.settimeout(ANSWER_SECONDS)
@@ -186,11 +198,10 @@ def _host_status(client: docker.DockerClient, host: Host) -> HostStatus:
 
 def _find_node_with_vip(topology: Topology, running_hosts: Collection[str]) -> str | None:
     pair = (host for host in topology.group("dbservers") if host.name in running_hosts)
-    return next((host.name for host in pair if _holds_vip(topology, host)), None)
+    return next((host.name for host in pair if _has_address(host, topology.service_addresses["db_vip"])), None)
 
 
-def _holds_vip(topology: Topology, host: Host) -> bool:
-    address = topology.service_addresses["db_vip"]
+def _has_address(host: Host, address: str) -> bool:
     try:
         answer = run_in_container(host.container, ["ip", "-4", "-o", "addr", "show", "to", address], timeout=5)
     except LabError:

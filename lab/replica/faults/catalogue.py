@@ -15,6 +15,7 @@ from lab.core.plugins import DEFAULT_SITE
 from lab.core.settings import selected_site_folder
 from lab.core.text import Language, _, labelled, local
 from lab.replica.docker.servers import SERVER_REQUIREMENTS
+from lab.replica.faults.any_unit import make_fault_of_unit
 from lab.replica.faults.fault import Fault, RepairerRole
 
 
@@ -27,6 +28,11 @@ def load_fault_definitions(site: Path | str | None = None) -> Mapping[str, Fault
     return _load_all_faults(Path(site) if site else selected_site_folder())
 
 
+def find_fault(name: str, site: Path | str | None = None) -> Fault | None:
+    """Return the fault with this name, also one such as `stop:keepalived`. See `load_fault_definitions`."""
+    return load_fault_definitions(site).get(name) or make_fault_of_unit(name)
+
+
 def chinese_fault_titles_by_name() -> dict[str, str]:
     """Return each fault's Chinese title, by its name."""
     return {name: local(fault.description, Language.ZH) for name, fault in load_fault_definitions().items()}
@@ -34,7 +40,7 @@ def chinese_fault_titles_by_name() -> dict[str, str]:
 
 def fault_title(name: str) -> str:
     """Return a fault's translatable title, or the name itself if it is unknown."""
-    fault = load_fault_definitions().get(name)
+    fault = find_fault(name)
     return fault.description if fault else name
 
 

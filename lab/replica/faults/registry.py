@@ -14,7 +14,7 @@ from lab.core.text import _
 from lab.core.wait import wait_until
 from lab.replica.docker.boot import wait_for_boot_and_start_services
 from lab.replica.docker.containers import find_container
-from lab.replica.faults.catalogue import load_fault_definitions
+from lab.replica.faults.catalogue import find_fault, load_fault_definitions
 from lab.replica.faults.fault import Fault
 from lab.replica.faults.processes import (
     CONFIRM_TIMEOUT_S,
@@ -37,12 +37,10 @@ def get_fault_by_name(name: str, site: Path | str | None = None) -> Fault:
     Raises:
         BadInput: No fault has this name.
     """
-    faults = load_fault_definitions(site)
-    if name not in faults:
-        raise BadInput(
-            _("Unknown fault {!r}").format(name), todo=suggest_names(name, faults, _("`lab faults` lists them"))
-        )
-    return faults[name]
+    if fault := find_fault(name, site):
+        return fault
+    todo = suggest_names(name, load_fault_definitions(site), _("`lab faults` lists them"))
+    raise BadInput(_("Unknown fault {!r}").format(name), todo=todo)
 
 
 def prepare_fault_on_hosts(replica: Replica, name: str, hosts: Sequence[str]) -> None:
@@ -196,8 +194,8 @@ def read_unhealed_faults_file(replica: Replica) -> list[tuple[str, str]]:
         entries = json.loads(_unhealed_faults_file_path(replica).read_text(encoding="utf-8"))
     except FileNotFoundError, ValueError:
         return []
-    faults = load_fault_definitions(replica.settings.site)
-    return [(name, host) for name, host in entries if name in faults and host in replica.topology.hosts]
+    site, hosts = replica.settings.site, replica.topology.hosts
+    return [(name, host) for name, host in entries if find_fault(name, site) and host in hosts]
 
 
 def _detect_present_faults(replica: Replica) -> list[tuple[str, str]]:

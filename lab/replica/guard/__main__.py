@@ -1,6 +1,6 @@
 """A wrapper of ansible-playbook that always enables the guard.
 
-With `--review PLAYBOOK` it runs nothing, but prints the first violation, if any, and exits with 1.
+With `--review PLAYBOOK [INVENTORY]` it runs nothing, but prints the first violation, if any, and exits with 1.
 With `--tasks PLAYBOOK INVENTORY` it runs nothing either, but prints one line of JSON: that violation, the tasks,
 and the host patterns that match nothing.
 """
@@ -14,15 +14,17 @@ from pathlib import Path
 from ansible.cli.playbook import main
 from ansible.errors import AnsibleError
 
+from lab.replica.guard.adaptation import adapt_playbooks_to_replica
 from lab.replica.guard.review import PlaybookSafetyChecker, describe_error
 from lab.replica.guard.runtime import restrict_ansible_to_lab_containers
 from lab.replica.guard.task_list import PlaybookTaskLister
 
 gc.set_threshold(50_000)  # Ansible forks for each task, and a collection in the child would copy all of its memory
 restrict_ansible_to_lab_containers()
+adapt_playbooks_to_replica()
 if sys.argv[1] == "--review":
     try:
-        PlaybookSafetyChecker(Path(sys.argv[2])).check()
+        PlaybookSafetyChecker(*map(Path, sys.argv[2:])).check()
     except AnsibleError as error:
         print(describe_error(error))
         sys.exit(1)

@@ -1,10 +1,12 @@
 """Apply the rules to a playbook without running it. What depends on variables is left to `runtime`."""
 
+import os
 import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
+from ansible._internal._datatag._tags import Origin
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
@@ -23,10 +25,11 @@ EXPRESSION = re.compile(r"{#.*?#}|({[{%].*?[%}]})", re.DOTALL)  # outside commen
 
 
 def describe_error(error: AnsibleError) -> str:
-    """Return Ansible's message, or the cause if that is a file's encoding, of which Ansible names only a symptom."""
+    """Return Ansible's message with its file and line. For a file's encoding, Ansible names only a symptom."""
     if isinstance(error.__cause__, UnicodeError):
         return f"The encoding of {error.obj.path} is not UTF-8, which Ansible needs. Save it as UTF-8"
-    return str(error)
+    origin = Origin.get_tag(error.obj) or (error.obj if isinstance(error.obj, Origin) else None)
+    return f"{error} ({origin.path}:{origin.line_num})" if origin and origin.path and origin.line_num else str(error)
 
 
 class PlaybookSafetyChecker:
@@ -43,13 +46,19 @@ class PlaybookSafetyChecker:
         """Raise AnsibleError if the playbook has a syntax error or could act outside the replica."""
         self._validate_plugins_and_load_vars(self._path.parent)
         self._validate_plugins_and_load_vars(self._inventory_folder)
+        for collection in _list_configured_collections():
+            rules.require_collection_without_plugins(collection)
         AnsibleCollectionConfig.playbook_paths = [str(self._path.parent)]  # only now that its collections are checked
         for play in self._load_plays():
             for name in play.get_vars_files():
                 if file := self._find_file_in_folders(name, Path(self._loader.get_basedir())):
                     self._load_file(file)
             for task in self._flatten_tasks(play, [*play.compile(), *play.compile_roles_handlers(), *play.handlers]):
-                self._require_task_stays_inside_lab(play, task)
+                try:
+                    self._require_task_stays_inside_lab(play, task)
+                except AnsibleError as error:
+                    error.obj = error.obj or task.get_ds()
+                    raise
             _require_safe_ansible_lookups(str(play.get_ds()))
         _require_safe_ansible_lookups(str(self._loader._FILE_CACHE))
 
@@ -73,7 +82,7 @@ class PlaybookSafetyChecker:
         if delegate and not local and "{" not in delegate and delegate not in self._inventory.hosts:
             raise rules.make_forbidden_action_error(f"{delegate} is not a container of this lab")
         if "{" not in action:
-            rules.require_allowed_action(task, local=local)
+            rules.require_allowed_action(task, local=local and action not in rules.LOCAL_CHECKS)
         if task.loop_with:
             rules.require_allowed_lookup(task.loop_with)
         if task._role:
@@ -136,6 +145,15 @@ class PlaybookSafetyChecker:
     def _find_file_in_folders(self, name: object, *folders: Path) -> Path | None:
         places = (folder / below / str(name) for folder in folders for below in ("", "tasks", "templates", "vars"))
         return next(filter(Path.is_file, places), None)
+
+
+def _list_configured_collections() -> Iterable[Path]:
+    """List the collections on the configured path that Ansible would use: of each name, the first."""
+    collections: dict[tuple[str, ...], Path] = {}
+    for folder in filter(None, os.environ.get("ANSIBLE_COLLECTIONS_PATH", "").split(":")):
+        for collection in Path(folder.removesuffix("/ansible_collections")).glob("ansible_collections/*/*"):
+            collections.setdefault(collection.parts[-2:], collection)
+    return collections.values()
 
 
 def _is_conditional(task: Any) -> bool:

@@ -18,6 +18,7 @@ LOCAL_ACTIONS = {
     *("add_host", "assert", "debug", "fail", "group_by", "meta", "pause", "set_fact", "set_stats"),
     *("import_role", "import_tasks", "include_role", "include_tasks", "include_vars", "validate_argument_spec"),
 }
+LOCAL_CHECKS = ("uri", "wait_for")  # `adaptation` moves these into a container
 # Lookups always run on the control machine. These only compute, or read its files.
 LOOKUPS = {
     *("config", "csvfile", "dict", "env", "file", "fileglob", "first_found", "indexed_items", "ini"),

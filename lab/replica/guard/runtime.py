@@ -18,7 +18,9 @@ from ansible.utils.collection_loader._collection_finder import _AnsibleCollectio
 from lab.replica.guard import rules
 
 # Variables that send a connection elsewhere, or start another program on the control machine.
-DETOURS = ("ansible_docker_host", "ansible_docker_extra_args", "ansible_ssh_host", "mitogen_via")
+DETOURS = ("ansible_docker_extra_args", "mitogen_via")
+# These win over `ansible_host`: the first with Mitogen, and the second without it.
+CONTAINER_NAMES = ("ansible_ssh_host", "ansible_docker_host")
 LOCAL_DETOURS = ("mitogen_via", "ansible_shell_executable", "ansible_executable", "ansible_become_exe")
 ADDRESSES = "{{range .NetworkSettings.Networks}}{{with .IPAMConfig}}{{.IPv4Address}} {{end}}{{end}}"
 
@@ -30,18 +32,15 @@ def restrict_ansible_to_lab_containers() -> None:
     Raises:
         AttributeError: This Ansible version lacks a method that must be patched.
     """
-    _patch_method_to_run_check_first(StrategyBase, "_queue_task", _require_allowed_host)
-    _patch_method_to_run_check_first(TaskExecutor, "_set_connection_options", _require_task_inside_lab)
-    _patch_method_to_run_check_first(lookup_loader, "get", lambda name, *_, **__: rules.require_allowed_lookup(name))
-    _patch_method_to_run_check_first(
-        PluginLoader, "_load_module_source", lambda *_, path, **__: rules.require_trusted_plugin(Path(path))
-    )
-    _patch_method_to_run_check_first(
-        CollectionLoader, "get_code", lambda loader, *_: rules.require_trusted_import(loader._source_code_path)
-    )
+    call_first(StrategyBase, "_queue_task", _require_allowed_host)
+    call_first(TaskExecutor, "_set_connection_options", _require_task_inside_lab)
+    call_first(lookup_loader, "get", lambda name, *_, **__: rules.require_allowed_lookup(name))
+    call_first(PluginLoader, "_load_module_source", lambda *_, path, **__: rules.require_trusted_plugin(Path(path)))
+    call_first(CollectionLoader, "get_code", lambda loader, *_: rules.require_trusted_import(loader._source_code_path))
 
 
-def _patch_method_to_run_check_first(owner: object, name: str, check: Callable[..., None]) -> None:
+def call_first(owner: object, name: str, check: Callable[..., None]) -> None:
+    """Patch a method, so that `check` is called first, with the same arguments."""
     method = getattr(owner, name)
 
     @wraps(method)
@@ -60,7 +59,7 @@ def _require_allowed_host(strategy: Any, host: Any, task: Any, task_vars: Any, p
     """
     variables = {**task_vars, **task_vars["hostvars"].raw_get(host.name)} if task.delegate_to else task_vars
     for_servers = rules.find_ansible_role_defining_task(task) not in ("", rules.HUMAN_STEP)
-    if for_servers or host.name not in rules.LOCALHOST or not _is_local_connection(task, variables):
+    if for_servers or host.name not in rules.LOCALHOST or not is_local_connection(task, variables):
         _require_lab_container(host.name, task, variables)
 
 
@@ -71,7 +70,7 @@ def _require_task_inside_lab(executor: Any, variables: Any, templar: Any) -> Non
     delegation, and for each loop item.
     """
     task = executor._task
-    local = _is_local_connection(task, variables)
+    local = is_local_connection(task, variables)
     if not local:
         _require_lab_container(task.delegate_to or executor._host.name, task, variables)
     rules.require_allowed_action(task, local=local)
@@ -110,15 +109,14 @@ def _require_lab_container(name: str, task: Any, variables: Mapping[str, Any]) -
     """
     connection = _resolve_ansible_variable(task, variables, "ansible_connection", task.connection)
     direct = connection in ("docker", "community.docker.docker") and not any(map(variables.get, DETOURS))
-    if not (
-        direct
-        and _resolve_ansible_variable(task, variables, "ansible_host", name)
-        in _list_lab_containers(_resolve_ansible_variable(task, variables, "lab_name"))
-    ):
+    keys = (key if key in variables else "ansible_host" for key in CONTAINER_NAMES)
+    containers = {_resolve_ansible_variable(task, variables, key, name) for key in keys}
+    if not (direct and containers <= set(_list_lab_containers(_resolve_ansible_variable(task, variables, "lab_name")))):
         raise rules.make_forbidden_action_error(f"{name} is not a container of this lab")
 
 
-def _is_local_connection(task: Any, variables: Mapping[str, Any]) -> bool:
+def is_local_connection(task: Any, variables: Mapping[str, Any]) -> bool:
+    """Tell whether a task with these variables runs on the control machine."""
     return (
         rules.strip_collection_prefix(_resolve_ansible_variable(task, variables, "ansible_connection", task.connection))
         == "local"

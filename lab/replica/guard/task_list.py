@@ -135,6 +135,7 @@ class PlaybookTaskLister(PlaybookSafetyChecker):
                     "module": module,
                     "arguments": arguments,
                     "place": place,
+                    "path": task.get_path(),
                     "host": str(host or ""),
                     "is_optional": _is_optional(task),
                     "registers": [*(task.register or ())],

@@ -1,7 +1,8 @@
 """Which images a lab needs, and building those that are missing."""
 
 import copy
-from collections.abc import Collection, Mapping
+import re
+from collections.abc import Callable, Collection, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import nullcontext
 from dataclasses import dataclass
@@ -11,6 +12,7 @@ import docker
 
 from lab.core.interruption import env_entry_marking_lab_processes, kill_processes_with_env
 from lab.core.settings import ANSIBLE, LabSettings
+from lab.core.site_servers import PLAIN_CLASS
 from lab.core.text import Say, _
 from lab.core.topology import Host, Topology
 from lab.replica.docker.labels import docker_labels_for_lab_object, shared_image_labels
@@ -30,10 +32,10 @@ from lab.replica.images.payload import hash_code_installed_by_ansible_role, pack
 from lab.replica.images.role_inputs import PHASES, hash_role
 
 BAKE, SITE = ANSIBLE / "bake.yml", ANSIBLE / "site.yml"
-# The shared parent images: one with a database engine, one without.
-DATABASE, PLAIN = "database", "plain"
+# The shared parent images: one with a database engine, one without, and one without any of the lab's programs.
+DATABASE, PLAIN, BARE = "database", "plain", "bare"
 OWN_SQL = "emergency_server_own"  # a site's operations and merge.sql, which no other server's image holds
-KIND_TITLES = {DATABASE: _("with a database"), PLAIN: _("without a database")}
+KIND_TITLES = {DATABASE: _("with a database"), PLAIN: _("without a database"), BARE: _("of your own")}
 
 
 @dataclass(frozen=True)
@@ -93,14 +95,15 @@ class ImageStore:
         for kind, roles in baked.items():
             engine = self.settings.engine if kind == DATABASE else ""
             inputs = [(installed[role], self._select_global_variables(role)) for role in roles]
-            parents[kind] = f"lab-{kind}:{hash_values(bake_frame, sources[kind], engine, inputs)}"
+            source = sources[DATABASE if kind == DATABASE else PLAIN]
+            parents[kind] = f"lab-{kind}:{hash_values(bake_frame, source, engine, inputs)}"
         site_frame = hash_values(hash_playbook(SITE), self._inventory_without_own_sql(), self.secrets)
         tags = {}
         for host in hosts:
             own = [configured[role] for role in groups[host.groups[0]]]
             content = hash_values(parents[parent_image_kind(host)], site_frame, host.vars.get(OWN_SQL), own)
             name = host.groups[0] if host.vars.get("lab_one_image") else host.name  # such hosts share an image
-            tags[host.name] = f"lab-{self.settings.name}-{name}:{content}"
+            tags[host.name] = host.vars.get("lab_image") or f"lab-{self.settings.name}-{_to_repository(name)}:{content}"
         return ImagePlan(
             dict(sources),
             parents,
@@ -113,16 +116,22 @@ class ImageStore:
             installed={host.name: {role: installed[role] for role in groups[host.groups[0]]} for host in hosts},
         )
 
-    def build_missing_images(self, plan: ImagePlan, kept: Collection[str] = ()) -> None:
-        """Build a plan's missing images in parallel, but none for the servers `kept`. Raises LabError."""
+    def build_missing_images(
+        self, plan: ImagePlan, kept: Collection[str] = (), use_data: Callable[[], None] = lambda: None
+    ) -> None:
+        """Build a plan's missing images in parallel, but none for the servers `kept`. Raises LabError.
+
+        `use_data` is called as soon as the initial database exists, while the servers' images may not.
+        """
         with lock_image_cache(self.say), ThreadPoolExecutor(max_workers=2) as pool:
             try:
-                others = pool.submit(self._ensure_host_images, plan, PLAIN, kept)
+                others = pool.submit(self._ensure_images_without_database, plan, kept)
                 if needs_data := plan.golden not in self._list_local_image_tags():
                     self._ensure_parent_image(plan, DATABASE)
                 pair = pool.submit(self._ensure_host_images, plan, DATABASE, kept)
                 if needs_data:
                     self._make_database_builder(plan.parents[DATABASE]).build_image(plan.golden)
+                use_data()
                 others.result()
                 pair.result()
             except BaseException:
@@ -164,17 +173,22 @@ class ImageStore:
         return GoldenImageBuilder(self.client, self.settings, self.topology, image, self.secrets, self.say)
 
     def _ensure_parent_image(self, plan: ImagePlan, kind: str) -> str:
-        """Build the shared image of the servers of one kind, DATABASE or PLAIN, unless it exists. Return its tag."""
+        """Build the shared image of the servers of one kind, such as PLAIN, unless it exists. Return its tag."""
         tag = plan.parents[kind]
         if tag not in self._list_local_image_tags():
             self.say(_("installing what the servers {} need").format(KIND_TITLES[kind]))
-            self._build_parent_image(kind, plan.sources[kind], tag)
+            self._build_parent_image(kind, plan.sources[DATABASE if kind == DATABASE else PLAIN], tag)
         return tag
+
+    def _ensure_images_without_database(self, plan: ImagePlan, kept: Collection[str]) -> None:
+        for kind in (PLAIN, BARE):
+            self._ensure_host_images(plan, kind, kept)
 
     def _ensure_host_images(self, plan: ImagePlan, kind: str, kept: Collection[str] = ()) -> None:
         """Build the missing images of the servers of one kind, but for the servers `kept`."""
         local_tags = self._list_local_image_tags()
         hosts = [host for host in self.topology.hosts.values() if parent_image_kind(host) == kind]
+        hosts = [host for host in hosts if not host.vars.get("lab_image")]
         missing = {plan.hosts[host.name]: host for host in hosts if host.name not in kept}
         if missing := {tag: host for tag, host in missing.items() if tag not in local_tags}:
             parent = self._ensure_parent_image(plan, kind)
@@ -209,7 +223,11 @@ class ImageStore:
             **pack_code_and_get_ansible_variables(list_ansible_roles_for_group(BAKE, kind)),
             "app_server_own_packages": self._list_application_debian_packages(),
         }
-        with temporary_apt_config() if self._list_application_debian_packages() else nullcontext() as apt:
+        with (
+            temporary_apt_config()
+            if kind != BARE and self._list_application_debian_packages()
+            else nullcontext() as apt
+        ):
             build_images(
                 self.client, self.settings, BAKE, [plan], inventory=inventory, tag="bake", extra_vars=variables, apt=apt
             )
@@ -230,9 +248,16 @@ class ImageStore:
 
 
 def parent_image_kind(host: Host) -> str:
-    """Return DATABASE if the host's Docker image needs the database software, or PLAIN if it does not."""
+    """Return DATABASE if the host's image needs the database software, BARE for a site's own server, or else PLAIN."""
+    if host.server_class == PLAIN_CLASS:
+        return BARE
     needs = SERVER_REQUIREMENTS.get(host.server_class)
     return DATABASE if needs and needs.engine else PLAIN
+
+
+def _to_repository(host: str) -> str:
+    """Return a host's name as Docker allows it for an image."""
+    return re.sub("[^a-z0-9]+", "-", host.lower())
 
 
 def _make_image_labels(settings: LabSettings, kind: str, tag: str) -> dict[str, str]:

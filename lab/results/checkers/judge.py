@@ -200,6 +200,7 @@ def _list_verdict_warnings(run_data: RunData, findings: Sequence[Finding]) -> It
     if left_out := run_data.run.left_out:
         yield LEFT_OUT.format(COMMA.join(left_out))
     yield from run_data.run.schema_notes
+    yield from run_data.run.not_tried
     if run_data.run.control:
         yield run_data.run.control.summarise()
     for reason, clauses in run_data.run.unproved:

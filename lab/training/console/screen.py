@@ -5,6 +5,7 @@ from dataclasses import dataclass, replace
 from typing import Literal, NamedTuple
 
 from lab.core.problems import Severity
+from lab.core.site_servers import CLIENT_ADDRESS, PLAIN_CLASS
 from lab.core.text import _
 from lab.core.topology import Host, Topology
 from lab.replica.docker.standby import choose_site_to_serve_clients, format_role_and_lag
@@ -16,6 +17,7 @@ from lab.training.drills.status_lights import server_display_name
 
 Tone = Literal["well", "warn", "ill", "idle"]
 TIER_SERVER_CLASSES = {
+    "own": (PLAIN_CLASS,),
     "application": ("appserver",),
     "database": ("dbserver",),
     "array": ("controller", "disk"),
@@ -125,6 +127,7 @@ def group_server_states_by_tier(
         "array": bool(status.array.owning_controller),
         "database": bool(status.serving) or any(states[name] == "running" for name in hosts_with_open_db),
         "application": set(status.expected) <= set(status.serving),
+        "own": not any(problem.host == CLIENT_ADDRESS for problem in status.errors),
     }
     broken = next((key for key, healthy in works.items() if not healthy), "")
     if choose_site_to_serve_clients(status.sites) == DR:  # the clients do not depend on these tiers now

@@ -10,6 +10,7 @@ from typing import Any
 
 from lab.core.errors import BadInput, LabError
 from lab.core.ownership import read_file
+from lab.core.site_servers import CLIENT_ADDRESS
 from lab.core.text import COLON
 from lab.plan.catalogue import read_emergency_plan
 from lab.provision.connections import find_nodes_running_database
@@ -146,7 +147,9 @@ class CachedLabStatusView:
         parameters = require(run.parameters, "run.json: parameters")
         if not parameters.groups:
             site_groups = {
-                name: group for name, group in groups.items() if name in ("database", *self.replica.topology.hosts)
+                name: group
+                for name, group in groups.items()
+                if name in ("database", CLIENT_ADDRESS, *self.replica.topology.hosts)
             }
             return [
                 _build_department_status(words.AREAS["own"] + f" ({name})", group, 0)

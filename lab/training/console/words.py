@@ -18,6 +18,7 @@ WORDS = {
     "down_for": _("Down"),
     "waiting": _("{} waiting"),
     "served": _("{} served"),
+    "own": _("Your servers"),
     "application": _("Application"),
     "database": _("Database"),
     "array": _("Disks"),

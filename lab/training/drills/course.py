@@ -2,11 +2,14 @@
 
 from collections.abc import Collection, Sequence
 
+from lab.core.site_servers import APPSERVERS
 from lab.core.text import _
 from lab.plan.catalogue import read_emergency_plan
+from lab.rehearsal.run.targets import Target
 from lab.site.site import FEATURES, Site
-from lab.training.drills.drill import Drill, read_drills
+from lab.training.drills.drill import Drill, list_built_in_drill_ids, read_drills
 from lab.training.drills.fallback import uses_fallback_system
+from lab.training.drills.server_names import BOTH
 
 
 def supported_drills(site: Site) -> list[Drill]:
@@ -24,6 +27,21 @@ def explain_missing(drill: Drill, site: Site) -> str:
         return _("your plan does not have this procedure")
     if not all(site.supports_fault(fault, in_drill=True) for fault, _target in drill.faults_with_targets):
         return _("its fault needs the sample application, or two programs on a server")
+    return _explain_other_servers(drill, site) if site.servers else ""
+
+
+def _explain_other_servers(drill: Drill, site: Site) -> str:
+    """Return why a drill does not fit the application servers of a site's inventory, or ""."""
+    names = [host.name for host in site.topology.group(APPSERVERS)]
+    targets = {target for _fault, target in drill.faults_with_targets}
+    if Target.INPATIENT in targets and len(names) == 1:
+        return _("it needs {}").format(FEATURES["appservers"])
+    if drill.id not in list_built_in_drill_ids():
+        return ""
+    if site.client_address and targets.intersection(names):
+        return _("its ticket says that one server's clients fail, but yours all use `client_address`")
+    if any(action.tell for action in drill.solution) and len(site.client_homes) != len(BOTH.split()):
+        return _("the trainee redirects two groups of clients, each with its own application server")
     return ""
 
 

@@ -12,13 +12,17 @@ from lab.core.errors import BadInput, suggest_names
 from lab.core.settings import selected_site_folder
 from lab.core.suffixes import list_by_suffix
 from lab.core.text import Text, _
+from lab.core.topology import Topology
 from lab.core.yamlfile import BilingualText, StrictYamlModel, read_and_validate_yaml
 from lab.plan.catalogue import EmergencyPlan, read_emergency_plan
 from lab.plan.oracle_notes import read_oracle_notes
 from lab.plan.traits import AllowedStop
 from lab.rehearsal.run.targets import FaultAndTarget, Target
 from lab.replica.faults.registry import get_fault_by_name
+from lab.site.inventory import FOLDER as INVENTORY
+from lab.site.loader import read_site
 from lab.training.drills.lesson import PostDrillExplanation, load_teaching_principles
+from lab.training.drills.server_names import use_site_names
 from lab.training.drills.spare_parts import PARTS
 
 SCENARIOS = Path(__file__).with_name("scenarios")
@@ -176,13 +180,19 @@ def read_drills() -> list[Drill]:
     drill's file is invalid.
     """
     site = selected_site_folder()
+    topology = _read_own_topology(site)
     drills = [
-        *_load_built_in_drills(),
+        *(use_site_names(drill, topology) if topology else drill for drill in _load_built_in_drills()),
         *(load_drills_from_folder(site / SITE_DRILLS_FOLDER, read_emergency_plan()) if site else ()),
     ]
     return sorted(
         drills, key=lambda drill: (not drill.course, drill.course or 0, drill.difficulty, drill.par, drill.id)
     )
+
+
+def list_built_in_drill_ids() -> list[str]:
+    """List the ids of the lab's own drills."""
+    return [drill.id for drill in _load_built_in_drills()]
 
 
 def load_drills_from_folder(folder: Path, plan: EmergencyPlan) -> Iterator[Drill]:
@@ -205,6 +215,11 @@ def require_known_name(name: str, valid_names: Sequence[str], kind: Text, where:
         raise BadInput(_("Unknown {} {!r}").format(kind, name), where=where, todo=suggest_names(name, valid_names))
 
 
+def _read_own_topology(site: Path | None) -> Topology | None:
+    """Return the servers of a site that has an inventory. Raises BadInput."""
+    return read_site(site).topology if site and (site / INVENTORY).exists() else None
+
+
 @cache
 def _load_built_in_drills() -> list[Drill]:
     return list(load_drills_from_folder(SCENARIOS, read_emergency_plan()))
@@ -215,7 +230,9 @@ def _read_drill_file(path: Path, plan: EmergencyPlan) -> Drill:
     require_known_name(drill.procedure, list(plan.procedures), _("procedure"), str(path))
     for fault, target in drill.faults_with_targets:
         get_fault_by_name(fault, None if path.parent == SCENARIOS else path.parent.parent)
-        require_known_name(target, list(Target), _("target"), str(path))
+        topology = None if path.parent == SCENARIOS or target in Target else _read_own_topology(path.parent.parent)
+        own = [name for host in topology.hosts.values() for name in (host.name, *host.groups)] if topology else []
+        require_known_name(target, [*Target, *own, *(topology.aliases if topology else ())], _("target"), str(path))
     runbook = [clause.id for clause in plan.procedure(drill.procedure).clauses]
     for step in drill.steps:  # no point may be lost for what the drill's runbook does not say
         require_known_name(step.clause, runbook, _("step"), str(path))

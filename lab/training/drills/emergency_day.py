@@ -49,7 +49,7 @@ class EmergencyServerDrillTask:
         server = self.day.server
         if instruction != server.name:
             return None
-        if recipient != Target.OUTPATIENT:
+        if recipient not in (Target.OUTPATIENT, self.context.replica.topology.host(Target.OUTPATIENT).name):
             raise BadInput(
                 _("The clients of {} serve inpatients: {} is for outpatients only").format(recipient, server.name)
             )

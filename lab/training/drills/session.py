@@ -60,7 +60,7 @@ def build_drill_scenario(drill: Drill, site: Site) -> Scenario:
         raise BadInput(missing, where=drill.id)
     planned = Limits(rpo_s=read_emergency_plan().limits(drill.procedure, ()).rpo_s)
     limits = site.limits_with_site_overrides(planned, drill.procedure)
-    through_appservers = tuple(planned.servers) if goes_through_appservers(drill, site) else ()
+    through_appservers = site.client_homes if goes_through_appservers(drill, site) else ()
     limits = replace(limits, servers=through_appservers or limits.servers)
     relaxed = Scenario(
         drill.procedure,

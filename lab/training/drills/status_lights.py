@@ -4,6 +4,7 @@ from collections.abc import Collection
 from typing import TypedDict
 
 from lab.core.problems import Code
+from lab.core.site_servers import APPSERVER_NAMES, SPARE_NAME
 from lab.core.text import Text, _
 from lab.core.topology import Host
 from lab.replica.docker.containers import SWITCHED_OFF
@@ -54,6 +55,8 @@ def server_display_name(host: Host) -> str:
     """Return a server's display name, such as `Database A`."""
     if "standby_appservers" in host.groups:
         return _("Second site's app")
+    if host.server_class == "appserver" and host.name not in (*APPSERVER_NAMES[:2], SPARE_NAME):
+        return host.name  # a site's own
     key = host.vars.get("serves", "appserver") if host.server_class == "appserver" else host.server_class
     return ROLES.get(key, host.name).format(host.name.rpartition("-")[2].upper())
 

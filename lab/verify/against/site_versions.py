@@ -10,6 +10,7 @@ from lab.core.settings import LabSettings, state_root_folder
 from lab.core.text import _
 from lab.replica.docker.lock import lab_lock
 from lab.replica.images.application_files import copy_application_entry, list_application_entries
+from lab.replica.images.content import hash_values
 from lab.results.checkers.data.merge import MARKS, MERGE_SCRIPT
 from lab.site.counters import COUNTERS_SCRIPT
 from lab.site.loader import read_site
@@ -89,10 +90,14 @@ def describe_untested_site_files(site: Path, commit: str) -> list[str]:
 
 
 def find_weaker_checks(old: Site, new: Site) -> Iterator[Finding]:
-    """Yield a finding for each script that the new version lacks, and for each new exception to the merge's rule."""
+    """Yield a finding for each script that is gone, for differing servers, and for a new exception of the merge."""
     for name, was, now in ((MERGE_SCRIPT, old.merge, new.merge), (COUNTERS_SCRIPT, old.counters, new.counters)):
         if was and not now:
             yield Finding.needs_acceptance(_("{} is gone, so its step is not rehearsed").format(name), f"no {name}")
+    before, after = (hash_values(site.servers, site.playbook and site.playbook.hash_inputs()) for site in (old, new))
+    if before != after:
+        message = _("your inventory or playbook differs, and no rehearsal was chosen for that; run `lab rehearse`")
+        yield Finding.needs_acceptance(message, f"own servers @{hash_values(before, after)[:8]}")
     earlier = old.merge_header.list_exceptions()
     if added := "; ".join(line for line in new.merge_header.list_exceptions() if line not in earlier):
         message = MARKS["declared"].format(added)

@@ -1,6 +1,5 @@
 """A change that is planned for production, as a file. docs/how-to/verify.md has examples."""
 
-import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -12,9 +11,9 @@ from pydantic import AfterValidator, Field, StrictInt, ValidationInfo
 
 from lab.core.errors import BadInput, format_valid_choices_hint, suggest_names
 from lab.core.privacy import mask_secrets
-from lab.core.settings import ANSIBLE, LabSettings, Variables, merge_ansible_group_variables
+from lab.core.settings import ANSIBLE, Variables, merge_ansible_group_variables
 from lab.core.text import _
-from lab.core.topology import read_topology
+from lab.core.topology import Topology
 from lab.core.yamlfile import (
     StrictYamlModel,
     load_yaml_unvalidated,
@@ -25,17 +24,17 @@ from lab.core.yamlfile import (
 )
 from lab.core.yamlvalues import AnsibleValue
 from lab.replica.images.content import list_ansible_roles_for_group
+from lab.site.ansible_project import REST, AnsibleProject, find_project_root, list_value_folders
+from lab.site.inventory import FOLDER as INVENTORY
 from lab.site.loader import read_site
+from lab.site.playbook_inventory import PlaybookInventory
 from lab.site.site import Site
-from lab.site.values import ClusterTimings
+from lab.site.values import ClusterTimings, validate_package_name
 from lab.verify.change.migrations import Migration
-from lab.verify.change.packages import KERNEL, KERNEL_PACKAGE
 from lab.verify.change.sql import SqlScript, read_change_script
-from lab.verify.change.values import REST, AnsibleProject, find_project_root, list_value_folders
 
 SITE = ANSIBLE / "site.yml"
 NO_WAY_BACK = _("the change has no way back")
-PACKAGE = re.compile(r"[a-z0-9][a-z0-9+.-]*[a-z0-9+](=[0-9][A-Za-z0-9.+~:-]*)?")
 
 
 @dataclass(frozen=True)
@@ -56,6 +55,7 @@ class PlannedProductionChange:
         project: Where the playbooks' roles and values lie in production. None without a playbook.
         is_site_version: Whether this only describes a new version of a site, which is built and not applied.
         site_parts: For such a version, the files and folders at the top of the site that differ.
+        site: The site that the change is for.
         accepted: The names of the untried things that the file accepts, or for a site's version its site.yml.
     """
 
@@ -76,6 +76,11 @@ class PlannedProductionChange:
     is_irreversible: bool = False
     project: AnsibleProject | None = None
     accepted: tuple[str, ...] = ()
+    site: Site | None = field(default=None, repr=False, compare=False)
+
+    def make_inventory(self, topology: Topology) -> PlaybookInventory:
+        """Return what the change's playbooks see of the replica: its running servers, also under production's names."""
+        return PlaybookInventory(topology, topology.hosts_without_cold_spares, self.hosts, self.groups, self.project)
 
     @property
     def can_break_fallbacks(self) -> bool:
@@ -164,13 +169,8 @@ def _resolve_existing_path(name: Path, info: ValidationInfo) -> Path:
 
 
 def _validate_package(package: str, info: ValidationInfo) -> str:
-    if KERNEL_PACKAGE.fullmatch(Path(package).name):
-        raise ValueError(BadInput(KERNEL[0].format(package), todo=KERNEL[1]).format_one_line())
-    if package.endswith(".deb"):
-        return str(_resolve_existing_path(Path(package), info))
-    if package.endswith((".rpm", ".msi", ".msu", ".exe")) or not PACKAGE.fullmatch(package):
-        raise ValueError(_("{!r} is not a Debian package. Write NAME, NAME=VERSION or FILE.deb").format(package))
-    return package
+    validate_package_name(package)
+    return str(_resolve_existing_path(Path(package), info)) if package.endswith(".deb") else package
 
 
 def _validate_variables(variables: Variables) -> Variables:
@@ -280,11 +280,11 @@ def _require_rollback_or_none(file: ChangeFile, where: str) -> None:
         raise BadInput(_("A rollback is missing"), where=where, todo=todo)
 
 
-def _require_valid_names(file: ChangeFile, where: str) -> None:
+def _require_valid_names(file: ChangeFile, topology: Topology, where: str) -> None:
     """Raise BadInput unless `groups` and `hosts` give new names to running servers of the replica."""
-    topology = read_topology(LabSettings(standby=True))
     servers = [host.name for host in topology.hosts_without_cold_spares]
-    groups = list(dict.fromkeys(host.groups[0] for host in topology.hosts_without_cold_spares))
+    servers += [alias for alias, name in topology.aliases.items() if name in servers]
+    groups = list(dict.fromkeys(group for host in topology.hosts_without_cold_spares for group in host.groups))
     for names, known in ((file.hosts.values(), servers), (chain(*file.groups.values()), groups + servers)):
         for name in sorted(set(names) - set(known)):
             what = _("The replica has no running server or group {!r}").format(name)
@@ -296,7 +296,7 @@ def _require_valid_names(file: ChangeFile, where: str) -> None:
             raise BadInput(_("The name {!r} is used twice").format(name), where=where, todo=todo)
 
 
-def _read_project(file: ChangeFile, path: Path) -> AnsibleProject | None:
+def _read_project(file: ChangeFile, path: Path, site: Site) -> AnsibleProject | None:
     """Return where the playbooks' roles and values lie. Raise BadInput if the file names values that nothing uses."""
     playbook = file.playbook or (None if file.back == "none" else file.back.playbook)
     if not playbook:
@@ -308,7 +308,8 @@ def _read_project(file: ChangeFile, path: Path) -> AnsibleProject | None:
         raise BadInput(_("`values` has no group_vars/ or host_vars/"), where=str(path), todo=todo)
     home = path.resolve().parent
     declined = REST if file.unread_values == REST else tuple((home / name).resolve() for name in file.unread_values)
-    return AnsibleProject(find_project_root(path, playbook), home, playbook.parent, file.values, declined)
+    inventory = site.folder / INVENTORY if site.servers else None
+    return AnsibleProject(find_project_root(path, playbook), home, playbook.parent, file.values, declined, inventory)
 
 
 def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedProductionChange:
@@ -327,9 +328,9 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
             where=str(path),
             todo=format_valid_choices_hint(["variables", "playbook", "sql", "migration", "release"]),
         )
-    _require_valid_names(file, str(path))
-    _require_rollback_or_none(file, str(path))
     site = site or read_site(None)
+    _require_valid_names(file, site.topology.with_second_site, str(path))
+    _require_rollback_or_none(file, str(path))
     back = PlaybookAndSqlPaths.model_validate({}) if file.back == "none" else file.back
     running = site.ansible_variables_for_release(file.release) if file.release else {}
     return PlannedProductionChange(
@@ -346,6 +347,7 @@ def read_planned_change_file(path: Path, site: Site | None = None) -> PlannedPro
         groups=file.groups,
         hosts=file.hosts,
         accepted=tuple(file.accept_untried),
-        project=_read_project(file, path),
+        project=_read_project(file, path, site),
+        site=site,
         packages=tuple(Path(package) if package.startswith("/") else package for package in file.packages),
     )

@@ -11,13 +11,12 @@ from lab.core.errors import StepFailed
 from lab.core.settings import LabSettings
 from lab.core.text import _
 from lab.core.topology import Topology, read_topology
+from lab.provision.packages import PackageLists
 from lab.replica.guard import MISSING_ROLE
-from lab.replica.playbook import PlannedTask, inspect_playbook
-from lab.verify.change.inventory import list_inventory_names, temporary_inventory
-from lab.verify.change.packages import PackageLists
+from lab.replica.playbook import inspect_playbook
+from lab.replica.tasks import PlannedTask, find_impossible_tasks
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.tasks import (
-    find_impossible_tasks,
     find_missing_programs,
     find_undeclared_packages,
     find_upgrades_without_effect,
@@ -43,7 +42,7 @@ def check_playbooks(
     obstacles += obstacles_of_rollback + impossible
     try:
         if change.project:
-            change.project.require_read_or_declined(list_inventory_names(topology, change))
+            change.project.require_read_or_declined(change.make_inventory(topology).names)
     except StepFailed as error:
         obstacles.append(error)
     blocked = {obstacle.where for obstacle in impossible}
@@ -68,7 +67,7 @@ def _read_playbook(
     """Return a playbook's tasks, and the obstacles that concern the whole file or a play."""
     if not playbook:
         return [], []
-    with temporary_inventory(topology, change) as inventory:
+    with change.make_inventory(topology).write() as inventory:
         tasks, unmatched, problem = inspect_playbook(playbook, inventory, change.ansible_environment)
     obstacles = []
     if problem and not any(

@@ -10,14 +10,13 @@ from typing import Any
 
 from lab.core.privacy import mask_log
 from lab.core.settings import ANSIBLE
-from lab.replica.guard import REFUSAL_SUFFIX
+from lab.replica.guard import REFUSAL
 from lab.replica.playbook import Event
 from lab.verify.checks.tasks import MISSING_PROGRAM
 
 DATABASE_ERROR = re.compile(r"^(?:ORA|SP2|PLS)-\d+.*", re.MULTILINE)
 CONNECTION_CLOSED = re.compile(r"(Shared c|C)onnection to \S+ closed\.?")  # the connection's line, not the script's
 LAST_LINES = 5  # of each stream
-GUARDED = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')
 
 
 def ansible_task_error_message(event: Event) -> str:
@@ -26,7 +25,7 @@ def ansible_task_error_message(event: Event) -> str:
     An SQL*Plus error counts even with exit status 0, unless the task has `failed_when` or `ignore_errors`.
     """
     data, failed = event.get("event_data", {}), event["event"] in ("runner_on_failed", "runner_on_unreachable")
-    if guarded := GUARDED.search(json.dumps(data.get("res", {}), default=str)):  # no task may ignore the guard
+    if guarded := REFUSAL.search(json.dumps(data.get("res", {}), default=str)):  # no task may ignore the guard
         return guarded[0]
     if data.get("ignore_errors") or not (failed or event["event"] == "runner_on_ok"):
         return ""

@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any
 
 import oracledb
 
@@ -14,14 +13,15 @@ from lab.core.text import SEMICOLON, Say, _
 from lab.provision import replicas
 from lab.provision.connections import connect_as_schema_owner
 from lab.provision.hospital import SiteReplica
+from lab.provision.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
+from lab.provision.user_playbooks import production_surroundings
 from lab.replica.docker.engine import connect
 from lab.replica.images.payload import pack_code_for_ansible_role
-from lab.replica.playbook import Event, PlannedTask, inspect_playbook
+from lab.replica.playbook import Event, inspect_playbook
+from lab.replica.tasks import PlannedTask
 from lab.schema.scripts.export_runner import predict_error, run_statements_strictly
 from lab.schema.scripts.invalid_objects import require_nothing_newly_invalid
-from lab.verify.change.inventory import list_inventory_names, temporary_inventory
 from lab.verify.change.migrations import apply_migration, roll_back_liquibase
-from lab.verify.change.packages import fetch_package_repository, offer_repository_to_servers, read_package_lists
 from lab.verify.change.planned import SITE, PlannedProductionChange
 from lab.verify.change.sql import SqlScript
 from lab.verify.change.tool_container import ensure_java_image
@@ -53,7 +53,8 @@ def offer_packages_of_change(replica: SiteReplica, change: PlannedProductionChan
     Call this before the first snapshot of the settings, so that the repository does not count as part of the change.
     """
     if change.playbook or change.back_playbook:
-        offer_repository_to_servers(replica, fetch_package_repository(change.packages, say))
+        archive = fetch_package_repository(change.packages, say)
+        offer_repository_to_servers(replica, archive, replica.topology.hosts_without_cold_spares)
 
 
 def validate_change(
@@ -90,7 +91,7 @@ def apply_change(
     not_applied = _run_playbook(replica, change, change.playbook, playbook_variables) if change.playbook else []
     if change.project:
         not_applied += map(
-            Finding.not_tried, change.project.describe_declined(list_inventory_names(replica.topology, change))
+            Finding.not_tried, change.project.describe_declined(change.make_inventory(replica.topology).names)
         )
     if change.sql:
         not_applied += _run_sql(replica, change, change.sql)
@@ -133,32 +134,14 @@ def roll_back(
     return not_applied
 
 
-def usual_ansible_settings(playbook: Path) -> dict[str, str]:
-    """Return the environment variables that give a user's playbook the facts, `become` and shell that it expects.
-
-    The lab's own ansible.cfg gathers no facts, and the servers have no sudo. A playbook with a play for the control
-    machine must ask for facts itself, because they may not be gathered there. On Oracle's usual Linux, /bin/sh is
-    bash, so that a `shell` task can use `source` and `<<<`.
-    """
-    has_local_play = re.search(rb"\bhosts:.*(localhost|127\.0\.0\.1)|\bconnection: *local", playbook.read_bytes())
-    gathering = "explicit" if has_local_play else "smart"
-    return {
-        "ANSIBLE_GATHERING": gathering,
-        "ANSIBLE_INJECT_FACT_VARS": "true",
-        "ANSIBLE_BECOME_METHOD": "su",
-        "ANSIBLE_EXECUTABLE": "/bin/bash",
-    }
-
-
 def _run_playbook(
     replica: SiteReplica, change: PlannedProductionChange, playbook: Path, variables: Mapping[str, str] | None
 ) -> list[Finding]:
-    events, settings = list[Event](), usual_ansible_settings(playbook) | change.ansible_environment
-    with temporary_inventory(replica.topology, change) as file:
-        options: dict[str, Any] = {"environment": settings, "inventory": file, "limit": ""}
-        result = replicas.apply(replica, playbook, variables, on_event=events.append, check=False, **options)
+    events = list[Event]()
+    with production_surroundings(replica, change.make_inventory(replica.topology), change.project) as options:
+        result = replicas.apply(replica, playbook, variables, on_event=events.append, check=False, limit="", **options)
         ignored = list_ignored_failures(events)
-        tasks = inspect_playbook(playbook, file, change.ansible_environment)[0] if ignored else []
+        tasks = inspect_playbook(playbook, options["inventory"], change.ansible_environment)[0] if ignored else []
     errors = {message: event["event_data"] for event in events if (message := ansible_task_error_message(event))}
     if errors:
         places = (f"{message} ({playbook.name}: {data['task']}, {data['host']})" for message, data in errors.items())

@@ -41,12 +41,16 @@ def simulate_staff(context: RunContext, renamed: Mapping[str, str]) -> Iterator[
 def _move_clients(context: RunContext, renamed: Mapping[str, str], request: dict[str, Any]) -> str:
     servers = [host.name for host in context.replica.topology.group("appservers")]
     step = CLIENT_STEP.fullmatch(request["clause"])
-    if not step or (server := renamed.get(step[2], step[2])) not in servers:
+    aliases = context.replica.topology.aliases
+    server = renamed.get(step[2], step[2]) if step else ""
+    if not step or (server := server if server in servers else aliases.get(server, server)) not in servers:
         raise StepFailed(_("No simulated person performs this step"), where=request["clause"])
     action = step[1]
     for home, current in list(context.clients.process.used.items()):
         if action == "drain" and current == server:
-            context.clients.redirect(home, next(other for other in servers if other != server))
+            if not (others := [other for other in servers if other != server]):
+                raise StepFailed(_("No other application server can take the clients"), where=request["clause"])
+            context.clients.redirect(home, others[0])
         elif action == "resume" and home == server != current:
             context.clients.redirect(home, server)
     return "done"

@@ -16,7 +16,6 @@ from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals, first_rehearsal_of_procedure
 from lab.replica.playbook import inspect_playbook
 from lab.site.site import Site
-from lab.verify.change.inventory import temporary_inventory
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.selection.impact_table import DATABASE, STANDBY, KnownSetting, find_rehearsals, read_impact_table
 from lab.verify.selection.programme import RehearsalPlan
@@ -131,12 +130,12 @@ def _list_reached_groups(change: PlannedProductionChange, standby: bool) -> list
 
     If a playbook names servers that the main site lacks, ask again with the second site. Its errors are reported later.
     """
-    topology = read_topology(LabSettings(standby=standby))
+    topology = read_topology(replace(change.site.topology.settings if change.site else LabSettings(), standby=standby))
     names: set[str] = set()
     for playbook in filter(None, (change.playbook, change.back_playbook)):
-        with temporary_inventory(topology, change) as inventory:
-            tasks, unmatched, _problem = inspect_playbook(playbook, inventory, change.ansible_environment)
-        names.update(change.hosts.get(task.host, task.host) for task in tasks)
+        with (inventory := change.make_inventory(topology)).write() as file:
+            tasks, unmatched, _problem = inspect_playbook(playbook, file, change.ansible_environment)
+        names.update(inventory.server_by_name.get(task.host, task.host) for task in tasks)
         is_elsewhere = unmatched or names & (topology.all_hosts.keys() - topology.hosts.keys())
         if is_elsewhere and not standby:
             return _list_reached_groups(change, standby=True)

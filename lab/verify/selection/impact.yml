@@ -25,6 +25,8 @@ groups:
       - [3.1-one-node, freeze, active]
     suite: [3.1.2-appservers]
   spares: *application
+  plain_servers: *application
+  image_servers: *application
   emergency:
     usual:
       - [3.2.1-nightly-copy, cut-lan, emergency-server]

@@ -3,6 +3,7 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from lab.core.site_servers import OWN_GROUPS
 from lab.core.text import SEMICOLON, _
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.suites.marks import Rehearsal
@@ -18,6 +19,7 @@ from lab.verify.steps.trial import Step, Trial
 LEFT_OUT = _("--rehearse or --trigger left out these rehearsals, which the change calls for: {}")
 NO_SECOND_SITE = _("{} needs the second site; to get it, add `groups: {{dr: [standby]}}` to the change's file")
 CANNOT_PASS = _("{} was not rehearsed, because it cannot pass without the change either: {}")
+OWN_SERVERS = _("your own servers differ, and no failure of one of them was rehearsed; run `lab rehearse`")
 UNKNOWN = _("the lab does not know what {} affects, so it rehearses the default suite for those servers")
 LONGER = _("what has changed calls for more rehearsals: {} instead of {}. In all, this usually takes {} minutes")
 
@@ -28,6 +30,8 @@ def choose_rehearsals(trial: Trial) -> Iterator[Finding]:
     keys = diff_config_keys(original.config_keys, original.config_keys_at_once)
     impact = assess_difference(original.changed_at_once, keys, original.snapshot.servers, trial.replica.topology)
     yield from (Finding.not_tried(UNTESTED.format(item.variables[0])) for item in impact.known if item.is_untested)
+    if impact.groups.intersection(OWN_GROUPS):
+        yield Finding.needs_acceptance(OWN_SERVERS, "own servers")
     needed = impact.select_rehearsals(plan.offered)
     fallbacks = find_rehearsals(read_impact_table().fallbacks, plan.offered) if impact.alters_schema else []
     if left_out := [item.name for item in (*fallbacks, *needed) if not plan.allows(item)]:

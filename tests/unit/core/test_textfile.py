@@ -89,7 +89,7 @@ def test_the_packages_that_read_users_files_do_not_decode_them():
         "site/scaffold.py",
         "provision/built.py",
         "provision/trial_load.py",
-        "verify/change/inventory_files.py",  # it looks for ASCII names in files of any kind
+        "site/inventory_files.py",  # it looks for ASCII names in files of any kind
     }
     packages = (
         "measure",

@@ -79,6 +79,7 @@ def lab(tmp_path, monkeypatch):
     monkeypatch.setattr(
         converging, "spares_switched_on", lambda _replica, names: nullcontext(lab.switched_on.extend(names))
     )
+    monkeypatch.setattr("lab.provision.built.hash_changed_files", lambda _container: {})
     for module in (replicas, converging):
         monkeypatch.setattr(module, "find_container", lambda _client, name: lab.containers.get(name))
     return lab

@@ -6,8 +6,8 @@ import pytest
 
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import LabSettings
+from lab.provision.packages import PackageLists
 from lab.replica.playbook import PlannedTask
-from lab.verify.change.packages import PackageLists
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.checks.tasks import (
     find_impossible_tasks,

@@ -15,6 +15,8 @@ app_server_address: ""
 app_server_port: 80
 # Additional host names that clients may use. Requests for other names are refused, to prevent DNS rebinding.
 app_server_names: []
+# The addresses of load balancers, whose requests and health checks may have any host name.
+app_server_proxies: []
 # The database. The host must be given by the play; only `configure` needs it.
 app_server_database_host: ""
 app_server_database_port: 1521

@@ -15,6 +15,7 @@ argument_specs:
       app_server_address: {type: str, default: "", description: Address that the HttpServer listens on.}
       app_server_port: {type: int, default: 80, description: Port that the HttpServer listens on.}
       app_server_names: {type: list, elements: str, default: [], description: "Additional host names that clients may use; others are refused."}
+      app_server_proxies: {type: list, elements: str, default: [], description: "Addresses of load balancers, which may use any host name."}
       app_server_database_host: {type: str, default: "", description: Service address of the database.}
       app_server_database_port: {type: int, default: 1521, description: Port of the database's listener.}
       app_server_database_service: {type: str, default: XEPDB1, description: Service name of the database.}

@@ -1,9 +1,10 @@
-"""Production's values for a change's playbooks: those that the lab reads, and those that would stay unread.
+"""A user's Ansible files: where the roles lie, the values that the lab reads, and those that would stay unread.
 
 A role's default in place of production's value would make a harmful change look safe.
 """
 
 import configparser
+import importlib.util
 import os
 from collections import defaultdict
 from collections.abc import Collection, Iterator
@@ -19,7 +20,7 @@ from lab.core.text import COMMA, _, labelled
 from lab.core.textfile import skim_user_file
 from lab.core.yamlfile import read_site_text
 from lab.core.yamlsyntax import compose_yaml
-from lab.verify.change.inventory_files import SUFFIXES, InventoryFile, read_inventory_file
+from lab.site.inventory_files import SUFFIXES, InventoryFile, read_inventory_file
 
 GROUP_VARS, HOST_VARS = "group_vars", "host_vars"
 CONNECTION_KEYS = ("ansible_", "mitogen_", "lab_")  # they could send a task to another machine
@@ -45,13 +46,14 @@ class Unread:
 
 @dataclass(frozen=True)
 class AnsibleProject:
-    """The folders from which a change's playbooks get their roles and values in production.
+    """The folders from which a user's playbooks get their roles and values in production.
 
     Attributes:
         root: The nearest folder with an ansible.cfg, or else `home`.
         home: The folder of the change's file.
         playbook_folder: Ansible itself reads the group_vars/ and host_vars/ there.
         values: The folder whose group_vars/ and host_vars/ the change's file names.
+        inventory: The site's inventory/, which every playbook gets.
         declined: The files and folders that may stay unread, or REST for all.
     """
 
@@ -60,25 +62,33 @@ class AnsibleProject:
     playbook_folder: Path
     values: Path | None = None
     declined: tuple[Path, ...] | str = ()
+    inventory: Path | None = None
 
     @property
     def environment(self) -> dict[str, str]:
-        """The variables that make Ansible follow the `roles_path` of ansible.cfg. No other setting is taken."""
-        folders = self._read_paths("roles_path", ":")
-        return {"ANSIBLE_ROLES_PATH": ":".join(map(str, [*folders, ANSIBLE / "roles"]))} if folders else {}
+        """The variables that make Ansible search `roles/`, and the paths in ansible.cfg. No other setting is taken.
 
-    def copy_values(self, destination: Path, names: Collection[str]) -> None:
-        """Copy the files of `values` for these groups and hosts, without vaults and CONNECTION_KEYS."""
-        if not self.values:
-            return
-        for name, file in _list_value_files(self.values):
-            if name in names and (variables := _read_variables(file)):
-                variables.value = [pair for pair in variables.value if _is_usable(*pair)]
-                copy = destination / file.relative_to(self.values)
-                stem = copy.stem if copy.suffix in SUFFIXES else copy.name
-                copy = copy.with_name(f"{stem}.yml")  # the guard's first check reads only these
-                copy.parent.mkdir(parents=True, exist_ok=True)
-                copy.write_text(yaml.serialize(variables, allow_unicode=True), encoding="utf-8")
+        The lab's own collections come first, so that a user's copy of one of them is never loaded.
+        """
+        roles, collections = self._list_role_folders(), self._list_collection_folders()
+        spec = importlib.util.find_spec("ansible_collections")
+        installed = [Path(folder).parent for folder in spec.submodule_search_locations or ()] if spec else []
+        paths = {
+            "ANSIBLE_ROLES_PATH": roles and [*roles, ANSIBLE / "roles"],
+            "ANSIBLE_COLLECTIONS_PATH": collections and [*installed, *collections],
+        }
+        return {name: ":".join(map(str, folders)) for name, folders in paths.items() if folders}
+
+    def list_search_folders(self) -> list[Path]:
+        """List the folders that `environment` adds to Ansible's search. Raises StepFailed."""
+        return [*self._list_role_folders(), *self._list_collection_folders()]
+
+    def _list_role_folders(self) -> list[Path]:
+        usual = filter(Path.is_dir, [self.root / "roles"])
+        return [*dict.fromkeys([*self._read_paths("roles_path", ":"), *usual])]
+
+    def _list_collection_folders(self) -> list[Path]:
+        return [*self._read_paths("collections_path", ":"), *self._read_paths("collections_paths", ":")]
 
     def read_group_depths(self) -> dict[str, int]:
         """Return how deep each group lies in the inventory beside `values`. A deeper group's values win."""
@@ -93,7 +103,10 @@ class AnsibleProject:
 
     def find_unread(self, names: Collection[str]) -> list[Unread]:
         """List what would stay unread, if the playbooks get the groups and hosts `names`. Raises StepFailed."""
-        folders, files = self._search()
+        folders, files = (
+            [path for path in paths if not (self.inventory and path.is_relative_to(self.inventory))]
+            for paths in self._search()
+        )
         unread = []
         for folder in folders:
             is_used = folder in (self.playbook_folder, self.values)
@@ -178,6 +191,18 @@ class AnsibleProject:
         return read_inventory_file(file, is_expected=self._may_be_inventory(file))
 
 
+def copy_values(source: Path, destination: Path, names: Collection[str]) -> None:
+    """Copy the group_vars/ and host_vars/ of these groups and hosts, without vaults and CONNECTION_KEYS."""
+    for name, file in list_value_files(source):
+        if name in names and (variables := _read_variables(file)):
+            variables.value = [pair for pair in variables.value if _is_usable(*pair)]
+            copy = destination / file.relative_to(source)
+            stem = copy.stem if copy.suffix in SUFFIXES else copy.name
+            copy = copy.with_name(f"{stem}.yml")  # the guard's first check reads only these
+            copy.parent.mkdir(parents=True, exist_ok=True)
+            copy.write_text(yaml.serialize(variables, allow_unicode=True), encoding="utf-8")
+
+
 def find_project_root(change_file: Path, playbook: Path) -> Path:
     """Return the nearest folder with an ansible.cfg that is not the lab's own, or else the change file's folder."""
     home = change_file.resolve().parent
@@ -206,7 +231,7 @@ def list_value_folders(folder: Path) -> list[Path]:
     return [folder / name for name in (GROUP_VARS, HOST_VARS) if (folder / name).is_dir()]
 
 
-def _list_value_files(folder: Path) -> Iterator[tuple[str, Path]]:
+def list_value_files(folder: Path) -> Iterator[tuple[str, Path]]:
     """Yield each file that Ansible would read from group_vars/ and host_vars/, with its group or host."""
     for value_folder in list_value_folders(folder):
         for entry in sorted(value_folder.glob("[!.]*")):
@@ -220,7 +245,7 @@ def _list_value_files(folder: Path) -> Iterator[tuple[str, Path]]:
 
 
 def _find_unread_files(folder: Path, names: Collection[str]) -> Iterator[Unread]:
-    for name, file in _list_value_files(folder):
+    for name, file in list_value_files(folder):
         if name not in names:
             is_group = file.relative_to(folder).parts[0] == GROUP_VARS
             yield Unread(file, _("{} is not mapped").format(name), "groups" if is_group else "hosts", name)

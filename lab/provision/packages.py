@@ -1,4 +1,4 @@
-"""The packages that a change declares: downloaded on this machine, and offered to the servers as an apt repository."""
+"""The packages of a change or a site: downloaded on this machine, and offered to the servers as an apt repository."""
 
 import hashlib
 import re
@@ -19,7 +19,9 @@ from lab.core.atomic import open_atomically
 from lab.core.errors import StepFailed
 from lab.core.settings import state_root_folder
 from lab.core.shell import ShellScript
+from lab.core.site_servers import IMAGE_SERVERS
 from lab.core.text import Say, _
+from lab.core.topology import Host
 from lab.replica.docker.engine import connect
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.lock import lock_image_cache
@@ -32,18 +34,13 @@ FETCH_SCRIPT = Path(__file__).with_name("fetch_packages.sh")
 REPOSITORY = Path("/var/cache/lab-packages")  # on the servers
 CACHE_LIFETIME_S = 24 * 3600  # after that, the mirror may have newer versions
 USE_REPOSITORY = ShellScript(__file__, "use_repository.sh")
-KERNEL = (
-    _("`{}` changes the kernel, but the replica's servers share this machine's kernel"),
-    _("Try that on a virtual machine, and verify the rest here, with ansible.builtin.reboot"),
-)
-KERNEL_PACKAGE = re.compile(r"linux-(image|modules|generic).*|kernel(-(core|uek|modules|\d).*)?(=.*)?|.*-dkms(=.*)?")
 
 
 class PackageLists(NamedTuple):
     """Debian packages, each as `name` and as `name=version`, and the virtual packages that they provide.
 
     Attributes:
-        offered: Those of the change's repository.
+        offered: Those of the repository.
         installed: Those that the servers have.
         newer: The offered ones that have a higher version than the installed one.
     """
@@ -78,7 +75,7 @@ def fetch_package_repository(packages: Sequence[str | Path], say: Say) -> Path:
             try:
                 _download_repository(client, image, packages, archive)
             except StepFailed as error:
-                todo = _("Check that Debian {} has the change's `packages`, or name their .deb files").format(SUITE)
+                todo = _("Check that Debian {} has the `packages`, or name their .deb files").format(SUITE)
                 raise StepFailed(error.what.removeprefix("E: "), todo=todo) from None
     return archive
 
@@ -119,9 +116,9 @@ def _list_packages(archive: Path, index_name: str) -> set[str]:
     return names
 
 
-def offer_repository_to_servers(replica: Replica, archive: Path) -> None:
-    """Make the repository in `archive` the only source of packages for each running server of the replica."""
-    containers = [replica.container(host.name) for host in replica.topology.hosts_without_cold_spares]
+def offer_repository_to_servers(replica: Replica, archive: Path, servers: Sequence[Host]) -> None:
+    """Make the repository in `archive` the only source of packages for those running servers that have its Debian."""
+    containers = [replica.container(host.name) for host in servers if IMAGE_SERVERS not in host.groups]
     with convert_docker_errors(), ThreadPoolExecutor(4) as pool:
         list(pool.map(lambda container: copy_repository_into_container(container, archive), containers))
 

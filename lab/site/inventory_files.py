@@ -47,6 +47,11 @@ def read_inventory_file(file: Path, *, is_expected: bool) -> InventoryFile:
     return inventory
 
 
+def is_yaml_inventory(text: str) -> bool:
+    """Tell whether a text has the groups of an inventory as YAML."""
+    return bool(_load_yaml_groups(text))
+
+
 def _load_yaml_groups(text: str) -> dict[str, Any]:
     with suppress(yaml.YAMLError, BadInput):
         require_limits(text)
