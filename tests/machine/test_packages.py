@@ -12,11 +12,11 @@ from lab.core.settings import make_settings
 from lab.provision import replicas
 from lab.provision.hospital import SiteReplica
 from lab.provision.packages import copy_repository_into_container, fetch_package_repository, read_package_lists
+from lab.provision.user_playbooks import USUAL_SETTINGS
 from lab.replica.images.base import ensure_base_image
 from lab.replica.images.builder import temporary_booted_container
 from lab.replica.playbook import run_playbook
 from lab.verify.checks.tasks import MISSING_PROGRAMS
-from lab.verify.replica.deployment import usual_ansible_settings
 from tests.conftest import say
 
 pytestmark = [pytest.mark.thorough, pytest.mark.timeout(1200)]
@@ -57,10 +57,11 @@ def test_packages_are_cached_and_their_scripts_run_only_on_the_server(tmp_path: 
     image = ensure_base_image(lab.client, say)
     with temporary_booted_container(lab.client, lab.settings, "server", image, networks=(("none", ""),)) as server:
         host = {"ansible_connection": "docker", "ansible_host": server.name, "lab_name": lab.settings.name}
+        host["ansible_become_method"] = "su"
         (inventory := tmp_path / "hosts.yml").write_text(yaml.safe_dump({"all": {"hosts": {"server": host}}}))
         copy_repository_into_container(server, archive)
         installed = server.exec_run("dpkg-query --show").output
-        run_playbook(lab.settings, playbook, inventory=inventory, environment=usual_ansible_settings(playbook))
+        run_playbook(lab.settings, playbook, inventory=inventory, environment=USUAL_SETTINGS)
         assert server.exec_run("cat /var/cache/lab-packages/ran").output == b"121"
         assert set(server.exec_run("dpkg-query --show").output.split()[::2]) == set(installed.split()[::2])
 

@@ -52,7 +52,7 @@ SERVER_REQUIREMENTS = {
     "emergency": ServerContainerRequirements(("NET_ADMIN", "SYS_ADMIN"), engine=True, storage=ORADATA, mounts=True),
     "standby": ServerContainerRequirements(("NET_ADMIN", "SYS_ADMIN"), engine=True, storage=ORADATA, mounts=True),
     "bmc": ServerContainerRequirements(storage="/run/engine"),
-    PLAIN_CLASS: ServerContainerRequirements(("NET_ADMIN",)),
+    PLAIN_CLASS: ServerContainerRequirements(("NET_ADMIN", "SYS_ADMIN")),  # units such as HAProxy's make bind mounts
 }
 
 

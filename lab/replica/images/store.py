@@ -84,7 +84,7 @@ class ImageStore:
         """Return the images that the checkout's files give on these sources. Nothing is built. Raises BadInput."""
         hosts = self.topology.hosts.values()
         groups = {host.groups[0]: list_ansible_roles_for_group(SITE, host.groups[0]) for host in hosts}
-        baked = {kind: list_ansible_roles_for_group(BAKE, kind) for kind in KIND_TITLES}
+        baked = {kind: list_ansible_roles_for_group(BAKE, kind) for kind in sorted(set(map(parent_image_kind, hosts)))}
         names = {role for roles in (*groups.values(), *baked.values()) for role in roles}
         code = {role: hash_code_installed_by_ansible_role(role) for role in names}
         installed, configured, whole = (

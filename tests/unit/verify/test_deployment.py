@@ -43,7 +43,7 @@ class Deployment:
         monkeypatch.setattr("lab.provision.replicas.apply", self._run_playbook)
         replace_everywhere(
             monkeypatch,
-            temporary_inventory=lambda *_: nullcontext(),
+            production_surroundings=lambda *_: nullcontext({"inventory": None}),
             inspect_playbook=lambda *_: ([], [], ""),
             connect_as_schema_owner=MagicMock(),
             open_session=MagicMock(),

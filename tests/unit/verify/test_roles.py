@@ -10,7 +10,8 @@ from lab.core.problems import Code
 from lab.core.settings import LabSettings
 from lab.plan.production import EXAMPLE
 from lab.replica.guard import REFUSAL_SUFFIX
-from lab.replica.playbook import PlannedTask, run_playbook
+from lab.replica.playbook import run_playbook
+from lab.replica.tasks import PlannedTask
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.replica.deployment import validate_change
 from lab.verify.replica.reboots import ServerStateTracker

@@ -7,10 +7,9 @@ import pytest
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import LabSettings
 from lab.provision.packages import PackageLists
-from lab.replica.playbook import PlannedTask
+from lab.replica.tasks import PlannedTask, find_impossible_tasks
 from lab.verify.change.planned import PlannedProductionChange, read_planned_change_file
 from lab.verify.checks.tasks import (
-    find_impossible_tasks,
     find_missing_programs,
     find_undeclared_packages,
     find_upgrades_without_effect,

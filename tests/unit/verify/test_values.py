@@ -7,7 +7,6 @@ import pytest
 from lab.core.errors import BadInput, StepFailed
 from lab.core.settings import LabSettings
 from lab.core.topology import read_topology
-from lab.verify.change.inventory import list_inventory_names, temporary_inventory
 from lab.verify.change.planned import read_planned_change_file
 from lab.verify.replica.deployment import validate_change
 
@@ -43,7 +42,7 @@ def read_applied_value(change: Path) -> str:
 def require_read(path: Path) -> None:
     change = read_planned_change_file(path)
     assert change.project
-    change.project.require_read_or_declined(list_inventory_names(TOPOLOGY, change))
+    change.project.require_read_or_declined(change.make_inventory(TOPOLOGY).names)
 
 
 def test_values_beside_the_inventory_are_refused_until_their_folder_is_named(tmp_path: Path) -> None:
@@ -102,7 +101,7 @@ def test_all_is_named_at_once_and_one_line_declines_it(tmp_path: Path) -> None:
     assert "`hosts: {web1.example.org: SERVER}`" in raised.value.todo
     change = read_planned_change_file(write_project(tmp_path, NAMED + "unread_values: rest"))
     assert change.project
-    assert "live.ini" in change.project.describe_declined(list_inventory_names(TOPOLOGY, change))[0]
+    assert "live.ini" in change.project.describe_declined(change.make_inventory(TOPOLOGY).names)[0]
 
 
 @pytest.mark.parametrize("layout", ["roles_path is the root", "no ansible.cfg", "a link", "beside the rollback"])
@@ -147,7 +146,7 @@ def test_other_files_are_not_taken_for_inventories(tmp_path: Path) -> None:
 def test_only_plain_variables_are_copied_and_only_for_a_while(tmp_path: Path) -> None:
     text = "base: &base {ansible_host: db.example.org}\n<<: *base\nlab_name: x\nmitogen_via: x\nraw: !unsafe '{{'\n"
     change = read_planned_change_file(write_project(tmp_path, files={f"{PRODUCTION}/group_vars/all.yml": text}))
-    with temporary_inventory(TOPOLOGY, change) as inventory:
+    with change.make_inventory(TOPOLOGY).write() as inventory:
         lines = (inventory.parent / "group_vars/all.yml").read_text().splitlines()
     assert [line.partition(":")[0] for line in lines] == ["base", "raw"]
     assert "!unsafe" in lines[1]
