@@ -19,6 +19,8 @@ def write_site(folder, *, with_application=False):
     shutil.copytree(EXAMPLE, folder, dirs_exist_ok=True)
     if with_application:
         shutil.copytree(APPLICATION, folder, dirs_exist_ok=True)
+        shutil.copy(APPLICATION.with_name("balanced_application") / "server.py", folder / "application")
+        (folder / "checks" / "test_servers.py").unlink()  # the other set-ups have it
     with (folder / "site.yml").open("a", encoding="utf-8") as file:
         file.write(SETTINGS + WORKLOAD * with_application)
     return folder

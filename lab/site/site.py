@@ -12,7 +12,7 @@ from lab.core.errors import BadInput, LabError
 from lab.core.plugins import P, Plugin, load_plugin
 from lab.core.settings import LabSettings, Variables, merge_ansible_group_variables, validate_settings
 from lab.core.site_servers import APPSERVERS, CLIENT_ADDRESS, SiteServers
-from lab.core.text import Text, _
+from lab.core.text import Text, _, labelled
 from lab.core.timing import TimingProfile
 from lab.core.topology import Topology, read_topology
 from lab.plan.catalogue import read_emergency_plan
@@ -36,7 +36,8 @@ from lab.site.application import SiteApplicationSettings
 from lab.site.connection import SiteConnection
 from lab.site.counters import COUNTERS_SCRIPT, CounterScript
 from lab.site.dump_file import is_data_pump_file_name
-from lab.site.inventory import SiteInventory
+from lab.site.inventory import FOLDER as INVENTORY
+from lab.site.inventory import SiteInventory, find_line
 from lab.site.operation import ClientOperation
 from lab.site.playbook import SitePlaybook
 from lab.site.playbook_inventory import PlaybookInventory
@@ -202,12 +203,17 @@ class Site:
         """Return a message for each mistake in inventory/, in the images that it names, and in the playbook."""
         if problems := self._inventory[1]:
             return problems
-        try:
-            for image in sorted({host["image"] for host in self.servers.get("hosts", {}).values()} - {""}):
+        problems = []
+        for image in sorted({host["image"] for host in self.servers.get("hosts", {}).values()} - {""}):
+            try:
                 read_image_config(image)
-            return self.playbook.review(self.topology).problems if self.playbook else []
+            except LabError as error:
+                files = filter(Path.is_file, sorted((self.folder / INVENTORY).rglob("*")))
+                problems.append(labelled(find_line(self.folder, files, image) or INVENTORY, error.format_one_line()))
+        try:
+            return problems + (self.playbook.review(self.topology).problems if self.playbook else [])
         except LabError as error:
-            return [error.format_one_line()]
+            return [*problems, error.format_one_line()]
 
     def load_plugin(self, plugin_class: type[P]) -> P:
         """Return the site's hooks of this class."""

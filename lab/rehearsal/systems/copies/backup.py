@@ -86,7 +86,7 @@ class BackupAudit:
         """
         if self._after and (after := self._after.result() or self.audit.read_main_database(self.before, TIMEOUT_S)):
             name = self._dumpfile
-            keeper = self._backup_ansible_variables["keeper"]
+            keeper = self.audit.replica.topology.group("emergency")[0].name
             compare = partial(self._restore_and_compare_rows, after)
             self.audit.record_comparison("backup", f"{self._host}:{name}", compare, self._time)
             if self._is_kept:
