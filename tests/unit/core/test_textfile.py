@@ -85,9 +85,10 @@ def test_a_password_file_must_have_one_line(tmp_path, text):
 def test_the_packages_that_read_users_files_do_not_decode_them():
     """A constant's name in capitals stands for one of the lab's own files."""
     exceptions = {
-        "site/locust_imports.py",  # the lab's own files, like the next three
+        "site/locust_imports.py",  # the lab's own files, like the next four
         "site/scaffold.py",
         "provision/built.py",
+        "provision/site_playbook.py",
         "provision/trial_load.py",
         "site/inventory_files.py",  # it looks for ASCII names in files of any kind
     }

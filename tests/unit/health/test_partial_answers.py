@@ -72,7 +72,7 @@ def test_an_engine_that_does_not_say_whether_it_could_start_is_not_ready(answer,
 
 def test_files_with_different_checksums_differ_if_they_cannot_be_shown() -> None:
     def make_server(name: str, checksum: str) -> Mock:
-        server = Mock()
+        server = Mock(replica=None)
         server.name = name
         server.run.side_effect = [Mock(stdout="/a\t644"), Mock(stdout=f"{checksum} /a"), Mock(rc=1, stdout_bytes=b"")]
         return server

@@ -86,7 +86,7 @@ def test_an_idle_part_counts_only_if_work_reaches_it(replica: Replica, fault: st
 
 
 def test_a_patched_program_gets_all_clients_of_its_server() -> None:
-    clients = Mock()
+    clients = Mock(used=dict(zip(BOTH, BOTH, strict=True)))
     BrokenPart(Mock(), clients, Mock(), get_fault_by_name("slow-ce01"), BOTH).send_all_clients("appserver-2")
     clients.use_program.assert_called_once_with(UseProgramMessage("appserver-2", "HIS_CE=ce01", all_clients=True))
 

@@ -28,7 +28,7 @@ def test_the_final_reads_have_every_operation_that_the_ledger_knows(
     record.folder.run = RunMetadata(parameters=WorkloadParameters(run="run"))
     record.folder.ledger_path = tmp_path / "history.jsonl"
     lab.topology.hosts, lab.site.application_settings = {}, None
-    lab.topology.settings.standby = False
+    lab.topology.settings.standby, lab.settings.state = False, tmp_path
     lab.database.final_rows = lambda before, after: rows_for_final_state_file(after, before)
     with closing(LedgerFileWriter(record.folder.ledger_path)) as ledger:
         for phase, key in [(ClientRequestState.INVOKE, "new"), *((ClientRequestState.OK, key) for key in answered)]:

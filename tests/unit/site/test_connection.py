@@ -184,7 +184,7 @@ def test_site_check_shows_the_review(tmp_path: Path, capsys: Any, name: str, sta
         file.write(f"connect: {{string: staff, hosts: {{{name}: [rac-scan.example.org]}}}}\n")
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr("lab.cli.commands.site.collect_rehearsals", lambda _, **__: [])
-        patch.setattr("lab.site.site.find_playbook_problem", lambda _: "")
+        patch.setattr("lab.site.site.find_playbook_problem", lambda *_, **__: "")
         assert main(["site", "check", str(tmp_path)]) == status
     assert message in capsys.readouterr().out
 
