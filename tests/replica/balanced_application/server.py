@@ -10,8 +10,10 @@ from queue import Empty, LifoQueue
 import oracledb
 
 ACCOUNT = {"user": os.environ["DATABASE_USER"], "password": Path(os.environ["DATABASE_PASSWORD_FILE"]).read_text()}
+# The UPDATE comes first: its lock keeps two postings of one employee in order.
+UPDATE = "UPDATE employees SET department_id = :department WHERE id = :employee"
 INSERT = """INSERT INTO postings (id, employee_id, department_id, file_no)
-  SELECT postings_seq.NEXTVAL, id, department_id, :file_no FROM employees WHERE id = :employee"""
+  VALUES (postings_seq.NEXTVAL, :employee, :department, :file_no)"""
 IDLE: LifoQueue[oracledb.Connection] = LifoQueue()
 
 
@@ -25,7 +27,8 @@ class Application(BaseHTTPRequestHandler):
         status = 503
         try:
             connection = take_connection()
-            connection.cursor().execute(INSERT, file_no=posting["file_no"], employee=posting["employee"])
+            connection.cursor().execute(UPDATE, department=posting["department"], employee=posting["employee"])
+            connection.cursor().execute(INSERT, posting)
             status = 500
             connection.commit()
             status = 200

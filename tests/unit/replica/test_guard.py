@@ -189,7 +189,7 @@ def test_the_labs_own_power_role_reaches_only_the_labs_own_bmc(run: Run, tmp_pat
 @pytest.mark.parametrize(
     ("named", "task"),
     [
-        ("`uri`", {"block": [{"uri": {"url": "https://balancer/drain"}}], "delegate_to": "localhost"}),
+        ("`get_url`", {"block": [{"get_url": {"url": "https://balancer/drain"}}], "delegate_to": "localhost"}),
         ("`command`", {"include_tasks": "stop.yml"}),
         ("`url`", {"template": {"src": "hosts.j2", "dest": "/etc/hosts"}}),
         ("synchronize`", {"ansible.posix.synchronize": {"src": "a", "dest": "rsync://backup/a"}}),
@@ -209,6 +209,17 @@ def test_a_change_is_refused_by_name_before_anything_is_built(named: str, task: 
     (tmp_path / "hosts.j2").write_text("{{ lookup('url', 'https://cmdb/hosts') }}")
     with pytest.raises(StepFailed, match=f"{named}.*{REFUSAL_SUFFIX}"):
         validate_change(PlannedProductionChange(back_playbook=Path(play(tmp_path, task))), LabSettings())
+
+
+def test_a_change_may_have_local_checks_but_no_other_local_task_beside_them(tmp_path: Path) -> None:
+    def validate(*tasks: dict) -> None:
+        playbook = Path(play(tmp_path, {"block": list(tasks), "delegate_to": "localhost"}))
+        validate_change(PlannedProductionChange(back_playbook=playbook), LabSettings())
+
+    checks = ({"uri": {"url": "http://appserver-1/health"}}, {"wait_for": {"host": "db-scan", "port": 1521}})
+    validate(*checks)
+    with pytest.raises(StepFailed, match=f"`command`.*{REFUSAL_SUFFIX}"):
+        validate(*checks, {"command": "true"})
 
 
 @pytest.mark.parametrize(

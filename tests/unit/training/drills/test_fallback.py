@@ -58,7 +58,7 @@ def on_emergency_server(served: int = 0, *, answers: bool = True) -> tuple[Emerg
     config = SimpleNamespace(client_group=lambda _server: "outpatient")
     context = SimpleNamespace(
         record=record,
-        replica=SimpleNamespace(site=SAMPLE),
+        replica=SimpleNamespace(site=SAMPLE, topology=SAMPLE.topology),
         clients=SimpleNamespace(process=SimpleNamespace(config=config)),
     )
 
