@@ -57,7 +57,7 @@ def converge(replica: SiteReplica, names: Sequence[str], say: Say, *, idempotenc
     Args:
         names: Roles and groups that narrow this. A role that is named is applied even without an edit.
             The site's playbook always runs whole.
-        idempotence: Whether to apply the roles twice. Without any edit, all roles are then applied.
+        idempotence: Whether to apply the roles twice. Without any edit, that is the site's playbook or else all roles.
 
     Raises:
         BadInput: A name is unknown, or an edit needs a rebuild.
@@ -80,7 +80,8 @@ def converge(replica: SiteReplica, names: Sequence[str], say: Say, *, idempotenc
         }
         own_roles = site.playbook.list_role_names() if site.playbook else []
         lab_names = [name for name in names if name not in own_roles]
-        chosen = _choose_roles(plan, record, [hosts[name] for name in running], lab_names, idempotence)
+        or_all = idempotence and not site.playbook
+        chosen = _choose_roles(plan, record, [hosts[name] for name in running], lab_names, or_all)
         chosen = chosen if lab_names or not names else {}
         changed, changed_again = _apply(replica, plan, record, chosen, say, idempotence) if chosen else ([], [])
         outdated = [name for name in hosts if record.roles[name] != plan.roles[name]]
@@ -97,9 +98,12 @@ def converge(replica: SiteReplica, names: Sequence[str], say: Say, *, idempotenc
 
 
 def _choose_roles(
-    plan: ImagePlan, record: BuildRecord, running: Sequence[Host], names: Sequence[str], idempotence: bool
+    plan: ImagePlan, record: BuildRecord, running: Sequence[Host], names: Sequence[str], or_all: bool
 ) -> dict[str, list[str]]:
-    """Return the roles to apply, by server. Raises BadInput if a name is unknown, or no running server fits."""
+    """Return the roles to apply, by server: the edited ones or, if there is none and `or_all` is true, all.
+
+    Raises BadInput if a name is unknown, or no running server fits.
+    """
     known_roles = {role for roles in plan.roles.values() for role in roles}
     known_groups = {group for host in running for group in host.groups}
     for name in names:
@@ -118,7 +122,7 @@ def _choose_roles(
         name: [role for role in own if record.roles[name].get(role) != plan.roles[name][role]]
         for name, own in fitting.items()
     }
-    chosen = fitting if roles or (idempotence and not any(edited.values())) else edited
+    chosen = fitting if roles or (or_all and not any(edited.values())) else edited
     return {name: own for name, own in chosen.items() if own}
 
 

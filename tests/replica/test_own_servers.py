@@ -2,6 +2,7 @@
 
 import pytest
 
+from lab.cli import main
 from lab.core.errors import StepFailed
 from lab.core.problems import Code
 from lab.core.settings import make_settings
@@ -94,6 +95,17 @@ def test_converge_applies_an_edit_and_names_the_line_of_a_failure(lab):
     assert converge(lab, (), say).changed == ["lb1: copy", "lb2: copy"]
     assert replicas.up(lab, say).started == []
     assert lab.container("lb1").id == container
+
+
+def test_idempotence_without_an_edit_tries_only_the_sites_playbook(lab):
+    report = converge(lab, (), say, idempotence=True)
+    assert (report.roles, report.playbook, report.changed_again) == ({}, "site.yml", [])
+
+
+def test_status_shows_the_balancer_that_has_the_client_address(lab, capsys):
+    assert main(["status", "--lab", lab.settings.name]) == 0
+    (row,) = [line for line in capsys.readouterr().out.splitlines() if line.split()[-1:] == ["client-address"]][:1]
+    assert lab.topology.client_address in lab.exec(row.split()[0], ["ip", "address"]).stdout
 
 
 def test_with_one_balancer_its_power_loss_fails(lab):

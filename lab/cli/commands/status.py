@@ -21,7 +21,7 @@ from lab.health.runner import check_replica_and_copy
 from lab.provision.hospital import SiteReplica
 from lab.replica.docker.array import ArrayDisk, ArrayStatus
 from lab.replica.docker.standby import choose_site_to_serve_clients, format_role_and_lag
-from lab.replica.docker.status import EmergencyServerStatus, LabStatus
+from lab.replica.docker.status import EmergencyServerStatus, LabStatus, find_server_with_client_address
 from lab.services.emergency.copies import STALE_MESSAGE
 from lab.services.standby.state import MAIN, Role
 from lab.training.drills.state import DrillState
@@ -61,7 +61,9 @@ def command(options: Options, metrics: bool) -> int:
         }
         options.print_json_or_text(values, "")
     else:
-        Console(markup=False, emoji=False).print(_build_server_table(status, emergency, replica.topology))
+        topology = replica.topology
+        door = find_server_with_client_address(replica.client, topology) if topology.client_address else None
+        Console(markup=False, emoji=False).print(_build_server_table(status, emergency, topology, door))
         lines = [labelled(*line) for line in _build_status_summary(status, emergency, replica.topology).items()]
         findings = {translate_status_word("not checked"): status.not_checked, _("not healthy"): status.problems}
         for label, problems in findings.items():
@@ -110,7 +112,10 @@ def web_page_urls(topology: Topology) -> dict[str, str]:
     return {name: f"{topology.url_of(name)}/" for name in names}
 
 
-def _build_server_table(status: LabStatus, emergency_status: EmergencyServerStatus | None, topology: Topology) -> Table:
+def _build_server_table(
+    status: LabStatus, emergency_status: EmergencyServerStatus | None, topology: Topology, door: str | None = None
+) -> Table:
+    """Return a row for each server. `door` is the one that has the address of a site's clients."""
     in_use = emergency_status is not None and emergency_status.in_use
     table = Table(box=SIMPLE_HEAD, padding=(0, 1), pad_edge=False)
     for title in (_("server"), _("address"), _("state"), _("serves")):
@@ -124,7 +129,8 @@ def _build_server_table(status: LabStatus, emergency_status: EmergencyServerStat
         serves = definition.vars.get("serves", "") if definition.server_class != "emergency" or in_use else ""
         count = sum(problem.host == host.name for problem in status.problems)  # their texts follow the table
         problems = [str(count)] if count else []
-        table.add_row(host.name, address, *map(local, (state, translate_status_word(serves), *problems)))
+        serves = CLIENT_ADDRESS if host.name == door else translate_status_word(serves)
+        table.add_row(host.name, address, *map(local, (state, serves, *problems)))
     return table
 
 

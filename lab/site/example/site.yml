@@ -52,6 +52,12 @@ limits:
 #     dbserver-a-vip: [rac1-vip.example.org, 192.0.2.13]
 #     dbserver-b-vip: [rac2-vip.example.org, 192.0.2.14]
 
+# If inventory/ has your own servers (docs/how-to/own-servers.md): the playbook that configures them, the Debian packages
+# that it installs, and production's address for clients.
+# playbook: playbooks/site.yml
+# packages: [haproxy, keepalived]
+# client_address: 192.0.2.100
+
 # If locustfile.py describes the users of your application (docs/how-to/application.md): how many each server has, production's
 # names in that file, and a SELECT of the requests' keys. Without `kept`, a verdict is "unknown".
 # workload:
