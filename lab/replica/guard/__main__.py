@@ -39,4 +39,7 @@ elif sys.argv[1] == "--tasks":
     answer = {"problem": problem, "tasks": tasks, "unmatched": lister.unmatched_patterns}
     print(json.dumps(answer, default=lambda _: "{{ unknown }}", skipkeys=True))
 else:
+    from ansible_mitogen import affinity
+
+    affinity.policy = affinity.Policy()  # on two processors, Mitogen would pin the tasks of all playbooks to one
     main(["ansible-playbook", *sys.argv[1:]])

@@ -31,7 +31,7 @@ QUIET_INIT = ("/sbin/init", "systemd.unit=basic.target")
 CLEANUP_SCRIPT = (
     "rm -rf /var/lib/apt/lists/* /var/cache/apt/archives/*.deb /var/cache/apt/*.bin /root/.ansible; "
     "find /var/log -type f -exec truncate -s 0 {} +; : > /etc/machine-id; "
-    "python3 -m compileall -q -j 0 /opt"
+    "python3 -m compileall -q /opt"
 )
 
 
