@@ -11,6 +11,7 @@ from lab.provision import replicas
 from lab.provision.converge import converge
 from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.health import wait_for_steady_state
+from lab.replica.docker.status import find_server_with_client_address
 from lab.replica.faults import registry
 from lab.site.loader import read_site
 from tests.conftest import NAME, say
@@ -72,6 +73,16 @@ def test_the_other_balancer_takes_over_and_the_verdict_names_what_was_not_tried(
     run = rehearsed(lab, "balancers", "power-loss", "client-address")
     assert 1 < run.verdict.figures["outage_s"] < 10
     assert [note for note in run.verdict.caveats if "vm.swappiness" in note]
+
+
+def test_two_balancers_that_both_have_the_client_address_are_a_problem(lab):
+    assert run_replica_health_checks(lab).errors == []
+    other = "lb2" if find_server_with_client_address(lab.client, lab.topology) == "lb1" else "lb1"
+    address = [f"{lab.topology.client_address}/32", "dev", "lo"]
+    lab.exec(other, ["ip", "address", "add", *address])
+    found = {(problem.code, problem.host) for problem in run_replica_health_checks(lab).errors}
+    lab.exec(other, ["ip", "address", "delete", *address])
+    assert {(Code.ADDRESS_CONFLICT, "lb1"), (Code.ADDRESS_CONFLICT, "lb2")} <= found
 
 
 @pytest.mark.parametrize(

@@ -18,6 +18,7 @@ from lab.core.topology import Topology
 from lab.replica.docker.containers import kill_containers, remove_containers
 from lab.replica.docker.engine import restart_docker
 from lab.replica.docker.labels import CACHE, EXPORTED_TO, KIND, NAME, ROOT, docker_label_filter_for_lab
+from lab.replica.docker.multicast import remove_rules_of_removed_networks
 from lab.replica.docker.servers import START_FIRST
 
 FORBIDDEN = 403
@@ -111,6 +112,8 @@ def remove_lab(client: docker.DockerClient, settings: LabSettings, say: Say = pr
             where=", ".join(stuck_networks),
             todo=_("Restart the engine (moby issue 42119), then run `lab down` again"),
         )
+    if settings.servers:
+        remove_rules_of_removed_networks()
     return {"containers": len(containers), "volumes": len(volumes), "networks": len(networks)}
 
 

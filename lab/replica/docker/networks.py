@@ -15,6 +15,7 @@ from lab.core.settings import WORKING_FOLDER, LabSettings
 from lab.core.text import _
 from lab.core.topology import Network, Topology
 from lab.replica.docker.labels import NAME, ROOT, docker_labels_for_lab_object
+from lab.replica.docker.multicast import allow_multicast
 
 
 @dataclass(frozen=True)
@@ -38,6 +39,8 @@ def ensure_networks(client: docker.DockerClient, topology: Topology) -> None:
         if existing is not None:
             _remove_network(existing)
         _create_network(client, topology.settings, wanted)
+    if topology.settings.servers:
+        allow_multicast(str(client.networks.get(topology.networks["lan"].full_name).id))
 
 
 def _remove_network(network: DockerNetwork) -> None:

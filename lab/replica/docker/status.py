@@ -1,7 +1,7 @@
 """The state of a lab: its hosts, the active node, and whether it serves."""
 
 import json
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from dataclasses import dataclass, field
@@ -154,8 +154,13 @@ def read_lab_status(client: docker.DockerClient, topology: Topology, *, ask_serv
         is_used = running and topology.client_address and choose_site_to_serve_clients(sites) == MAIN
         is_closed = is_used and not can_appserver_commit_transaction(topology, CLIENT_ADDRESS)
         serving = tuple(compress(expected, commits))
-    lab, problems = topology.settings, (Code.COMMIT_FAILS(host=CLIENT_ADDRESS),) if is_closed else ()
-    return LabStatus(lab.name, lab.engine, array.result(), hosts, active.result(), serving, expected, problems, sites)
+    lab, problems = topology.settings, [Code.COMMIT_FAILS(host=CLIENT_ADDRESS)] if is_closed else []
+    # With two owners, the loss of the one that the clients do not use would look like a failover.
+    if len(owners := list(_iterate_servers_with_client_address(client, topology))) > 1:
+        problems += [Code.ADDRESS_CONFLICT(host=name) for name in owners]
+    return LabStatus(
+        lab.name, lab.engine, array.result(), hosts, active.result(), serving, expected, tuple(problems), sites
+    )
 
 
 def active_node(client: docker.DockerClient, topology: Topology) -> str | None:
@@ -166,11 +171,14 @@ def active_node(client: docker.DockerClient, topology: Topology) -> str | None:
 
 def find_server_with_client_address(client: docker.DockerClient, topology: Topology) -> str | None:
     """Return the running server that has the address of a site's clients, or None."""
+    return next(_iterate_servers_with_client_address(client, topology), None)
+
+
+def _iterate_servers_with_client_address(client: docker.DockerClient, topology: Topology) -> Iterator[str]:
     for host in topology.hosts.values() if topology.client_address else ():
         may_have_it = host.server_class == PLAIN_CLASS or APPSERVERS in host.groups
         if may_have_it and _host_status(client, host).state == RUNNING and _has_address(host, topology.client_address):
-            return host.name
-    return None
+            yield host.name
 
 
 def can_appserver_commit_transaction(topology: Topology, appserver: str) -> bool:
