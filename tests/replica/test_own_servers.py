@@ -103,7 +103,7 @@ def test_converge_applies_an_edit_and_names_the_line_of_a_failure(lab):
     with pytest.raises(StepFailed, match=f"balancer/tasks/main.yml:{original.count('\n') + 1}"):
         converge(lab, (), say)
     tasks.write_text(original + "- copy: {content: new, dest: /etc/city}\n")
-    assert converge(lab, (), say).changed == ["lb1: copy", "lb2: copy"]
+    assert sorted(converge(lab, (), say).changed) == ["lb1: copy", "lb2: copy"]
     assert replicas.up(lab, say).started == []
     assert lab.container("lb1").id == container
 
@@ -123,5 +123,5 @@ def test_with_one_balancer_its_power_loss_fails(lab):
     hosts = lab.site.folder / "inventory" / "hosts.ini"
     hosts.write_text(hosts.read_text().replace("lb2 ", "# lb2 "))
     replicas.up(alone := make_replica(lab.site.folder), say)
-    (run,) = perform(alone, "balancers: power-loss, client-address")
+    (run,) = perform(alone, "balancers: power-loss, client-address", adjust=lambda with_its_limits: with_its_limits)
     assert (run.verdict.verdict, run.verdict.finding_of_checker("outage").verdict) == ("fail", "fail")
