@@ -53,6 +53,6 @@ def forget_three_paths(lab: SiteReplica) -> None:
 ONE_PATH_ONLY = LiveMutant(
     ("array-redundancy",),
     lambda: array_part("cut-fabric1", "storage-switch"),
-    forget_three_paths,
+    prelude=before_the_fault(forget_three_paths),
     what="The database server knows one of its four paths to the disk array.",
 )

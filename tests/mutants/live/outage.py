@@ -9,7 +9,7 @@ from lab.provision.hospital import SiteReplica
 from lab.rehearsal.hospital import Hospital
 from lab.replica.faults import registry
 from tests.mutants.live_mutant import LiveMutant
-from tests.mutants.replica import app_server, passive, unrecoverable_node_failure
+from tests.mutants.replica import app_server, before_the_fault, passive, unrecoverable_node_failure
 
 AGENTS = "/usr/lib/ocf/resource.d/heartbeat"
 
@@ -108,7 +108,7 @@ def restore_health_checks(lab: SiteReplica) -> None:
 UNCHECKED_PROGRAMS = LiveMutant(
     HUNG_PROGRAM_CHECKERS,
     lambda: app_server("hang-ce01", settle_s=5.0),
-    disable_health_checks,
-    restore_health_checks,
+    heal=restore_health_checks,
+    prelude=before_the_fault(disable_health_checks),
     what="The HttpServer sends requests to a program that hangs, because it checks none.",
 )
