@@ -75,14 +75,15 @@ def test_the_other_balancer_takes_over_and_the_verdict_names_what_was_not_tried(
     assert [note for note in run.verdict.caveats if "vm.swappiness" in note]
 
 
-def test_two_balancers_that_both_have_the_client_address_are_a_problem(lab):
+@pytest.mark.parametrize(("device", "owners"), [("eth0", {"lb1", "lb2"}), ("lo", set())])
+def test_a_second_owner_of_the_client_address_is_a_problem_unless_it_has_it_on_lo(lab, device, owners):
     assert run_replica_health_checks(lab).errors == []
     other = "lb2" if find_server_with_client_address(lab.client, lab.topology) == "lb1" else "lb1"
-    address = [f"{lab.topology.client_address}/32", "dev", "lo"]
+    address = [f"{lab.topology.client_address}/32", "dev", device]
     lab.exec(other, ["ip", "address", "add", *address])
-    found = {(problem.code, problem.host) for problem in run_replica_health_checks(lab).errors}
+    found = run_replica_health_checks(lab).errors
     lab.exec(other, ["ip", "address", "delete", *address])
-    assert {(Code.ADDRESS_CONFLICT, "lb1"), (Code.ADDRESS_CONFLICT, "lb2")} <= found
+    assert {problem.host for problem in found if problem.code == Code.ADDRESS_CONFLICT} == owners
 
 
 @pytest.mark.parametrize(

@@ -210,8 +210,9 @@ def _find_node_with_vip(topology: Topology, running_hosts: Collection[str]) -> s
 
 
 def _has_address(host: Host, address: str) -> bool:
+    """Tell whether a server has this address on a network. With direct routing, a balancer's servers have it on lo."""
     try:
         answer = run_in_container(host.container, ["ip", "-4", "-o", "addr", "show", "to", address], timeout=5)
     except LabError:
         return False
-    return address in answer.stdout
+    return any(address in line and " lo " not in line for line in answer.stdout.splitlines())
