@@ -69,7 +69,7 @@ jobs:
           mkdir -p runs; cp .lab/suite-*/doctor.json runs/ || true
           sed 's/^/    /' verdicts.txt >> "$GITHUB_STEP_SUMMARY"
       - if: always()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: ${{ matrix.engine }}-${{ matrix.shard }}
           path: runs

@@ -37,7 +37,7 @@ jobs:
         if: failure()
         run: sudo .venv/bin/lab doctor --bug-report
       - if: failure()
-        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: ${{ matrix.image }}
           path: runs/bug-report-*.zip

@@ -16,7 +16,7 @@ jobs:
         with:
           persist-credentials: false
       - run: sudo make wheels && sudo cp tests/unit/results/test_measure_anywhere.py dist/
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@cf430e030ddbb5b0abf93d22962f4752f3646cd9 # v7.0.2
         with:
           name: wheels
           path: dist
@@ -26,7 +26,7 @@ jobs:
     runs-on: windows-2025
     timeout-minutes: 20
     steps:
-      - uses: actions/download-artifact@d3f86a106a0bac45b974a628896c90dbdf5c8093 # v4.3.0
+      - uses: actions/download-artifact@9000827ccba6bdab643e8b6fd33ac0654aef8333 # v8.0.2
         with:
           name: wheels
       - run: py -3.14 -m pip install --only-binary=":all:" (Get-Item *.whl)

@@ -159,6 +159,17 @@ def test_jenkins_runs_a_sites_suite_only_on_a_click_or_with_the_variable() -> No
     assert re.search(r"else if \(isClicked \|\| isScheduled\) \{\n +def jobs", pipeline)
 
 
+def test_jenkins_fetches_the_target_before_it_checks_a_pull_request_out() -> None:
+    pipeline = (PLACES[1] / "Jenkinsfile").read_text()
+    assert "+refs/heads/${target}:refs/remotes/origin/${target}" in pipeline
+    assert re.search(r"if \(env.CHANGE_ID\) \{ fetchTarget\(\) \}\n +checkout scm\n", pipeline)
+
+
+def test_each_action_has_one_version() -> None:
+    used = re.findall(r"uses: (\w+/[\w-]+)\S*@(\w+)", "".join(path.read_text() for path in WORKFLOWS))
+    assert len(set(used)) == len(dict(used))
+
+
 @pytest.mark.parametrize(
     ("schema", "paths"),
     [("github-workflows", WORKFLOWS), ("gitlab-ci", [place / ".gitlab-ci.yml" for place in PLACES])],
@@ -261,7 +272,7 @@ def test_the_full_tests_leave_no_test_file_out() -> None:
     environment = {"PATH": os.environ["PATH"]}
     commands = subprocess.check_output(command, cwd=PROJECT, text=True, env=environment)
     words = " ".join(re.findall(r'pytest -p tests.tiers -m "" (.*)', commands)).split()
-    covered = {PROJECT / word for word in words}
+    covered = {PROJECT / word for word in words} | {PROJECT / "tests/bench/commits/site"}  # a site's rehearsals
     files = [file for folder in ("tests", "lab/standin/src") for file in (PROJECT / folder).rglob("test_*.py")]
     assert files
     assert [file for file in files if not covered & {file, *file.parents}] == []
