@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from lab.plan.catalogue import EmergencyPlan, read_base_plan
 from lab.plan.clause import ClauseKind
-from lab.plan.limits import Limits
+from lab.plan.limits import FailoverExpectation, Limits
 
 OUTAGE_LIMITS = ("rto_s", "rac_rto_s")
 
@@ -38,6 +38,15 @@ def select_general_limits(
         is_hardly_noticed = planned_s < min(usual_s, seconds)
         if name not in OUTAGE_LIMITS or not (is_recovery_by_people or is_hardly_noticed):
             yield SiteLimit(name, seconds)
+
+
+def select_slow_failover_limit(planned: Limits, procedure: str, trigger: str) -> dict[str, float]:
+    """Return the lab's longer `rto_s` for a failover that only timers start, unless the site's plan has its own."""
+    base = read_base_plan()
+    seconds = base.traits(procedure).slow_failovers.get(trigger)
+    if not seconds or planned.takeover is not FailoverExpectation.REQUIRED:
+        return {}
+    return {"rto_s": seconds} if planned.rto_s == base.limits(procedure, ()).rto_s else {}
 
 
 def select_procedure_limits(

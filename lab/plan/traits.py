@@ -16,6 +16,7 @@ class Traits(StrictYamlModel):
 
     starts_in_outage: Count = Field(1, description="How often the procedure starts the database in one outage.")
     starts_in_planned_stop: Count = Field(1, description="How often it starts the database in one planned stop.")
+    slow_failovers: dict[str, float] = Field({}, description="`rto_s` for these faults, unless the site has its own.")
     application_fails: bool = Field(False, description="The application fails, while the database keeps serving.")
     cluster_reacts: bool = Field(False, description="A drill's self-test waits for the cluster after a wrong action.")
     planned_stops: tuple[AllowedStop, ...] = Field(

@@ -1,6 +1,8 @@
 # How the lab treats procedures and clauses differently (see traits.py). A key is an id, or a pattern with `*`.
 # For each trait, the last match wins. No Data Pump job runs in a planned stop: the backups come before it.
-3.1-one-node: {cluster_reacts: true} # the database starts in the failover, and in step H
+3.1-one-node: # the database starts in the failover, and in step H
+  cluster_reacts: true
+  slow_failovers: {hang-database: 15, cut-lan: 15} # timers take half of their outage, and the plan names no time
 3.1-one-F: {waits_for_backlog: true}  # in place of the night
 3.1-both-nodes: {cluster_reacts: true, starts_in_planned_stop: 0, planned_stops: [application]}
 3.1.1-array: {planned_stops: [application, shutdown]}

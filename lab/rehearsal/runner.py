@@ -165,7 +165,8 @@ def _create_run_folder(replica: SiteReplica, scenario: Scenario) -> RunFolderWri
     database, limits = get_engine(replica.settings.engine), scenario.limits.for_timing(scenario.timing)
     restart_s = scenario.control.restart_allowance_s if scenario.control else 0
     site, workload, plan_limits = replica.site, replica.site.workload, scenario.plan_limits
-    own = plan_limits and site.limits_with_site_overrides(plan_limits, scenario.procedure, scenario.clauses)
+    subject = (scenario.procedure, scenario.clauses, scenario.trigger)
+    own = plan_limits and site.limits_with_site_overrides(plan_limits, *subject)
     run = RunMetadata(
         procedure=scenario.procedure,
         trigger=scenario.trigger_with_timing,

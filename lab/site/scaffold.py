@@ -47,7 +47,7 @@ def default_settings_for_new_site(folder: Path) -> dict[str, str]:
             )
     name = re.sub(r"[^a-z0-9]+", "-", folder.resolve().name.lower()).lstrip("0123456789-")[:20].strip("-")
     name = name if name not in ("", DEFAULT_NAME) else "own-hospital"
-    return {"name": name, "owner": "STAFF", "engine": "standin", "subnet": default_subnet(name), "rto_s": "10"}
+    return {"name": name, "owner": "STAFF", "engine": "standin", "subnet": default_subnet(name)}
 
 
 def create_site_folder_from_example(folder: Path, answers: Mapping[str, str], only: Collection[str] = ()) -> list[Path]:
@@ -140,5 +140,7 @@ def _fill_site_template(text: str, answers: Mapping[str, str]) -> str:
             # Without quotes, YAML would take a name such as `null` or `NO` for something else.
             value = f"{float(answer):.15g}" if key.strip() == "rto_s" else yaml.safe_dump(answer).splitlines()[0]
             line = f"{key}: {value}"
+        elif key.strip() == "rto_s":  # a limit that nobody chose must not count as the site's own
+            line = f"  # {line.strip()}"
         lines.append(line)
     return "\n".join(lines) + "\n"

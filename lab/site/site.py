@@ -18,7 +18,13 @@ from lab.core.topology import Topology, read_topology
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.limits import Limits
 from lab.plan.paper.forms import Forms, PaperForm
-from lab.plan.site_limits import SiteLimit, list_followed_procedures, select_general_limits, select_procedure_limits
+from lab.plan.site_limits import (
+    SiteLimit,
+    list_followed_procedures,
+    select_general_limits,
+    select_procedure_limits,
+    select_slow_failover_limit,
+)
 from lab.replica.faults.registry import get_fault_by_name
 from lab.replica.images.application import read_image_config
 from lab.replica.images.payload import write_sql_operations_json_file
@@ -368,13 +374,16 @@ class Site:
                     chosen[name] = limit
         return chosen
 
-    def limits_with_site_overrides(self, plan: Limits, procedure: str = "", clauses: Sequence[str] = ()) -> Limits:
-        """Return the limits that a rehearsal of this procedure and these clauses must meet at this site.
+    def limits_with_site_overrides(
+        self, plan: Limits, procedure: str = "", clauses: Sequence[str] = (), trigger: str = ""
+    ) -> Limits:
+        """Return the limits that a rehearsal of this procedure, these clauses and this fault must meet at this site.
 
         `plan` has the plan's limits for them. See `choose_limits` for the values that replace them.
         """
         chosen = self.choose_limits(plan, procedure, clauses)
         overrides = {name: self._add_start_time(plan, name) for name in STARTS_APPLICATION}
+        overrides |= select_slow_failover_limit(plan, procedure, trigger)
         overrides |= {name: limit.seconds for name, limit in chosen.items()}
         if "rto_s" in chosen and plan.rac_rto_s <= min(plan.rto_s, Limits.rto_s):  # no more time under `rac`
             overrides.setdefault("rac_rto_s", min(plan.rac_rto_s, overrides["rto_s"]))

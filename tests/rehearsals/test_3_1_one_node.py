@@ -16,10 +16,10 @@ DATABASE = ("3.1-one-trigger-database", "3.1-one-only")
     "fault, target",
     [
         case("kill-database", "active", *DATABASE, daily=True),
-        case("hang-database", "active", *DATABASE),
-        case("cut-lan", "active", *HARDWARE),  # the cluster's own cables are sound
+        case("hang-database", "active", *DATABASE, daily=True),
+        case("cut-lan", "active", *HARDWARE, daily=True),  # the cluster's own cables are sound
         # Every program is healthy, but no client gets an answer. As with `port-blocked`, timers take 3.3 s to tell.
-        case("port-closed", "active", rto=15),
+        case("port-closed", "active", rto=15, daily=True),
     ],
 )
 def test_failover_when_the_database_cannot_serve(hospital: Hospital, server: Server, fault: str):
@@ -47,7 +47,8 @@ def test_failover_when_the_active_node_loses_power(hospital: Hospital):
     [
         case("freeze", "active", *CRASH, daily=True),
         case("cut-all-networks", "active", *HARDWARE),
-        case("power-supply", "active", *HARDWARE),  # its BMC is dead too, so the disk array has to keep it out
+        # Its BMC is dead too, so the disk array has to keep it out.
+        case("power-supply", "active", *HARDWARE, daily=True),
     ],
 )
 def test_unresponsive_node_is_fenced_before_failover(hospital: Hospital, server: Server, fault: str):
@@ -79,7 +80,7 @@ def test_passive_node_failure_does_not_affect_clients(hospital: Hospital, active
     "fault, target",
     [
         case("bmc-dead", "active", failed_attempts=0),
-        case("address-conflict", "emergency-server"),  # another machine has taken the service address
+        case("address-conflict", "emergency-server", daily=True),  # another machine has taken the service address
     ],
 )
 def test_no_failover_while_the_database_is_healthy(hospital: Hospital, active: Server, server: Server, fault: str):
@@ -88,7 +89,7 @@ def test_no_failover_while_the_database_is_healthy(hospital: Hospital, active: S
     assert_active(active)
 
 
-@rehearses(label="split-brain, active", takeover="forbidden")
+@rehearses(label="split-brain, active", takeover="forbidden", daily=True)
 def test_passive_node_is_fenced_when_the_nodes_lose_contact(hospital: Hospital, active: Server, passive: Server):
     active.inject("split-brain")
     hospital.hold_fault()
@@ -97,7 +98,9 @@ def test_passive_node_is_fenced_when_the_nodes_lose_contact(hospital: Hospital, 
     assert_active(active)
 
 
-@pytest.mark.parametrize("fault, target", [case("cut-interconnect", "active"), case("cut-interconnect", "passive")])
+@pytest.mark.parametrize(
+    "fault, target", [case("cut-interconnect", "active", daily=True), case("cut-interconnect", "passive")]
+)
 def test_cluster_survives_the_loss_of_one_ring(hospital: Hospital, server: Server, fault: str):
     server.inject(fault)
     hospital.hold_fault()

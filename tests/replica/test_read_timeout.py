@@ -31,7 +31,7 @@ def site(tmp_path: Path) -> Path:
     folder = create_site_with_jar(tmp_path, APPLICATION)
     (folder / "application/hikari.properties").write_text("maximumPoolSize=1\n")
     (folder / "schema/040_slow_posting.sql").write_text(SLOW_POSTING)
-    for name, old, new in (("site.yml", "rto_s: 10", "rto_s: 40"), ("locustfile.py", "0.2, 0.6", "0.2, 0.2")):
+    for name, old, new in (("site.yml", "# rto_s: 10", "rto_s: 40"), ("locustfile.py", "0.2, 0.6", "0.2, 0.2")):
         (folder / name).write_text((folder / name).read_text().replace(old, new))
     run_git(folder, "init")
     run_git(folder, "add", ".")

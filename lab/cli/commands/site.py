@@ -20,6 +20,7 @@ from lab.core.settings import selected_site_folder
 from lab.core.text import COMMA, NEWLINE, _, escaped, local
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.commands import list_commands_without_equivalent
+from lab.plan.limits import Limits
 from lab.plan.production import describe_replica_shape, list_notes_on_inventory
 from lab.rehearsal.obstacles import find_obstacles
 from lab.rehearsal.suites.session import collect_rehearsals
@@ -71,7 +72,8 @@ def create_example_site_folder(folder: Path, yes: bool, application: str | None)
     """
     answers = default_settings_for_new_site(folder)
     if not yes:
-        answers = {name: _prompt_for_setting(name, proposal) for name, proposal in answers.items()}
+        proposals = answers | {"rto_s": f"{Limits.rto_s:g}"}
+        answers = {name: _prompt_for_setting(name, proposal) for name, proposal in proposals.items()}
     if application:
         create_site_folder_for_application(folder, answers, application)
         echo(

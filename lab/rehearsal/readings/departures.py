@@ -155,12 +155,13 @@ def find_unproved_clauses(plan: EmergencyPlan, site: Site, run_data: RunData) ->
     injected = [mark for mark in run_data.timeline_entries(Kind.FAULT, Kind.LOSS) if mark.detail.proof]
     engine, timing = CAPABILITIES[run_data.run.engine], run_data.run.timing_profile
     reasons, restart_s = {}, run_data.run.restart_allowance_s
+    trigger = run_data.run.trigger
     for clause in clauses:
         # A department does its duty during another procedure's outage, and has no limit of its own.
         procedure = run_data.run.procedure if clause.kind is ClauseKind.DUTY else clause.procedure
-        limits = _get_procedure_limits(plan, site, procedure, clauses).for_timing(timing)
+        limits = _get_procedure_limits(plan, site, procedure, clauses, trigger).for_timing(timing)
         if clause.kind is ClauseKind.AUTOMATIC:  # it does not get the time that the plan allows for people's steps
-            clause_limits = _get_procedure_limits(plan, site, clause.procedure, [clause]).for_timing(timing)
+            clause_limits = _get_procedure_limits(plan, site, clause.procedure, [clause], trigger).for_timing(timing)
             limits = replace(limits, rto_s=clause_limits.rto_s, failed_attempts=clause_limits.failed_attempts)
         allowed = limits.with_engine_allowance(engine, plan.traits(run_data.run.procedure), restart_s)
         if clause.kind is ClauseKind.AUTOMATIC:  # nor the time for another procedure's restarts
@@ -173,12 +174,15 @@ def find_unproved_clauses(plan: EmergencyPlan, site: Site, run_data: RunData) ->
     return reasons
 
 
-def _get_procedure_limits(plan: EmergencyPlan, site: Site, procedure: str, clauses: Sequence[Clause]) -> Limits:
+def _get_procedure_limits(
+    plan: EmergencyPlan, site: Site, procedure: str, clauses: Sequence[Clause], trigger: str
+) -> Limits:
     """Return the limits under which a run of these clauses proves `procedure`, whatever the site asks of others."""
     ids = [clause.id for clause in clauses]
     subjects = {procedure, *(clause.id for clause in clauses if clause.procedure == procedure)}
     own = {subject: values for subject, values in site.procedure_limits.items() if subject in subjects}
-    return replace(site, procedure_limits=own).limits_with_site_overrides(plan.limits(procedure, ids), procedure, ids)
+    planned = plan.limits(procedure, ids)
+    return replace(site, procedure_limits=own).limits_with_site_overrides(planned, procedure, ids, trigger)
 
 
 def _was_required_fault_injected(

@@ -199,7 +199,7 @@ def build_rehearsal_from_test(item: pytest.Function, plan: EmergencyPlan, site: 
         ),
         plan_limits=limits,
         timing=_resolve_timing_options(options, limits, site),
-        limits=site.limits_with_site_overrides(limits, name, clauses).with_overrides(options),
+        limits=site.limits_with_site_overrides(limits, name, clauses, trigger).with_overrides(options),
     ).with_application_start_time(site.application.get("start_timeout_s", 0), plan.traits(name))
 
 

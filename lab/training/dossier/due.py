@@ -134,7 +134,7 @@ class ValidRunCriteria:
         The allowed limits depend on the emergency plan, the hospital's settings and the database engine.
         """
         plan = self._site.limits_with_site_overrides(
-            limits_from_dict(run.run.plan_limits or {}), run.run.procedure, run.run.clauses
+            limits_from_dict(run.run.plan_limits or {}), run.run.procedure, run.run.clauses, run.run.trigger
         ).for_timing(run.run.timing_profile)
         engine = get_engine(self.settings.engine).capabilities
         traits = read_emergency_plan().traits(run.run.procedure)

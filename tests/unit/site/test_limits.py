@@ -190,3 +190,28 @@ def test_a_wrong_entry_is_refused(tmp_path: Path, entries: str, words: str) -> N
     (problem,) = check_site(write_site(tmp_path, f"procedure_limits: {entries}")).problems
     assert "procedure_limits" in problem
     assert words in problem
+
+
+@pytest.mark.parametrize(
+    ("settings", "slow_s", "usual_s"),
+    [("", 15, 10), ("limits: {rto_s: 10}", 10, 10), ("procedure_limits: {3.1-one-node: {rto_s: 12}}", 12, 12)],
+)
+def test_a_failover_by_timers_gets_15_s_unless_the_site_has_a_limit(tmp_path: Path, settings, slow_s, usual_s) -> None:
+    rehearsals = collect_rehearsals(write_site(tmp_path, settings))
+    limits = {item.label: item.limits.rto_s for item in rehearsals if item.procedure == "3.1-one-node" and item.daily}
+    assert [limits.pop("hang-database, active"), limits.pop("cut-lan, active")] == [slow_s, slow_s]
+    assert limits.pop("port-closed, active") == 15
+    assert set(limits.values()) == {usual_s}
+
+
+@pytest.mark.parametrize(("trigger", "is_too_loose"), [("cut-lan", False), ("freeze", True)])
+def test_those_15_s_prove_the_clauses_only_for_such_a_failover(trigger: str, is_too_loose: bool) -> None:
+    run = recorded("takeover")
+    (rehearsal,) = (item for item in collect_rehearsals() if item.name == "3.1-one-node: cut-lan, active")
+    run = replace(run, limits=rehearsal.limits, run=replace(run.run, trigger=trigger, clauses=list(rehearsal.clauses)))
+    assert (LOOSER_LIMITS in find_unproved_clauses(PLAN, SAMPLE, run).values()) == is_too_loose
+
+
+def test_a_new_site_has_its_own_limit_only_if_someone_chose_it(tmp_path: Path) -> None:
+    assert main(["site", "new", str(tmp_path), "--yes"]) == 0
+    assert not read_site(tmp_path).limits

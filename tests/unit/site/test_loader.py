@@ -95,7 +95,7 @@ WRONG = {
         said("site.yml", "token: 1000", "token: 0"),
         "site.yml: `cluster.token` must be a whole number (above 0)",
     ),
-    "an unknown limit": (said("site.yml", "rto_s", "rto"), "site.yml: limits: unknown key 'rto'"),
+    "an unknown limit": (said("site.yml", "# rto_s", "rto"), "site.yml: limits: unknown key 'rto'"),
     "an unknown key": (line_added("site.yml", "colour: red"), "site.yml: unknown key 'colour'"),
     "an empty script": (
         written("schema/010_tables.sql", "-- later"),
