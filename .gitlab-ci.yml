@@ -41,7 +41,7 @@ rehearse:
 
 compare:
   stage: rehearse
-  timeout: 1h
+  timeout: 2h
   rules:
     - if: $CI_PIPELINE_SOURCE == "merge_request_event"
   variables:

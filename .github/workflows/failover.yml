@@ -106,7 +106,7 @@ jobs:
   compare:
     if: github.event_name == 'pull_request'
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     permissions: {contents: read, pull-requests: write}
     env:
       LAB_NAME: ci${{ github.run_id }}

@@ -93,8 +93,11 @@ class SitePlaybook:
             problems = [self._describe_problem(problem)] if problem else []
             problems += map(self._describe_unmatched, dict.fromkeys(unmatched))
             problems += self._find_impossible_tasks(tasks, inventory)
-            hosts = {inventory.server_by_name.get(task.host, task.host) for task in tasks}
-            files = {Path(task.path.rpartition(":")[0]) for task in tasks}
+            files: dict[Path, set[str]] = {}
+            for task in tasks:
+                server = inventory.server_by_name.get(task.host, task.host)
+                files.setdefault(Path(task.path.rpartition(":")[0]), set()).add(server)
+            hosts = {server for servers in files.values() for server in servers}
             not_tried = (
                 self.describe_not_tried(COMMA.join(names), task.path)
                 for task in tasks
@@ -144,13 +147,13 @@ class PlaybookReview:
         problems: A message for each mistake, with its file and line.
         not_tried: A message for each task that changes what a container cannot have.
         hosts: The servers on which its tasks run. A name is empty or a template if it is known only then.
-        files: The files that have its tasks.
+        files: The files that have its tasks, each with the servers of these.
     """
 
     problems: list[str]
     not_tried: list[str]
     hosts: set[str]
-    files: set[Path]
+    files: dict[Path, set[str]]
 
 
 @cache

@@ -27,9 +27,9 @@ from lab.site.production import production_timeout_variables
 from tests.bench import alarms as alarms_bench
 from tests.bench import emergency as emergency_bench
 from tests.bench import incidents as incidents_bench
+from tests.bench import judged_commits, speed
 from tests.bench import nightly as nightly_bench
 from tests.bench import soak as soak_bench
-from tests.bench import speed
 from tests.bench import takeover as takeover_bench
 from tests.bench.detection import format_mutants, format_random_changes
 from tests.bench.figures import store
@@ -113,6 +113,27 @@ def time_commands(against: Path | None, only: str, seed: int, record: bool) -> i
     if record:
         record_markdown(table, "standin")
     return int(any(row.flaws for row in rows))
+
+
+@command.command(epilog="Example: lab bench commits --only 05 --only 12")
+@click.option("--only", multiple=True, metavar="TEXT", help="Run only the patches whose name contains this text.")
+@RECORD_OPTION
+def commits(only: tuple[str, ...], record: bool) -> int:
+    """Commit each patch of tests/bench/commits, and run the job of a pull request. This takes hours.
+
+    Each answer is stored at once, and the table has the stored ones too. The exit status is 1 if one is wrong.
+    """
+    patches = judged_commits.read_patches()
+    for patch in patches:
+        if not only or any(text in patch.path.name for text in only):
+            click.echo(f"== {patch.path.stem}: {patch.edit}", err=True)
+            judged_commits.store_answer(patch, judged_commits.judge(patch))
+    if not (answers := judged_commits.read_answers()):
+        raise BadInput("No patch has such a name", todo="Give its number, such as: --only 05")
+    click.echo(table := judged_commits.format_section(patches, answers))
+    if record:
+        record_markdown(table, "standin")
+    return int(not all(answers[item.path.stem][-1].is_right(item) for item in patches if item.path.stem in answers))
 
 
 @command.command(epilog="Example: lab bench takeover --trigger freeze --runs 5")

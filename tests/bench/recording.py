@@ -19,7 +19,7 @@ from lab.rehearsal.readings.environment import describe_machine, package_version
 PAGE = PROJECT / "docs/measurements.md"
 CPU_INFO = Path("/proc/cpuinfo")
 END_MARKER = "\n<!-- end -->"
-UNRECORDED_OPTIONS = ("--record", "--json", "--lab", "--subnet", "--inventory", "--lang", "--against")
+UNRECORDED_OPTIONS = ("--record", "--json", "--lab", "--subnet", "--inventory", "--lang", "--against", "--only")
 RECORD_OPTION = click.option("--record", is_flag=True, help="Replace this benchmark's section of docs/measurements.md.")
 
 

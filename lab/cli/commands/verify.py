@@ -15,23 +15,27 @@ from lab.core.errors import BadInput, LabError
 from lab.core.installation import require_checkout
 from lab.core.ownership import replace_file
 from lab.core.settings import (
+    PROJECT,
     LabSettings,
     make_settings,
     merge_ansible_group_variables,
     override_settings,
     selected_site_folder,
 )
-from lab.core.text import NEWLINE, _, local
+from lab.core.text import COMMA, NEWLINE, _, local
+from lab.core.topology import read_topology
 from lab.site.loader import read_site
 from lab.site.production import apply_production_inventory, production_timeout_variables
+from lab.verify.against.checkouts import temporary_lab_at_commit
+from lab.verify.against.edits import EditReader, Reach
+from lab.verify.against.git import list_differing_files
 from lab.verify.against.pull_request import select_for_pull_request
 from lab.verify.against.site_versions import (
     describe_site_difference,
-    describe_untested_site_files,
     temporarily_select_site,
     temporary_site_at_commit,
 )
-from lab.verify.against.versions import compare_site_versions, compare_with_commit
+from lab.verify.against.versions import compare_versions
 from lab.verify.answer.decision import GO, NO_GO
 from lab.verify.answer.json_report import format_report_as_json
 from lab.verify.answer.page import write_decision_html
@@ -43,6 +47,7 @@ from lab.verify.selection.impact import (
     rehearsals_for_untested_procedures,
     with_needed_standby,
 )
+from lab.verify.selection.impact_table import STANDBY
 from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.verification import verify_change
 
@@ -52,6 +57,7 @@ HELP = _("""Tell whether a change is safe, and whether it slows failover.
     change, and all that the change can affect with it. The change is applied and rolled back under load.
 
     Exit status: 0 go, 1 no-go, 2 cannot tell or bad input.""")
+NO_EFFECT = _("NOTHING VERIFIED  these files differ, but no server or rehearsal is affected: {}")
 
 
 @click.command(help=HELP, epilog="Example: lab verify changes/token-6s.yml --rehearse 3.1-one-node")
@@ -145,10 +151,10 @@ class Verifier:
     def compare_checkout(self, commit: str) -> int:
         """Compare this checkout of the lab with one of its commits."""
         require_checkout("--against")
-        plan, settings = self._plan_rehearsals(PlannedProductionChange(), self._make_settings(None))
-        with progress(quiet=self.options.json) as say:
-            report = compare_with_commit(commit, plan, settings, say, keep_replicas=self.keep)
-        return self._print_answer(report)
+        settings = self._make_settings(None)
+        with temporary_lab_at_commit(settings, commit) as base:
+            change = PlannedProductionChange(_("this checkout instead of {}").format(commit))
+            return self._compare(commit, base, change, settings, settings)
 
     def compare_site(self, commit: str) -> int:
         """Compare the selected site with its version in a commit of the site's repository."""
@@ -160,14 +166,26 @@ class Verifier:
                 message = _("NOTHING VERIFIED  {} has no valid site to compare with: {}").format(commit, error.what)
                 click.echo(local(message), err=self.options.json)
                 return self.undecided
-            difference = describe_site_difference(commit, old, new)
-            plan, new = self._plan_rehearsals(difference, new)
-            old = with_needed_standby(old, difference, plan.rehearsals)
-            report = ChangeVerificationReport(difference, new, plan)
-            untested = describe_untested_site_files(Path(new.site), commit)
-            with progress(quiet=self.options.json) as say:
-                compare_site_versions(report, old, say, untested_files=untested, keep_replicas=self.keep)
-            return self._print_answer(report)
+            return self._compare(commit, base, describe_site_difference(commit, old, new), old, new)
+
+    def _compare(
+        self, commit: str, base: Path, change: PlannedProductionChange, old: LabSettings, new: LabSettings
+    ) -> int:
+        """Compare two versions of a site or of the lab. `base` is the folder of the older one."""
+        paths = list_differing_files(Path(new.site or PROJECT), commit)
+        plan, new = self._plan_rehearsals(change, new)
+        old = with_needed_standby(old, change, plan.rehearsals)
+        if not new.site and any(path.parts[0] == "ansible" and STANDBY in str(path) for path in paths):
+            old = new = replace(new, standby=True, keep_standby=True)  # a site's own file says whether it has one
+        site = read_site(new.site) if new.site else None
+        edits = EditReader(site, base, plan.offered, read_topology(new)).read(paths)
+        if edits and not (plan.has_options or self.options.json) and all(item.reach is Reach.NOTHING for item in edits):
+            echo(NO_EFFECT.format(COMMA.join(map(str, paths))))
+            return 0
+        report = ChangeVerificationReport(change, new, plan)
+        with progress(quiet=self.options.json) as say:
+            compare_versions(report, PROJECT if new.site else base, old, edits, say, keep_replicas=self.keep)
+        return self._print_answer(report)
 
     def _make_settings(self, site: Path | None) -> LabSettings:
         """Return the settings for a replica of this site, with the time-outs of its real servers."""

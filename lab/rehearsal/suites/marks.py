@@ -4,6 +4,7 @@ import inspect
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import Any, Literal, Self
 
 import pytest
@@ -117,6 +118,11 @@ class Rehearsal(Scenario):
     daily: bool = False
     recovers: bool = False
     why_not_offered: str = ""
+
+    @property
+    def file(self) -> Path:
+        """The file that has the test function."""
+        return Path(inspect.getfile(inspect.unwrap(self.function)))
 
     def call_test_function(self, hospital: Hospital) -> None:
         """Call the test function without pytest, for comparisons and benchmarks.

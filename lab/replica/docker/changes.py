@@ -69,6 +69,11 @@ def hash_with_salt(content: bytes) -> str:
     return SaltedHash(hashlib.blake2s(content, key=SALT, digest_size=4).hexdigest())
 
 
+def is_ignored_file(path: str) -> bool:
+    """Tell whether a file or folder holds logs or state, which change in normal operation."""
+    return bool(_IGNORED.match(path))
+
+
 def is_harmless_file(path: str) -> bool:
     """Tell whether a file is a backup copy, a document, or an administrator's own."""
     return bool(_HARMLESS.match(path))

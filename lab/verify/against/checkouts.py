@@ -2,27 +2,49 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
+import tomllib
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
-from lab.core.errors import StepFailed
+from lab.core.errors import BadInput, StepFailed
 from lab.core.ownership import read_file, without_links
-from lab.core.settings import LabSettings, state_root_folder
+from lab.core.settings import PROJECT, LabSettings, state_root_folder
 from lab.core.text import COLON, Say, Text, _
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import RunResult
 from lab.rehearsal.suites.marks import Rehearsal
+from lab.replica.docker.lock import lab_lock
 from lab.results.checkers.judge import compute_run_verdict
 from lab.results.run_data import load_run_data
+from lab.verify.against.git import resolve_commit, run_git, temporary_checkout
 
 PERFORMER = "lab/verify/against/performer.py"  # each checkout's own
 REMOVAL_TIMEOUT_S = 300  # s for the replica's removal
+OLDEST_RELEASE = (2, 5, 0)
+
+
+@contextmanager
+def temporary_lab_at_commit(settings: LabSettings, commit: str) -> Iterator[Path]:
+    """Yield a checkout of the lab at a commit. Raise BadInput for one whose code this checkout cannot drive."""
+    version = "0"
+    revision = resolve_commit(PROJECT, commit)
+    with suppress(BadInput, LookupError):
+        version = tomllib.loads(run_git(PROJECT, "show", f"{revision}:./pyproject.toml"))["project"]["version"]
+    if tuple(map(int, re.findall(r"\d+", version))) < OLDEST_RELEASE:
+        what = _("{} is older than release {}").format(commit, ".".join(map(str, OLDEST_RELEASE)))
+        raise BadInput(what, todo=_("Compare with that release or a later commit"))
+    with (
+        lab_lock(settings.settings_for_second_lab("verify")),
+        temporary_checkout(PROJECT, commit, state_root_folder() / f"{settings.name}-commit") as folder,
+    ):
+        yield folder
 
 
 @dataclass
@@ -45,7 +67,7 @@ class ComparedGitCheckout:
     def __post_init__(self) -> None:
         sources = f"{self.folder}:{self.folder}/lab/standin/src"
         places = {"PYTHONPATH": sources, "LAB_STATE": str(state_root_folder()), "LAB_RUNS": str(self.runs)}
-        with open(self.log, "w", opener=without_links) as log:
+        with open(self.log, "a", opener=without_links) as log:
             self._process = subprocess.Popen(
                 [sys.executable, "-P", PERFORMER],
                 stdin=subprocess.PIPE,
@@ -65,6 +87,7 @@ class ComparedGitCheckout:
             "size": settings.size,
             "variables": settings.variables,
             "keep": keep,
+            "standby": settings.keep_standby,
             "settings": asdict(settings) if self.site else None,
         }
         try:
@@ -82,8 +105,12 @@ class ComparedGitCheckout:
 
         Raise StepFailed if the checkout's subprocess reports an error or exits.
         """
-        request = {"procedure": rehearsal.procedure, "trigger": rehearsal.trigger, "target": rehearsal.target}
-        request["active_node"] = active_node
+        request: dict[str, Any] = {
+            "procedure": rehearsal.procedure,
+            "trigger": rehearsal.trigger,
+            "target": rehearsal.target,
+        }
+        request |= {"active_node": active_node, "runbook": not rehearsal.skip_runbook}
         return self._run_and_evaluate(
             {**request, "timing": rehearsal.timing} if self.is_told_timing else request, rehearsal
         )

@@ -41,6 +41,12 @@ def list_differing_files(folder: Path, commit: str) -> list[Path]:
     return sorted(Path(name) for name in names.split("\0") if name)
 
 
+def list_files(folder: Path) -> list[Path]:
+    """List the files in `folder` that Git does not ignore, by relative name."""
+    names = run_git(folder, "ls-files", "-z", "--cached", "--others", "--exclude-standard")
+    return [Path(name) for name in names.split("\0") if name and (folder / name).is_file()]
+
+
 @contextmanager
 def temporary_checkout(folder: Path, commit: str, destination: Path) -> Iterator[Path]:
     """Check a commit out in `destination`, and yield its version of `folder`. Raises BadInput."""

@@ -11,9 +11,9 @@ from contextlib import closing
 from dataclasses import replace
 from typing import Any
 
-from lab.core.errors import LabError
+from lab.core.errors import BadInput, LabError
 from lab.core.settings import LabSettings, make_settings
-from lab.core.text import Language, local
+from lab.core.text import Language, _, local
 from lab.core.timing import TimingProfile
 from lab.provision import replicas
 from lab.provision.hospital import SiteReplica
@@ -21,7 +21,6 @@ from lab.rehearsal.hospital import Hospital, RehearsalBody
 from lab.rehearsal.run.clients import Session
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import rehearse
-from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.verify.comparison.measurement import WITHOUT_FAULT
 from lab.verify.replica.trial_replica import (
     make_scenario_without_fault,
@@ -30,6 +29,8 @@ from lab.verify.replica.trial_replica import (
     reduce_load,
     wait_for_enough_answers,
 )
+from lab.verify.selection.impact_table import find_rehearsals
+from lab.verify.selection.own_servers import list_offered_rehearsals
 
 _SENDING = threading.Lock()  # several threads report progress while a replica is built
 
@@ -50,8 +51,11 @@ def _read_request(replica: SiteReplica, request: dict[str, Any]) -> tuple[Scenar
     if "rate" in request:
         scenario = make_scenario_without_fault(replica.site, WITHOUT_FAULT, request["seed"], request["rate"])
         return scenario, wait_for_enough_answers
-    rehearsal = first_rehearsal_of_procedure(request["procedure"], request["trigger"], request["target"])
-    rehearsal = rehearsal.without_optional_runbook()
+    label = [request["procedure"], request["trigger"], request["target"]]
+    found = find_rehearsals([label], list_offered_rehearsals(replica.site))
+    if not found:
+        raise BadInput(_("No rehearsal matches"), where=" ".join(label))
+    rehearsal = found[0] if request.get("runbook") else found[0].without_optional_runbook()
     if request.get("timing"):
         rehearsal = replace(rehearsal, timing=TimingProfile(request["timing"]))
     rehearsal = reduce_load(rehearsal, request["seed"])
@@ -67,6 +71,8 @@ def main() -> None:
     settings = make_settings(options["name"], engine=options["engine"], size=options["size"])
     if options["variables"]:
         settings = replace(settings, variables=options["variables"])
+    if options.get("standby"):
+        settings = replace(settings, standby=True, keep_standby=True)
     if options.get("settings"):
         settings = LabSettings(**options["settings"])
     replicas.down(SiteReplica(settings))  # an earlier comparison may have left a changed replica

@@ -10,18 +10,17 @@ from lab.core.settings import LabSettings, state_root_folder
 from lab.core.text import _
 from lab.replica.docker.lock import lab_lock
 from lab.replica.images.application_files import copy_application_entry, list_application_entries
-from lab.replica.images.content import hash_values
 from lab.results.checkers.data.merge import MARKS, MERGE_SCRIPT
 from lab.site.counters import COUNTERS_SCRIPT
 from lab.site.loader import read_site
 from lab.site.site import Site
+from lab.verify.against.edits import CHANGES, WITHOUT_EFFECT
 from lab.verify.against.git import list_differing_files, run_git, temporary_checkout
-from lab.verify.against.pull_request import CHANGES, WITHOUT_EFFECT
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.findings import Finding
 
-BUILT_FROM = ("schema", "application", "production")  # these may hold files that Git ignores, such as a dump
-NOT_COMPARED = ("plan", "rehearsals", "drills", "faults")
+# These may hold files that Git ignores, such as a dump or a role from Galaxy.
+BUILT_FROM = ("schema", "application", "production", "inventory", "roles", "collections")
 
 
 @contextmanager
@@ -81,23 +80,11 @@ def describe_site_difference(commit: str, before: LabSettings, after: LabSetting
     )
 
 
-def describe_untested_site_files(site: Path, commit: str) -> list[str]:
-    """Return a message for each differing file whose effect a comparison of two new replicas does not show."""
-    messages = dict.fromkeys(NOT_COMPARED, _("the compared rehearsals may not use {}; run `lab rehearse`"))
-    messages["schema"] = _("{} was only loaded into a new database; verify its migration as a change")
-    files = list_differing_files(site, commit)
-    return [messages[file.parts[0]].format(file) for file in files if file.parts[0] in messages]
-
-
 def find_weaker_checks(old: Site, new: Site) -> Iterator[Finding]:
-    """Yield a finding for each script that is gone, for differing servers, and for a new exception of the merge."""
+    """Yield a finding for each script that is gone, and for a new exception of the merge."""
     for name, was, now in ((MERGE_SCRIPT, old.merge, new.merge), (COUNTERS_SCRIPT, old.counters, new.counters)):
         if was and not now:
             yield Finding.needs_acceptance(_("{} is gone, so its step is not rehearsed").format(name), f"no {name}")
-    before, after = (hash_values(site.servers, site.playbook and site.playbook.hash_inputs()) for site in (old, new))
-    if before != after:
-        message = _("your inventory or playbook differs, and no rehearsal was chosen for that; run `lab rehearse`")
-        yield Finding.needs_acceptance(message, f"own servers @{hash_values(before, after)[:8]}")
     earlier = old.merge_header.list_exceptions()
     if added := "; ".join(line for line in new.merge_header.list_exceptions() if line not in earlier):
         message = MARKS["declared"].format(added)

@@ -1,172 +1,221 @@
-"""`lab verify --against`: build and measure the old version and the new one."""
+"""`lab verify --against`: the steps that compare two versions.
+
+The base is built and read. Then the commit is built, and their difference chooses the rehearsals. These run with the
+commit first, so that a harm ends the job early. Only then does the base run them, as a control or for its times.
+"""
 
 import re
-import time
-import tomllib
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, suppress
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
-from functools import partial
+from functools import cached_property
 from pathlib import Path
 
-from lab.core.errors import BadInput, StepFailed
-from lab.core.settings import PROJECT, LabSettings, state_root_folder
+from lab.core.errors import StepFailed
+from lab.core.settings import PROJECT, LabSettings, load_lab_settings
 from lab.core.text import Say, _
 from lab.provision.hospital import SiteReplica
 from lab.rehearsal.run.scenario import choose_load_share
-from lab.replica.docker.lock import lab_lock
+from lab.rehearsal.suites.marks import Rehearsal
 from lab.site.loader import read_site
 from lab.verify.against.checkouts import ComparedGitCheckout
-from lab.verify.against.git import resolve_commit, run_git, temporary_checkout
+from lab.verify.against.difference import CommitDifference
+from lab.verify.against.edits import Edit, Reach
+from lab.verify.against.schemas import SchemaComparison
 from lab.verify.against.site_versions import find_weaker_checks
-from lab.verify.against.untried import find_untried_jobs, find_untried_schema_changes
+from lab.verify.answer.changed import PACKAGE_FOLDERS
 from lab.verify.answer.report import ChangeVerificationReport
-from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.checks.engine_differences import describe_engine_differences
-from lab.verify.checks.foreign_keys import query_foreign_keys
-from lab.verify.checks.schema_versions import LoadedSchema, check_new_version, read_loaded_schema
-from lab.verify.checks.sequences import (
-    ShortSequences,
-    describe_short_sequences,
-    read_short_sequences,
-    select_inherited,
-    widen_sequences,
-)
+from lab.verify.checks.sequences import widen_sequences
 from lab.verify.checks.timeouts import describe_site_timeouts
 from lab.verify.comparison.measurement import ORACLE_ERROR
-from lab.verify.comparison.rule import SERIES_NAMES
+from lab.verify.comparison.rule import CAUSE_AND_PLACE, SERIES_NAMES, Series
 from lab.verify.findings import Finding
-from lab.verify.replica.usage.jobs import read_database_jobs
-from lab.verify.selection.impact import describe_missing_fallbacks, describe_untested_settings
-from lab.verify.selection.programme import RehearsalPlan
+from lab.verify.replica.reboots import ServerStateTracker
+from lab.verify.replica.usage.tracker import UsageTracker
+from lab.verify.selection.impact import choose_timing, describe_missing_fallbacks
+from lab.verify.snapshots.whole_servers import WholeReplica, read_whole_replica
 from lab.verify.steps.apply import judge_error
-from lab.verify.steps.build import find_schema_gaps, prepare_machine
-from lab.verify.steps.difference import compare_foreign_keys
+from lab.verify.steps.build import prepare_machine
+from lab.verify.steps.choose import describe_gaps
 from lab.verify.steps.series import measure_steps
 from lab.verify.steps.trial import Step, Trial, describe_error
 
 SQL_ERROR = re.compile(rf"{ORACLE_ERROR.pattern}|PLS-\d{{5}}")
-OLDEST_RELEASE = (2, 5, 0)
-COMPARING = _("comparing the two versions")
+ONLY_LOADED = _("{} was only loaded into a new database; verify its migration as a change")
+CHOSEN = _("the difference calls for {} rehearsals. If they pass, this usually takes {} minutes")
 
 
-def compare_with_commit(
-    commit: str, rehearsal_plan: RehearsalPlan, settings: LabSettings, say: Say, *, keep_replicas: bool = False
-) -> ChangeVerificationReport:
-    """Compare the working tree with a Git commit, and return the report.
-
-    Each version builds a replica and runs the rehearsals with its own code. Raise LabError on failure.
-    """
-    _require_supported_commit(commit)
-    title = _("this checkout instead of {}").format(commit)
-    report = ChangeVerificationReport(PlannedProductionChange(title), settings, rehearsal_plan)
-    with (
-        lab_lock(settings.settings_for_second_lab("verify")),
-        temporary_checkout(PROJECT, commit, state_root_folder() / f"{settings.name}-commit") as old_code,
-    ):
-        Trial(report, say, keep_replicas).run([Step(COMPARING, partial(_compare_versions, old_code, settings))])
-    return report
-
-
-def _require_supported_commit(commit: str) -> None:
-    """Raise BadInput for a commit whose code this checkout cannot drive."""
-    version = "0"
-    revision = resolve_commit(PROJECT, commit)
-    with suppress(BadInput, LookupError):
-        version = tomllib.loads(run_git(PROJECT, "show", f"{revision}:./pyproject.toml"))["project"]["version"]
-    if tuple(map(int, re.findall(r"\d+", version))) < OLDEST_RELEASE:
-        what = _("{} is older than release {}").format(commit, ".".join(map(str, OLDEST_RELEASE)))
-        raise BadInput(what, todo=_("Compare with that release or a later commit"))
-
-
-def compare_site_versions(
+def compare_versions(
     report: ChangeVerificationReport,
+    old_code: Path,
     old_settings: LabSettings,
+    edits: Sequence[Edit],
     say: Say,
     *,
-    untested_files: Sequence[str] = (),
     keep_replicas: bool = False,
 ) -> None:
-    """Compare the site of `report` with an older version of it, and add the results to the report.
+    """Compare the version of `report` with an older one, and add the results to the report. Raise LabError.
 
-    Each version's replica has that version's settings, schema, application and clients.
-    `untested_files` describes the differing files whose effect this does not show. Raise LabError on failure.
+    Each version builds its replica from its own files. `old_code` is the checkout of the lab that the older one uses.
     """
-
-    def check_difference(_trial: Trial) -> Iterator[Finding]:
-        change, site, old_site = report.change, read_site(report.settings.site), read_site(old_settings.site)
-        yield from map(Finding.harm, describe_site_timeouts(change, old_site, site))
-        yield from find_weaker_checks(old_site, site)
-        yield from map(Finding.not_tried, (*untested_files, *describe_untested_settings(change)))
-        yield from map(Finding.limit, describe_engine_differences(change, old_site, report.settings.engine))
-        yield from map(Finding.limit, describe_missing_fallbacks(change, site))
-
-    compare = partial(_compare_versions, PROJECT, old_settings)
-    Trial(report, say, keep_replicas).run([Step(_("reading the change"), check_difference), Step(COMPARING, compare)])
-
-
-def _compare_versions(old_code: Path, old_settings: LabSettings, trial: Trial) -> Iterator[Finding]:
-    """Build and measure the old version, the new one, and the old one as a control. `keep` leaves the new one."""
-    report, say = trial.report, trial.say
-    prepare_machine(report, say)
-    have_same_timing = read_site(old_settings.site).timing == read_site(report.settings.site).timing
-    schemas = _SchemaComparison(report)
-    load_share = choose_load_share()
-    for series, name in SERIES_NAMES.items():
-        if not report.needs_control if series == "control" else report.must_stop:
-            return
-        code, settings = (PROJECT, report.settings) if (is_new := series == "after") else (old_code, old_settings)
-        settings, runs = settings.settings_for_second_lab("after" if is_new else "before"), report.folder / series
-        version = ComparedGitCheckout(name, code, say, runs.with_suffix(".log"), runs, settings.site)
-        version.is_told_timing = bool(settings.site) and have_same_timing
-        with ExitStack() as stack:
-            try:
-                stack.enter_context(version.running_replica(settings, keep=trial.keep and is_new))
-            except StepFailed as error:
-                if not (is_new and SQL_ERROR.search(error.format_one_line())):
-                    raise
-                yield judge_error(describe_error(error))  # the operations need what did not load
-                return
-            version.load_share = load_share
-            if settings.site and series == "before":
-                schemas.read_old(SiteReplica(settings))
-            if settings.site and not is_new:
-                widen_sequences(SiteReplica(settings), schemas.old_sequences)
-            if settings.site and is_new:
-                yield from schemas.check_new(SiteReplica(settings))
-            yield from measure_steps(report, version, series, report.runs.measured_steps, say)
-            if settings.site and is_new and not report.must_stop:
-                yield from schemas.check_jobs(SiteReplica(settings))
+    comparison = _Comparison(report, old_code, old_settings, edits)
+    steps = [
+        Step(_("reading the change"), comparison.check_texts, lambda _report: bool(old_settings.site)),
+        Step(_("measuring without the change"), comparison.read_base),
+        Step(_("measuring with the change"), comparison.try_commit),
+    ]
+    trial = Trial(report, say, keep_replicas)
+    trial.run(steps)
+    trial.run_step(Step(_("comparing the two versions"), comparison.finish))
 
 
 @dataclass
-class _SchemaComparison:
-    """Keeps what the old version's database had, because its replica is removed before the new one is built."""
-
+class _Comparison:
     report: ChangeVerificationReport
-    start_time: float = field(default_factory=time.time)
-    old: LoadedSchema = field(init=False)
-    old_jobs: dict[str, str] = field(init=False)
-    old_sequences: ShortSequences = field(init=False)
+    old_code: Path
+    old_settings: LabSettings
+    edits: Sequence[Edit]
+    _old: WholeReplica = field(init=False)
 
-    def read_old(self, replica: SiteReplica) -> None:
-        self.old = read_loaded_schema(replica.database, query_foreign_keys(replica))
-        self.old_jobs = read_database_jobs(replica)
-        self.old_sequences = read_short_sequences(replica)
+    def check_texts(self, _trial: Trial) -> Iterator[Finding]:
+        """Yield what two versions of a site show without a replica."""
+        change, settings = self.report.change, self.report.settings
+        site, old_site = read_site(settings.site), read_site(self.old_settings.site)
+        yield from map(Finding.harm, describe_site_timeouts(change, old_site, site))
+        yield from find_weaker_checks(old_site, site)
+        for edit in self.edits:
+            if edit.path.parts[0] == "schema" and edit.reach is not Reach.NOTHING:
+                yield Finding.not_tried(ONLY_LOADED.format(edit.path))
+        yield from map(Finding.limit, describe_engine_differences(change, old_site, settings.engine))
+        yield from map(Finding.limit, describe_missing_fallbacks(change, site))
 
-    def check_new(self, replica: SiteReplica) -> Iterator[Finding]:
-        new = read_loaded_schema(replica.database, query_foreign_keys(replica))
-        error, notes = check_new_version(self.old, new)
-        if error:
-            yield judge_error(error)
-        else:
-            yield from compare_foreign_keys(self.report, self.old.foreign_keys, new.foreign_keys)
-            yield from find_untried_schema_changes(self.old, new, replica.database)
-            short = read_short_sequences(replica)
-            yield from describe_short_sequences(short)
-            yield from widen_sequences(replica, select_inherited(self.old_sequences, short))
-        yield from map(Finding.not_tried, notes)
-        yield from find_schema_gaps(new.load)
+    def read_base(self, trial: Trial) -> Iterator[Finding]:
+        """Build the base, read it, and measure its response times."""
+        prepare_machine(self.report, trial.say)
+        with self._running("before", trial) as (version, replica):
+            self._old = read_whole_replica(replica)
+            if replica.settings.site:
+                self._schemas.read_old(replica)
+                widen_sequences(replica, self._schemas.old_sequences)
+            yield from measure_steps(self.report, version, "before", [self.report.runs.latency], trial.say)
 
-    def check_jobs(self, replica: SiteReplica) -> Iterator[Finding]:
-        return find_untried_jobs(self.old_jobs, replica, self.start_time)
+    def try_commit(self, trial: Trial) -> Iterator[Finding]:
+        """Build the commit, choose the rehearsals, and run them until one looks harmful."""
+        report = self.report
+        with ExitStack() as stack:
+            try:
+                version, replica = stack.enter_context(self._running("after", trial))
+            except StepFailed as error:
+                if not SQL_ERROR.search(error.format_one_line()):
+                    raise
+                yield judge_error(describe_error(error))  # the operations need what did not load
+                return
+            trial.is_changed = True
+            new = read_whole_replica(replica)
+            difference = CommitDifference(self._old, new, replica, self.edits, report.programme.offered)
+            report.changed, report.explain = difference.describe(), difference.explain
+            yield from self._choose_rehearsals(trial, difference)
+            if replica.settings.site:
+                yield from self._schemas.check_new(replica)
+            usage = self._watch_files(difference)
+            runs = report.runs
+            # A new schema or release may load the servers, which the rehearsals must know. Else these come first.
+            steps = runs.measured_steps if report.change.can_break_fallbacks else [*runs.compared, runs.latency]
+            yield from measure_steps(report, version, "after", steps, trial.say)
+            if not report.must_stop:
+                yield from self._schemas.check_jobs(replica) if replica.settings.site else ()
+                yield from _find_unused_files(usage, trial.say)
+
+    def finish(self, trial: Trial) -> Iterator[Finding]:
+        """Make the runs that the rule still asks for. Each change of the version needs a new replica."""
+        while series := self._find_next_series():
+            with self._running(series, trial, is_further=True) as (version, replica):
+                if replica.settings.site and series != "after":
+                    widen_sequences(replica, self._schemas.old_sequences)
+                for step in [step for step in self.report.runs.measured_steps if step.needs_run(series)]:
+                    if findings := list(measure_steps(self.report, version, series, [step], trial.say)):
+                        yield from findings
+                        return
+                    if self.report.must_stop or step.series[series][-1].has_damage:
+                        break
+
+    def _find_next_series(self) -> Series | None:
+        if self.report.needs_control:
+            return "control"
+        candidates: tuple[Series, ...] = () if self.report.must_stop else ("before", "after")
+        steps = self.report.runs.measured_steps
+        return next((series for series in candidates if any(step.needs_run(series) for step in steps)), None)
+
+    def _choose_rehearsals(self, trial: Trial, difference: CommitDifference) -> Iterator[Finding]:
+        """Plan what the settings call for, then what the edited procedures do, then what the text has predicted."""
+        report, plan = self.report, self.report.programme
+        by_setting = difference.impact.select_rehearsals(plan.offered, difference.replica.topology)
+        by_file = [rehearsal for edit in self.edits for rehearsal in edit.rehearsals]
+        is_general = not self.edits or any(edit.reach is Reach.EVERY_RUN for edit in self.edits)
+        predicted = plan.scenarios if is_general or plan.has_options else []
+        yield from describe_gaps(trial, difference.impact, [*by_setting, *by_file])
+        chosen = {item.name: item.without_optional_runbook() for item in (*by_setting, *by_file, *predicted)}
+        chosen |= {item.name: item for item in by_file}  # these need their runbook
+        for fallback in plan.fallbacks:
+            chosen.pop(fallback.name, None)
+        timed = {item.name for item in (*by_setting, *predicted[:1]) if self._has_base_too(item, difference)}
+        report.set_rehearsals(choose_timing(report.change, list(filter(plan.allows, chosen.values()))), timed)
+        report.runs.latency.is_skipped = not (difference.changed or predicted)
+        planned = [*plan.fallbacks, *report.programme.rehearsals]
+        yield from difference.find_untried_files(planned)
+        trial.say(CHOSEN.format(len(planned), report.programme.estimate_minutes(len(timed))))
+
+    def _has_base_too(self, rehearsal: Rehearsal, difference: CommitDifference) -> bool:
+        """Tell whether the base has this rehearsal as it is, and its server."""
+        root = Path(self.report.settings.site or PROJECT)
+        is_edited = any(root / edit.path == rehearsal.file for edit in self.edits if edit.reach is not Reach.NOTHING)
+        return not is_edited and rehearsal.target not in difference.new.groups.keys() - difference.old.groups.keys()
+
+    def _watch_files(self, difference: CommitDifference) -> UsageTracker:
+        """Watch the differing files. Packages and Python's sources are tried as a whole, like a release."""
+        has_packages = any(item.name.startswith("package ") for item in difference.changed)
+        watched = {
+            item: how
+            for item, how in difference.changed.items()
+            if item.name.startswith("/") and not item.name.endswith(".py")
+            if not (has_packages and PACKAGE_FOLDERS.match(item.name))
+        }
+        usage = UsageTracker(difference.replica, self._schemas.start_time)
+        usage.watch(watched, difference.old.snapshot.servers, difference.new.snapshot.servers, has_release=True)
+        return usage
+
+    @cached_property
+    def _schemas(self) -> SchemaComparison:
+        return SchemaComparison(self.report)
+
+    @cached_property
+    def _load_share(self) -> float:
+        return choose_load_share()
+
+    @contextmanager
+    def _running(
+        self, series: Series, trial: Trial, *, is_further: bool = False
+    ) -> Iterator[tuple[ComparedGitCheckout, SiteReplica]]:
+        """Provide a new replica of one version. Both have one name, and so the same addresses and passwords."""
+        is_new, load_share = series == "after", self._load_share
+        code, settings = (PROJECT, self.report.settings) if is_new else (self.old_code, self.old_settings)
+        is_beside_kept = trial.keep and is_further and not is_new
+        settings = settings.settings_for_second_lab("before" if is_beside_kept else "after")
+        runs = self.report.folder / series
+        version = ComparedGitCheckout(
+            SERIES_NAMES[series], code, trial.say, runs.with_suffix(".log"), runs, settings.site
+        )
+        timings = {read_site(each.site).timing for each in (self.old_settings, self.report.settings)}
+        version.is_told_timing = bool(settings.site) and len(timings) == 1
+        version.load_share = load_share
+        with version.running_replica(settings, keep=trial.keep and is_new):
+            yield version, SiteReplica(load_lab_settings(settings.name))
+
+
+def _find_unused_files(usage: UsageTracker, say: Say) -> Iterator[Finding]:
+    """Yield the files that no program has read. Most are read at a start, so their servers are rebooted if need be."""
+    if any(usage.find_untried()):
+        place, problems = ServerStateTracker(usage.replica).reboot_in_rounds(usage.list_one_server_of_each_group(), say)
+        yield from (Finding.doubt(CAUSE_AND_PLACE.format(problem, place)) for problem in problems)
+        yield from () if problems else usage.find_untried()

@@ -1,6 +1,6 @@
 """What one `lab verify` has planned, measured and found."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from itertools import chain
@@ -31,6 +31,7 @@ class ChangeVerificationReport:
         folder: The folder in which the runs are stored.
         results: The findings of each planned step, by its name. None if the step has not run.
         changed: What differed just after the change, in plain words. None if that was not examined.
+        explain: For a commit, it names the settings and files behind the harm in the step of a given name.
         new_keys: The foreign keys that the change adds.
         leftovers: The names of what the rollback did not restore.
         compared_count: The number of settings and database objects compared after the rollback.
@@ -43,6 +44,7 @@ class ChangeVerificationReport:
     results: dict[str, list[Finding] | None] = field(default_factory=dict)
     runs: TrialRuns = field(init=False)
     changed: list[str] | None = None
+    explain: Callable[[str], Sequence[str]] | None = None
     new_keys: list[ForeignKey] = field(default_factory=list)
     leftovers: list[str] = field(default_factory=list)
     compared_count: int = 0
@@ -51,12 +53,20 @@ class ChangeVerificationReport:
         self.runs = TrialRuns([], [StepComparison(rehearsal.name) for rehearsal in self.programme.rehearsals])
         self.set_fallbacks(self.programme.fallbacks)
         if self.programme.scenarios:
-            self.runs.compared[0].is_first = True
+            self.runs.compared[0].is_timed = True
 
     def set_fallbacks(self, rehearsals: Sequence[Rehearsal]) -> None:
         """Plan these rehearsals of the fallback systems. None may have run yet."""
         self.programme = replace(self.programme, fallbacks=rehearsals)
         self.runs.fallbacks = [StepComparison(rehearsal.name, is_fallback=True) for rehearsal in rehearsals]
+
+    def set_rehearsals(self, rehearsals: Sequence[Rehearsal], timed: Collection[str]) -> None:
+        """Replace the scenarios, none of which may have run yet. `timed` names those whose times are compared."""
+        self.programme = replace(self.programme, scenarios=[])
+        self.runs.compared = []
+        self.set_further_rehearsals(rehearsals)
+        for step in self.runs.compared:
+            step.is_timed = step.name in timed
 
     def set_further_rehearsals(self, rehearsals: Sequence[Rehearsal]) -> None:
         """Replace the scenarios after the first one, which must stay because it has run without the change."""

@@ -40,8 +40,8 @@ def list_reasons(report: ChangeVerificationReport) -> list[str]:
         return [mask_secrets(SEMICOLON.join(briefs) or _("no problems found"))]
     first, *others = _describe_causes(decision)
     first = SEMICOLON.join([first, *_name_keys_behind(first, report.new_keys), *no_way_back])
-    reasons = [*map(mask_secrets, (first, *others))]
-    if decision.unaccepted:
+    reasons = [*map(mask_secrets, (first, *_explain_first_cause(report), *others))]
+    if decision.unaccepted and (report.change.is_site_version or not report.explain):  # the lab's checkout has no file
         line = f"accept_untried: {json.dumps(_list_names(report.findings), ensure_ascii=False)}"
         reasons.append((ACCEPT_IN_SITE if report.change.is_site_version else ACCEPT_IN_FILE).format(line))
     return reasons
@@ -103,6 +103,12 @@ def _describe_causes(decision: Decision) -> Iterator[str]:
     yield from map(_("a measurement is missing: {}").format, decision.missing)
     if decision.unaccepted:
         yield COLON.join((NOT_TRIED, SEMICOLON.join(_list_names(decision.unaccepted))))
+
+
+def _explain_first_cause(report: ChangeVerificationReport) -> Sequence[str]:
+    steps = report.runs.measured_steps
+    failed = [step for step in steps if step.reason_to_reject] or [step for step in steps if step.after and step.doubt]
+    return report.explain(failed[0].name) if report.explain and failed else ()
 
 
 def _name_keys_behind(problem: str, new_keys: Sequence[ForeignKey]) -> Iterator[str]:

@@ -131,7 +131,7 @@ class LatencyComparison(StepComparison):
     An operation over its limit is treated like a late run: it is measured once more, and then gets a control.
 
     Attributes:
-        is_skipped: Whether nothing is measured with the change, because a playbook left the database untouched.
+        is_skipped: Whether nothing is measured with the change, because it left the database untouched.
     """
 
     is_skipped: bool = False

@@ -38,10 +38,10 @@ class StepComparison:
     """The runs of one rehearsal, or of one step without a fault.
 
     Attributes:
-        before: The runs before the change. Only the first rehearsal and the steps without a fault have them.
+        before: The runs before the change. For a commit, a rehearsal gets them after its first run with the commit.
         after: The runs with the change.
         control: The runs on a new replica without the change. They are made only to confirm a harm.
-        is_first: Whether it is the most telling rehearsal, whose times are compared with those before the change.
+        is_timed: Whether its times are compared with those before the change, and not only held to their limits.
         is_fallback: Whether it rehearses a fallback system, of which an overloaded run shows nothing.
         can_repeat: False for applying and rolling back. Their one run is compared with `before`.
         times_decide: False if the unchanged replica has an outage even without a fault.
@@ -51,7 +51,7 @@ class StepComparison:
     before: list[Measurement] = field(default_factory=list)
     after: list[Measurement] = field(default_factory=list)
     control: list[Measurement] = field(default_factory=list)
-    is_first: bool = False
+    is_timed: bool = False
     is_fallback: bool = False
     can_repeat: bool = True
     times_decide: bool = True
@@ -68,8 +68,10 @@ class StepComparison:
 
     @property
     def baseline(self) -> Measurement | None:
-        """The run before the change with which times are compared, if there is a usable one."""
-        return _find_reference(self.before) if self.is_first else None
+        """The slowest usable run before the change, with which times are compared."""
+        return (
+            max(_select_usable(self.before), key=lambda run: run.outage_s or 0, default=None) if self.is_timed else None
+        )
 
     @property
     def medians_s(self) -> list[float | None]:
@@ -84,7 +86,8 @@ class StepComparison:
     def needs_run(self, series: Series) -> bool:
         """Tell whether the rule asks for a further run in this series."""
         if series == "before":
-            return self.is_first and needs_reliable_run(self.before)
+            is_in_doubt = bool(self.late_runs) and len(self.before) < MAX_RUNS
+            return self.is_timed and (is_in_doubt or needs_reliable_run(self.before))
         if series == "control":
             is_suspect = (self._is_broken and not self.before) or self._is_late_twice
             return is_suspect and not self.reason_to_reject and needs_reliable_run(self.control)
@@ -120,6 +123,8 @@ class StepComparison:
             return self.breakage
         late = self.late_runs
         reference = _find_reference(self.control if self.can_repeat else self.before)
+        if not self.control and len(_select_usable(self.before)) >= MAX_RUNS:
+            reference = self.baseline or reference  # these ran after a run with the change, as a control does
         others = [reference, *(run for run in select_reliable(self.before) if run.failures)] if reference else []
         is_confirmed = others and all(_is_clearly_worse(run, other) for run, other in product(late, others))
         return self.suspicion if is_confirmed or all(map(self._is_fenced_later, late)) else ""
@@ -195,7 +200,7 @@ class StepComparison:
     def as_dict(self) -> dict[str, Any]:
         """Return the harm, and the figures and the folder of each run by series, as a dict for JSON."""
         values: dict[str, Any] = {
-            "timed": self.is_first,
+            "timed": self.is_timed,
             "broken": self.reason_to_reject,
             "repaired": self.repaired_failure,
             "phases": dict(self.phase_time_differences),
@@ -289,7 +294,11 @@ def describe_overload(runs: Runs) -> str:
 
 
 def _find_reference(runs: Runs) -> Measurement | None:
-    return next((run for run in select_reliable(runs) if run.is_complete), None)
+    return next(iter(_select_usable(runs)), None)
+
+
+def _select_usable(runs: Runs) -> list[Measurement]:
+    return [run for run in select_reliable(runs) if run.is_complete]
 
 
 def _is_longer(run: Measurement, reference: Measurement) -> bool:

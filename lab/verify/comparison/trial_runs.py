@@ -24,7 +24,7 @@ from lab.verify.findings import Finding
 
 logger = logging.getLogger(__name__)
 APPLYING, ROLLING_BACK = _("applying it"), _("rolling it back")
-LATENCY_SKIPPED = _("the response times with the change, because the playbook left the database untouched")
+LATENCY_SKIPPED = _("the response times with the change, because it left the database untouched")
 
 
 @dataclass
@@ -107,7 +107,7 @@ class TrialRuns:
         has_run = {
             **{step.name: step.after for step in self.fallbacks},
             self.latency.name: self.latency.before and (self.latency.after or self.latency.is_skipped),
-            **{step.name: step.after and (step.before or not step.is_first) for step in self.compared},
+            **{step.name: step.after and (step.before or not step.is_timed) for step in self.compared},
             **{name: modification.run.has_begun for name, modification in self.modifications.items()},
         }
         return [name for name, done in has_run.items() if not done]

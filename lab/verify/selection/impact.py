@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from lab.core.errors import BadInput, suggest_names
-from lab.core.settings import LabSettings
+from lab.core.settings import LabSettings, selected_site_folder
 from lab.core.text import _
 from lab.core.timing import TimingProfile
 from lab.core.topology import read_topology
@@ -15,12 +15,13 @@ from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.rehearsal.suites.session import collect_rehearsals, first_rehearsal_of_procedure
 from lab.replica.playbook import inspect_playbook
+from lab.site.loader import read_site
 from lab.site.site import Site
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.selection.impact_table import DATABASE, STANDBY, KnownSetting, find_rehearsals, read_impact_table
+from lab.verify.selection.own_servers import list_offered_rehearsals
 from lab.verify.selection.programme import RehearsalPlan
 
-UNTESTED = _("no rehearsal here depends on {}; a site can add one in rehearsals/")
 USUAL_GROUPS = (DATABASE, "appservers")  # if it is not known which servers a change reaches
 
 
@@ -35,7 +36,7 @@ def plan_rehearsals(
 
     The filters and the errors are those of `select_rehearsals_for_change`.
     """
-    offered = collect_rehearsals()
+    offered = list_offered_rehearsals(change.site or read_site(selected_site_folder()))
     labels = read_impact_table().fallbacks if change.can_break_fallbacks else []
     fallbacks = [item for item in find_rehearsals(labels, offered) if item.matches_filters(procedures, trigger)]
     covered = {rehearsal.procedure for rehearsal in fallbacks}
@@ -171,11 +172,6 @@ def with_needed_standby(
     if not needed:  # the options may have left out the standby's rehearsals
         needed = any(group.startswith(STANDBY) for group in _list_reached_groups(change, standby=False))
     return replace(settings, standby=True, keep_standby=True) if needed else settings
-
-
-def describe_untested_settings(change: PlannedProductionChange) -> list[str]:
-    """Return a message for each variable that no rehearsal tests. It is for `--against`, which has no snapshots."""
-    return [UNTESTED.format(setting.variables[0]) for setting in _find_known_settings(change) if setting.is_untested]
 
 
 def _find_known_settings(change: PlannedProductionChange) -> list[KnownSetting]:

@@ -2,58 +2,79 @@
 # In `names`, `*` stands for any text. A name is that of the replica's snapshot (lab/replica/docker/facts.py),
 # or a file and one of its keys (config_keys.py).
 
-# For each group of servers: `usual` after any change there, and `suite` too after that of an unknown setting.
-# `suite` names procedures, and stands for their rehearsals in the default suite.
+# For each group of servers: `usual` after any change there. An unknown setting also gets `ways`: one fault for each further way
+# in which these servers can fail over. None ends on a fallback system, because no rollback could be compared after that.
 groups:
   dbservers:
     usual:
       - [3.1-one-node, power-loss, active]  # a change of the schema or its rows gets only this one
       - [3.1-one-node, freeze, active]
       - [3.1-one-node, hang-database, active]
-    suite: [3.1-one-node, 3.1-both-nodes]
+    ways:
+      - [3.1-one-node, cut-lan, active]
+      - [3.1-one-node, kill-database, active]
+      - [3.1-one-node, power-supply, active]  # the BMC is dead too
+      - [3.1-one-node, switchover, active]
+      - [3.1-one-node, port-closed, active]
+      - [3.1-one-node, split-brain, active]
+      - [3.1-one-node, cut-interconnect, active]
+      - [3.1-one-node, bmc-dead, active]
+      - [3.1-one-node, address-conflict, emergency-server]
+      - [3.1-one-node, "database, then its new node", active]
+      - [3.1-both-nodes, power-loss, pair]
   controllers: &array
     usual:
       - [3.1.1-array, power-loss, array-owner]
       - [3.1.1-array, power-loss, array-disk]
       - [3.1-one-node, power-loss, active]
-    suite: [3.1.1-array]
+    ways: &array_ways
+      - [3.1.1-array, freeze, array-owner]
+      - [3.1.1-array, cut-fabric1, storage-switch]
+      - [3.1.1-array, freeze, array-disk]
+      - [3.1.1-array, array-split, array-owner]
+      - [3.1.1-array, corrupt-disk, array-disk]
+      - [3.1.1-array, power-loss, array-controllers]
+      - [3.1-one-node, power-supply, active]  # the array locks the node out
   disks: *array
   appservers: &application
     usual:
       - [3.1.2-appservers, hang-ce00, appserver-2]
       - [3.1.2-appservers, kill-ce00, appserver-1]
       - [3.1-one-node, freeze, active]
-    suite: [3.1.2-appservers]
+    ways:
+      - [3.1.2-appservers, error-ce00, appserver-1]
+      - [3.1.2-appservers, slow-ce00, appserver-1]
+      - [3.1.2-appservers, kill-httpserver, appserver-1]
+      - [3.1.2-appservers, power-loss, appserver-1]
+      - [3.1.2-appservers, power-loss, appservers]
   spares: *application
-  plain_servers: *application
-  image_servers: *application
+  plain_servers: &own {usual: [], ways: []}  # own_servers.py chooses for these
+  image_servers: *own
   emergency:
     usual:
       - [3.2.1-nightly-copy, cut-lan, emergency-server]
       - [3.1-one-node, power-loss, active]  # it has the quorum device
-    suite: [3.2.1-nightly-copy, 3.1-one-node]
+    ways:
+      - [3.1-one-node, split-brain, active]
   bmcs:
     usual:
       - [3.1-one-node, power-loss, active]
-    suite: [3.1-one-node]
+    ways:
+      - [3.1-one-node, freeze, active]
+      - [3.1-one-node, split-brain, active]
+      - [3.1-one-node, bmc-dead, active]
   standby: &second_site
     usual: &both_sites
       - [dr-switchover, switchover and back]
       - [dr-failover, power-loss, main-room]
-    suite: [dr-switchover, dr-failover]
+    ways:
+      - [standby-incidents, the standby follows a failover, pair]
   standby_appservers: *second_site
 
 # For a change of the schema, its rows or the release: the nightly copy, the opening, work and the merge; the cashiers' import.
 fallbacks:
   - [3.2.1-emergency-server, power-loss, everything]
   - [3.3.1-desktop, power-loss, everything]
-
-# Not taken from the default suite: they end on a fallback system, so that the rollback could not be compared afterwards.
-escalations:
-  - [3.1-both-nodes, both nodes down, fall back to paper]
-  - [3.1-both-nodes, storage-lost, pair]
-  - [3.1.1-array, power-loss, array-standby]
-  - [3.1.1-array, full escalation]
 
 # What counts as a setting, besides Pacemaker's configuration and a running unit's own files and properties.
 other_settings:
@@ -66,6 +87,11 @@ other_settings:
   - /etc/his/ce.env*
   - /etc/systemd/system/lab-array-host.*
   - /etc/systemd/system/lab-storage.*
+  - /etc/lab-storage.*
+  - /etc/array*
+  - /etc/pacemaker/*
+  - /usr/local/sbin/lab-*
+  - /usr/local/sbin/bmc-*
 
 # The known settings, each with the variables that set it. `rehearsals` come before the usual ones of its servers.
 settings:
@@ -91,6 +117,20 @@ settings:
       - [3.1.2-appservers, leak-ce00]
   - names: [/etc/lab-standby/*, "*lab-standby.service*"]  # a db_standby_* variable gives the replica the second site
     rehearsals: *both_sites
+
+  # These stay unknown. Their names only tell which rehearsals are the likeliest, or belong to other servers.
+  - names: ["*stickiness*", rsc_location *, rule *, expression *, "*service?check*"]
+    rehearsals: [[3.1-one-node, cut-lan, active], [3.1-one-node, switchover, active]]
+    is_hint: true
+  - names: ["*fence*", "*stonith*", "*bmc-*"]
+    rehearsals: [[3.1-one-node, freeze, active], [3.1-one-node, power-supply, active]]
+    is_hint: true
+  - names: ["*migration-threshold", "*on-fail*", "*/lab/database"]
+    rehearsals: [[3.1-one-node, kill-database, active]]
+    is_hint: true
+  - names: ["*lab-array-host*", "*lab-storage*", /etc/array*, op storage-*, "*/lab/storage"]
+    rehearsals: *array_ways
+    is_hint: true
 
   # The usual rehearsals are enough for these.
   - variables: [token, consensus]

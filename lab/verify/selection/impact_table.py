@@ -11,6 +11,7 @@ from lab.core.topology import Topology
 from lab.core.yamlfile import StrictYamlModel, read_and_validate_yaml
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.state_diff import UP, Facts
+from lab.verify.selection.own_servers import select_for_servers
 from lab.verify.snapshots.leftovers import ItemId, SchemaItem, Setting
 
 DATABASE, STANDBY = "dbservers", "standby"
@@ -30,7 +31,7 @@ class GroupImpact(StrictYamlModel):
     """The rehearsals for a group of servers."""
 
     usual: list[Label]
-    suite: list[str]
+    ways: list[Label]
 
 
 class KnownSetting(StrictYamlModel):
@@ -40,6 +41,7 @@ class KnownSetting(StrictYamlModel):
     names: tuple[str, ...]
     rehearsals: tuple[Label, ...] = ()
     is_untested: bool = False
+    is_hint: bool = False
 
 
 class ImpactTable(StrictYamlModel):
@@ -47,7 +49,6 @@ class ImpactTable(StrictYamlModel):
 
     groups: dict[str, GroupImpact]
     fallbacks: list[Label]
-    escalations: list[Label]
     other_settings: list[str]
     settings: list[KnownSetting]
 
@@ -59,7 +60,7 @@ class Impact:
     Attributes:
         known: The entries of the known settings that differ.
         unknown: The other settings of the cluster, of HAProxy or of a running unit, each with its group of servers.
-        groups: The groups of servers on which anything differs.
+        groups: The groups of servers on which anything differs. `servers` has their names.
         alters_dictionary: Whether the database differs in anything but a known setting.
         alters_schema: Whether that includes the application's objects or rows.
     """
@@ -67,20 +68,21 @@ class Impact:
     known: list[KnownSetting] = field(default_factory=list)
     unknown: dict[Setting, str] = field(default_factory=dict)
     groups: set[str] = field(default_factory=set)
+    servers: set[str] = field(default_factory=set)
     alters_dictionary: bool = False
     alters_schema: bool = False
 
-    def select_rehearsals(self, offered: Sequence[Rehearsal]) -> list[Rehearsal]:
+    def select_rehearsals(self, offered: Sequence[Rehearsal], topology: Topology) -> list[Rehearsal]:
         """Return the offered rehearsals that can show harm, the most telling first, without the fallback systems."""
         table = read_impact_table()
         labels = [label for setting in table.settings if setting in self.known for label in setting.rehearsals]
-        labels += [label for name, group in table.groups.items() if name in self.groups for label in group.usual]
+        for name, group in table.groups.items():
+            labels += group.usual if name in self.groups else []
+            labels += group.ways if name in self.unknown.values() else []
         if self.alters_dictionary:
             labels.append(table.groups[DATABASE].usual[0])
-        procedures = {procedure for group in self.unknown.values() for procedure in table.groups[group].suite}
-        escalations = find_rehearsals(table.escalations, offered)
-        suite = [item for item in offered if item.daily and item.procedure in procedures and item not in escalations]
-        return list({item.name: item for item in (*find_rehearsals(labels, offered), *suite)}.values())
+        own = select_for_servers(self.servers, offered, topology)
+        return list({item.name: item for item in (*own, *find_rehearsals(labels, offered))}.values())
 
 
 @cache
@@ -104,17 +106,26 @@ def assess_difference(
         if isinstance(item, SchemaItem):
             impact.alters_dictionary = impact.alters_schema = True
             continue
+        servers = list_servers_of_part(item.part, topology)
         group = GROUP_OF_PART.get(item.part) or topology.host(item.part).groups[0]
         for name in [f"{item.name} {key}" for key in changed_keys.get(item, ())] or [item.name]:
             known = [setting for setting in read_impact_table().settings if _matches_any(name, setting.names)]
             impact.known += [setting for setting in known if setting not in impact.known]
-            if item.part in ("database", "instance") and not known:
+            is_known = any(not setting.is_hint for setting in known)
+            if item.part in ("database", "instance") and not is_known:
                 impact.alters_dictionary = True
                 continue
             impact.groups.add(group)
-            if not known and _is_service_setting(item, before[item.part]):
+            impact.servers |= servers
+            if not is_known and _is_service_setting(item, before[item.part]):
                 impact.unknown[item] = group
     return impact
+
+
+def list_servers_of_part(part: str, topology: Topology) -> set[str]:
+    """Return the servers that make up a part of a snapshot, such as `cluster`."""
+    group = GROUP_OF_PART.get(part)
+    return {host.name for host in topology.hosts.values() if group in host.groups} if group else {part}
 
 
 def _is_service_setting(item: Setting, facts: Mapping[str, str]) -> bool:

@@ -37,7 +37,11 @@ class RehearsalPlan:
         return [*self.scenarios, *self.once]
 
     @property
-    def estimated_minutes(self) -> int:
-        """The estimated minutes for a GO, with two CPU cores."""
-        runs = 1 + len(self.scenarios) + 4 * (len(self.once) + len(self.fallbacks))
+    def has_options(self) -> bool:
+        """Whether the user has said which rehearsals to run. The predicted ones then stay."""
+        return bool(self.procedures or self.trigger or self.once)
+
+    def estimate_minutes(self, timed: int = 1) -> int:
+        """Return the minutes for a GO with two CPU cores, if so many rehearsals also run without the change."""
+        runs = timed + len(self.scenarios) + 4 * (len(self.once) + len(self.fallbacks))
         return round((OVERHEAD_S + runs * RUN_S) / 60)

@@ -42,7 +42,7 @@ def prepare_machine(report: ChangeVerificationReport, say: Say) -> None:
             replicas.down(SiteReplica(kept))
     for name in sorted(others):
         say(_("warning: {}").format(OTHER_LAB.format(name)))
-    say(DURATION_NOTE.format(report.programme.estimated_minutes))
+    say(DURATION_NOTE.format(report.programme.estimate_minutes()))
 
 
 def find_schema_gaps(load: SchemaLoad) -> Iterator[Finding]:

@@ -3,15 +3,14 @@
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from lab.core.site_servers import OWN_GROUPS
 from lab.core.text import SEMICOLON, _
 from lab.plan.catalogue import read_emergency_plan
 from lab.rehearsal.suites.marks import Rehearsal
 from lab.results.checkers.cleanup import join_first
 from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.findings import Finding
-from lab.verify.selection.impact import UNTESTED, choose_timing, describe_fallback_gaps
-from lab.verify.selection.impact_table import assess_difference, find_rehearsals, read_impact_table
+from lab.verify.selection.impact import choose_timing, describe_fallback_gaps
+from lab.verify.selection.impact_table import Impact, assess_difference, find_rehearsals, read_impact_table
 from lab.verify.snapshots.config_keys import diff_config_keys
 from lab.verify.steps.fallbacks import may_need_late_fallbacks
 from lab.verify.steps.trial import Step, Trial
@@ -19,8 +18,8 @@ from lab.verify.steps.trial import Step, Trial
 LEFT_OUT = _("--rehearse or --trigger left out these rehearsals, which the change calls for: {}")
 NO_SECOND_SITE = _("{} needs the second site; to get it, add `groups: {{dr: [standby]}}` to the change's file")
 CANNOT_PASS = _("{} was not rehearsed, because it cannot pass without the change either: {}")
-OWN_SERVERS = _("your own servers differ, and no failure of one of them was rehearsed; run `lab rehearse`")
-UNKNOWN = _("the lab does not know what {} affects, so it rehearses the default suite for those servers")
+UNTESTED = _("no rehearsal here depends on {}; a site can add one in rehearsals/")
+UNKNOWN = _("the lab does not know what {} affects, so it rehearses each way in which those servers can fail over")
 LONGER = _("what has changed calls for more rehearsals: {} instead of {}. In all, this usually takes {} minutes")
 
 
@@ -29,31 +28,33 @@ def choose_rehearsals(trial: Trial) -> Iterator[Finding]:
     report, original, plan = trial.report, trial.original, trial.report.programme
     keys = diff_config_keys(original.config_keys, original.config_keys_at_once)
     impact = assess_difference(original.changed_at_once, keys, original.snapshot.servers, trial.replica.topology)
-    yield from (Finding.not_tried(UNTESTED.format(item.variables[0])) for item in impact.known if item.is_untested)
-    if impact.groups.intersection(OWN_GROUPS):
-        yield Finding.needs_acceptance(OWN_SERVERS, "own servers")
-    needed = impact.select_rehearsals(plan.offered)
+    needed = impact.select_rehearsals(plan.offered, trial.replica.topology)
     fallbacks = find_rehearsals(read_impact_table().fallbacks, plan.offered) if impact.alters_schema else []
-    if left_out := [item.name for item in (*fallbacks, *needed) if not plan.allows(item)]:
-        yield Finding.not_tried(LEFT_OUT.format(SEMICOLON.join(left_out)), join_first(left_out))
+    yield from describe_gaps(trial, impact, [*fallbacks, *needed])
     yield from _set_further_rehearsals(report, list(filter(plan.allows, needed)))
     yield from _leave_out_blocked_rehearsals(report, original.obstacles)
     if impact.alters_schema and may_need_late_fallbacks(report):
         planned = {item.name for item in plan.rehearsals}
         report.set_fallbacks([item for item in fallbacks if plan.allows(item) and item.name not in planned])
         yield from map(Finding.limit, describe_fallback_gaps(plan.offered, trial.replica.site))
-    if impact.unknown:
-        trial.say(UNKNOWN.format(join_first([setting.display_name for setting in impact.unknown])))
     before, after = (len(each.rehearsals) + len(each.fallbacks) for each in (plan, report.programme))
     if after > before:
-        trial.say(_("warning: {}").format(LONGER.format(after, before, report.programme.estimated_minutes)))
+        trial.say(_("warning: {}").format(LONGER.format(after, before, report.programme.estimate_minutes())))
+
+
+def describe_gaps(trial: Trial, impact: Impact, needed: Sequence[Rehearsal]) -> Iterator[Finding]:
+    """Name the settings that are unknown or that no rehearsal shows, and the rehearsals that the options leave out."""
+    yield from (Finding.not_tried(UNTESTED.format(item.variables[0])) for item in impact.known if item.is_untested)
+    if left_out := [item.name for item in needed if not trial.report.programme.allows(item)]:
+        yield Finding.not_tried(LEFT_OUT.format(SEMICOLON.join(left_out)), join_first(left_out))
+    if impact.unknown:
+        trial.say(UNKNOWN.format(join_first([setting.display_name for setting in impact.unknown])))
 
 
 def _set_further_rehearsals(report: ChangeVerificationReport, needed: Sequence[Rehearsal]) -> Iterator[Finding]:
     """Plan these rehearsals. The second site cannot be added now, because it would not have the change."""
     plan = report.programme
-    has_options = plan.procedures or plan.trigger or plan.once  # the predicted ones are then what the user asked for
-    further = list(plan.scenarios) if has_options else []
+    further = list(plan.scenarios) if plan.has_options else []
     for rehearsal in choose_timing(report.change, list(needed)):
         if rehearsal.standby and not report.settings.standby:
             yield Finding.needs_acceptance(NO_SECOND_SITE.format(rehearsal.name), rehearsal.procedure)

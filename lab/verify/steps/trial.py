@@ -75,14 +75,18 @@ class Trial:
             for step in planned:
                 if report.must_stop:
                     return
-                findings = report.results[step.name] = list[Finding]()
-                try:
-                    for finding in step.run(self):
-                        findings.append(finding)  # at once, because the step may ask the report what to do next
-                except (StepFailed, TimedOut) as error:
-                    if not self.is_changed:
-                        raise
-                    findings.append(Finding.doubt(describe_error(error)))
+                self.run_step(step)
+
+    def run_step(self, step: Step) -> None:
+        """Run one step, and add its findings to the report. Raise LabError as `run` does."""
+        findings = self.report.results[step.name] = list[Finding]()
+        try:
+            for finding in step.run(self):
+                findings.append(finding)  # at once, because the step may ask the report what to do next
+        except (StepFailed, TimedOut) as error:
+            if not self.is_changed:
+                raise
+            findings.append(Finding.doubt(describe_error(error)))
 
 
 def describe_error(error: LabError) -> str:

@@ -11,6 +11,8 @@ from lab.schema.scripts.left_out import SchemaLoad
 from lab.site.loader import read_site
 from lab.verify.checks.schema_versions import LoadedSchema
 from lab.verify.comparison.measurement import Measurement
+from lab.verify.snapshots.leftovers import ReplicaSnapshot
+from lab.verify.snapshots.whole_servers import WholeReplica
 
 from .fake_replica import replace_everywhere
 from .test_pull_request import commit, site
@@ -26,7 +28,9 @@ def verify(site: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFi
 
     def make_replica(settings) -> MagicMock:
         own = read_site(settings.site)
-        return MagicMock(site=own, database=MagicMock(site=own))
+        return MagicMock(site=own, database=MagicMock(site=own), topology=own.topology)
+
+    checkout = MagicMock()
 
     def read_jobs(replica: MagicMock) -> dict[str, str]:
         file = replica.site.folder / "jobs"
@@ -36,7 +40,9 @@ def verify(site: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFi
     replace_everywhere(
         monkeypatch,
         prepare_machine=MagicMock(),
-        ComparedGitCheckout=MagicMock(),
+        ComparedGitCheckout=checkout,
+        load_lab_settings=lambda _name: checkout.return_value.running_replica.call_args.args[0],
+        read_whole_replica=lambda _replica: WholeReplica(ReplicaSnapshot({}, {}), {}, {}),
         SiteReplica=make_replica,
         open_session=MagicMock(),
         measure=lambda _run: Measurement(outage_s=0.1),

@@ -13,7 +13,6 @@ from lab.site.loader import read_site
 from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.verify.change.planned import ChangeFile, PlannedProductionChange, read_planned_change_file
 from lab.verify.selection.impact import (
-    describe_untested_settings,
     rehearsals_for_untested_procedures,
     select_rehearsals_for_change,
     with_needed_standby,
@@ -122,12 +121,11 @@ def test_whole_plan_selects_affected_rehearsals_and_one_per_other_procedure() ->
     assert main(["verify", "change.yml", "--all", "--trigger", "freeze"]) == 2
 
 
-def test_a_setting_brings_the_rehearsal_that_depends_on_it_or_is_reported() -> None:
+def test_a_setting_brings_the_rehearsal_that_depends_on_it() -> None:
     change = PlannedProductionChange(
         variables={"dbservers": {"db_cluster_timing_overrides": {"reach_interval": 9, "dc_deadtime": 5}}}
     )
     assert select_rehearsals_for_change(change)[0].trigger == "cut-lan"
-    assert ["dc_deadtime" in line for line in describe_untested_settings(change)] == [True]
 
 
 @pytest.mark.parametrize(

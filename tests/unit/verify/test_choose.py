@@ -31,7 +31,7 @@ collect_once = cache(collect_rehearsals)
 @pytest.fixture(autouse=True)
 def without_ansible(monkeypatch):
     monkeypatch.setattr(Measurement, "error", None, raising=False)  # on the fake replica, it stands for a RunResult
-    monkeypatch.setattr(impact, "collect_rehearsals", collect_once)
+    replace_everywhere(monkeypatch, collect_rehearsals=collect_once)
     monkeypatch.setattr(impact, "_list_reached_groups", lambda change, _: ["dbservers"] * bool(change.playbook))
 
 
@@ -56,11 +56,15 @@ def test_a_playbook_and_a_variable_with_one_effect_get_the_same_rehearsals(repli
     assert "more rehearsals" not in capsys.readouterr().out
 
 
-def test_an_unknown_setting_gets_the_default_suite(replica):
+def test_an_unknown_setting_gets_each_way_to_fail_over(replica):
     set_fact(replica, "cluster", "nvpair lab-resource-stickiness")
     report = replica.verify(impact.plan_rehearsals(PLAYBOOK))
     names = {step.name for step in report.runs.compared if step.after}
-    assert names > {"3.1-one-node: kill-database, active", "3.1-both-nodes: power-loss, pair"}
+    assert names > {
+        "3.1-one-node: cut-lan, active",
+        "3.1-one-node: bmc-dead, active",
+        "3.1-both-nodes: power-loss, pair",
+    }
 
 
 def test_the_changed_key_of_a_file_decides(replica, monkeypatch):

@@ -22,8 +22,11 @@ CHECK = (
 )
 FAILOVERS = ["power-loss, active", "freeze, active", "hang-database, active"]
 PROGRAMS = ["hang-ce00, appserver-2", "kill-ce00, appserver-1", "freeze, active"]
-ALL_FAILOVERS = [*FAILOVERS, "kill-database, active", "power-loss, pair"]
-ALL_PROGRAMS = [*PROGRAMS, "power-loss, appserver-1", "power-loss, appservers"]
+WAYS = ["cut-lan", "kill-database", "power-supply", "switchover", "port-closed", "split-brain", "cut-interconnect"]
+ALL_FAILOVERS = [*FAILOVERS, *(f"{fault}, active" for fault in WAYS), "bmc-dead, active"]
+ALL_FAILOVERS += ["address-conflict, emergency-server", "database, then its new node, active", "power-loss, pair"]
+ALL_PROGRAMS = [*PROGRAMS, "error-ce00, appserver-1", "slow-ce00, appserver-1", "kill-httpserver, appserver-1"]
+ALL_PROGRAMS += ["power-loss, appserver-1", "power-loss, appservers"]
 
 
 @pytest.fixture(scope="module")
@@ -90,7 +93,11 @@ def test_the_effect_of_a_variable_matches_its_entry(variable, difference):
         (("cluster", "nvpair lab-priority-fencing-delay"), FAILOVERS),
         ((APP, HAPROXY, "option httplog", "option httplog clf"), PROGRAMS),
         # unknown settings
-        (("cluster", "nvpair lab-resource-stickiness"), ALL_FAILOVERS),
+        (("cluster", "nvpair lab-no-quorum-policy"), ALL_FAILOVERS),
+        (
+            ("cluster", "nvpair lab-resource-stickiness"),
+            [*dict.fromkeys(["cut-lan, active", "switchover, active", *ALL_FAILOVERS])],
+        ),
         ((NODE, "corosync quorum.device.timeout"), ALL_FAILOVERS),
         ((NODE, "/etc/corosync/corosync.conf", "token: 1000\nhold: 30", "token: 3000\nhold: 90"), ALL_FAILOVERS),
         ((NODE, "/etc/default/pacemaker"), ALL_FAILOVERS),
@@ -118,13 +125,19 @@ def test_the_effect_of_a_variable_matches_its_entry(variable, difference):
     ],
 )
 def test_a_difference_selects_its_rehearsals(offered, difference, expected):
-    assert [f"{item.trigger}, {item.target}" for item in assess(*difference).select_rehearsals(offered)] == expected
+    selected = assess(*difference).select_rehearsals(offered, TOPOLOGY)
+    assert [f"{item.trigger}, {item.target}" for item in selected] == expected
+
+
+def test_a_nodes_side_of_the_storage_gets_the_arrays_faults_too(offered):
+    selected = assess(NODE, f"{UNITS}/lab-array-host.service").select_rehearsals(offered, TOPOLOGY)
+    assert {"cut-fabric1", "array-split", "cut-lan"} <= {item.trigger for item in selected}
 
 
 def test_changed_rows_get_what_sql_gets(offered):
     impact = assess_difference([SchemaItem("ROWS", "PRICES")], {}, BEFORE, TOPOLOGY)
     assert impact.alters_schema
-    assert [item.trigger for item in impact.select_rehearsals(offered)] == ["power-loss"]
+    assert [item.trigger for item in impact.select_rehearsals(offered, TOPOLOGY)] == ["power-loss"]
 
 
 def test_values_are_only_kept_as_hashes():
@@ -133,8 +146,8 @@ def test_values_are_only_kept_as_hashes():
 
 def test_the_table_names_only_rehearsals_and_variables_that_exist(offered):
     table = read_impact_table()
-    labels = [*table.fallbacks, *table.escalations]
-    labels += [label for group in table.groups.values() for label in group.usual]
+    labels = list(table.fallbacks)
+    labels += [label for group in table.groups.values() for label in (*group.usual, *group.ways)]
     labels += [label for setting in table.settings for label in setting.rehearsals]
     assert [label for label in labels if not find_rehearsals([label], offered)] == []
     roles = "\n".join(path.read_text() for path in ANSIBLE.glob("roles/*/*/main.yml"))

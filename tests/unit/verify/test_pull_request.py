@@ -121,11 +121,11 @@ def test_each_replica_gets_its_own_version_and_both_get_ignored_files(site: Path
     commit(site, "cd application; mkdir empty; echo 1 >big.jar; echo big.jar >.gitignore")
     seen = []
 
-    def look(report, old, *_, **__) -> None:
+    def look(report, _code, old, *_, **__) -> None:
         assert old.variables["appservers"] != report.settings.variables["appservers"]
         assert {"big.jar", "empty"} <= {path.name for path in Path(old.site, "application").iterdir()}
         seen.extend(len([*Path(version.site).glob("schema/*.sql")]) for version in (old, report.settings))
 
-    monkeypatch.setattr(verify, "compare_site_versions", look)
+    monkeypatch.setattr(verify, "compare_versions", look)
     main(["verify", "--against", "main"])
     assert seen == [3, 4]

@@ -13,12 +13,13 @@ from lab.cli import main
 from lab.cli.output import repeat_first_line_if_scrolled_away
 from lab.cli.progress import progress
 from lab.core.errors import BadInput
-from lab.core.settings import make_settings
+from lab.core.settings import PROJECT, make_settings
 from lab.core.wait import wait_until
 from lab.plan.limits import FailoverExpectation
+from lab.rehearsal.suites.session import first_rehearsal_of_procedure
 from lab.results.store import stored_runs
 from lab.site.loader import read_site
-from lab.verify.against import versions
+from lab.verify.against import checkouts, versions
 from lab.verify.against.git import run_git
 from lab.verify.answer.page import write_decision_html
 from lab.verify.answer.report import ChangeVerificationReport
@@ -33,6 +34,8 @@ from lab.verify.replica import trial_replica as replicas
 from lab.verify.replica.ansible_events import ansible_task_error_message
 from lab.verify.replica.trial_replica import NICENESS, run_at_low_priority
 from lab.verify.selection.programme import RehearsalPlan
+from lab.verify.snapshots.leftovers import ReplicaSnapshot
+from lab.verify.snapshots.whole_servers import WholeReplica
 from lab.verify.steps import build
 from lab.verify.steps import series as steps
 from tests.unit.verify.test_comparison import POWER, SERVED, decide, make_run, parse
@@ -249,21 +252,22 @@ def test_a_commit_before_release_2_5_is_refused_by_name(tmp_path: Path, monkeypa
     (tmp_path / "pyproject.toml").write_text(project)
     for words in ("init", "add .", "-c user.name=a -c user.email=a@example.org commit -m old", "tag first"):
         run_git(tmp_path, *words.split())
-    monkeypatch.setattr(versions, "PROJECT", tmp_path)
+    monkeypatch.setattr(checkouts, "PROJECT", tmp_path)
     with pytest.raises(BadInput, match=r"first is older than release 2\.5\.0"):
-        versions.compare_with_commit("first", RehearsalPlan([POWER]), make_settings("v"), print)
+        checkouts.temporary_lab_at_commit(make_settings("v"), "first").__enter__()
 
 
 def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     (worker := tmp_path / "worker.py").write_text(WORKER)
     monkeypatch.setenv("EVENTS", str(events := tmp_path / "events"))
     monkeypatch.setattr("lab.verify.against.checkouts.PERFORMER", str(worker))
-    runs = parse("5 | 8 8 | | 5")
+    runs = parse("8 | 5 5 | 8")
+    same = WholeReplica(ReplicaSnapshot({}, {}), {}, {})
+    monkeypatch.setattr(versions, "read_whole_replica", lambda _replica: same)
     monkeypatch.setattr(versions, "prepare_machine", print)
     monkeypatch.setattr(steps, "measure", lambda run: SERVED if run.args[2] is report.runs.latency else next(runs))
-    settings, plan = make_settings("v"), RehearsalPlan([POWER])
+    settings, plan = make_settings("v"), RehearsalPlan([first_rehearsal_of_procedure("3.1-one-node")])
     report = ChangeVerificationReport(PlannedProductionChange(), settings, plan, tmp_path)
-    versions.compare_site_versions(report, settings, print)
-    expected = [f"{event} v-{side}" for side in ("before", "after", "before") for event in ("up", "down")]
-    assert events.read_text().splitlines() == expected
+    versions.compare_versions(report, PROJECT, settings, [], print)
+    assert events.read_text().splitlines() == ["up v-after", "down v-after"] * 4
     assert report.decision.answer == "NO-GO"

@@ -61,6 +61,13 @@ class UsageTracker:
             self._servers[name] = _Server(files, self._ask(name, "watch", files)["marks"])
             self._servers[name].runs.update(self.replica, name, self.since)
 
+    def list_one_server_of_each_group(self) -> set[str]:
+        """List servers whose reboot gives every watched file a chance to be read."""
+        kinds = {
+            (self.replica.topology.host(name).groups[0], *item.paths): name for name, item in self._servers.items()
+        }
+        return set(kinds.values())
+
     def find_untried(self) -> Iterator[Finding]:
         """Yield one finding for each file or job that no server of its group has used. Raise LabError."""
         unused = defaultdict(list)
