@@ -58,7 +58,7 @@ class Impact:
     """What a change has altered, in the terms of impact.yml.
 
     Attributes:
-        known: The entries of the known settings that differ.
+        known: The entries of the known settings that differ, and the hints for the unknown ones.
         unknown: The other settings of the cluster, of HAProxy or of a running unit, each with its group of servers.
         groups: The groups of servers on which anything differs. `servers` has their names.
         alters_dictionary: Whether the database differs in anything but a known setting.
@@ -110,8 +110,10 @@ def assess_difference(
         group = GROUP_OF_PART.get(item.part) or topology.host(item.part).groups[0]
         for name in [f"{item.name} {key}" for key in changed_keys.get(item, ())] or [item.name]:
             known = [setting for setting in read_impact_table().settings if _matches_any(name, setting.names)]
-            impact.known += [setting for setting in known if setting not in impact.known]
             is_known = any(not setting.is_hint for setting in known)
+            impact.known += [
+                setting for setting in known if setting.is_hint != is_known and setting not in impact.known
+            ]
             if item.part in ("database", "instance") and not is_known:
                 impact.alters_dictionary = True
                 continue

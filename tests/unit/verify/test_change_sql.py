@@ -10,7 +10,7 @@ from lab.schema.scripts import export_reader
 from lab.site.loader import read_site
 from lab.site.scaffold import create_site_folder_from_example, default_settings_for_new_site
 from lab.site.site import Site
-from lab.verify.against.pull_request import _find_used_paths
+from lab.verify.against.used_files import find_used_paths
 from lab.verify.change.sql import ScriptFolder, read_change_script
 
 SITE = Site(Path(), "clinic", "STAFF", character_set="ZHS16GBK", exported="HIS")
@@ -145,7 +145,7 @@ def read_as_change(site: Path) -> None:
 
 def read_as_pull_request(site: Path) -> None:
     files = [path.relative_to(site) for path in site.glob("schema/**/*.sql")]
-    assert _find_used_paths(site, Path("schema/install.sql"), files, ScriptFolder(site / "schema")).names(
+    assert find_used_paths(site, Path("schema/install.sql"), files, ScriptFolder(site / "schema")).names(
         Path("schema/v9/view.sql")
     )
 
