@@ -64,7 +64,7 @@ FIRST_LINES = {
 FIELDS: dict[str, TypeAdapter[Any]] = {
     name: TypeAdapter(kind)
     for name, kind in get_type_hints(ChangeVerificationReport).items()
-    if name not in ("change", "settings", "programme", "folder")
+    if name not in ("change", "settings", "programme", "folder", "explain")
 }
 
 

@@ -265,6 +265,7 @@ def test_two_versions_never_run_at_the_same_time(tmp_path: Path, monkeypatch: py
     same = WholeReplica(ReplicaSnapshot({}, {}), {}, {})
     monkeypatch.setattr(versions, "read_whole_replica", lambda _replica: same)
     monkeypatch.setattr(versions, "prepare_machine", print)
+    monkeypatch.setattr(versions.SiteReplica, "site", read_site(None))  # no replica is built, so none has secrets
     monkeypatch.setattr(steps, "measure", lambda run: SERVED if run.args[2] is report.runs.latency else next(runs))
     settings, plan = make_settings("v"), RehearsalPlan([first_rehearsal_of_procedure("3.1-one-node")])
     report = ChangeVerificationReport(PlannedProductionChange(), settings, plan, tmp_path)
