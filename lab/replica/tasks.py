@@ -33,6 +33,10 @@ ORACLE_SOFTWARE = (
     _("`{}` cannot work here: the replica has no Clusterware, ASM or Data Guard, and takes none of Oracle's patches"),
     _("Try that on a test system with Oracle's own software, and verify the rest here"),
 )
+ORACLE_PROGRAMS = (
+    _("`{}` cannot work here: of Oracle's programs, the replica's servers have only sqlplus, expdp and impdp"),
+    ORACLE_SOFTWARE[1],
+)
 SSH_SERVER = (
     _("`{}` cannot start here: the replica's servers are not managed through SSH, and have no host keys"),
     CLOCK[1],
@@ -47,6 +51,10 @@ SSH_SERVICE = re.compile(r"sshd?(\.service)?")
 ORACLE_TOOL = re.compile(
     r"(oracle_)?(opatch(auto)?|datapatch|asm(cmd|ca|dg|vol)|acfs(util)?|crs(ctl|_\w+))|srvctl|cluvfy|olsnodes|oifcfg|ocr(check|config|dump)"
     r"|dgmgrl|dbua|oracleasm|runInstaller|(gridSetup|rootcrs|roothas|runcluvfy)\.(sh|pl)"
+)
+ORACLE_PROGRAM = re.compile(
+    r"lsnrctl|rman|tnsping|sqlldr|exp|imp|orapwd|orapki|mkstore|dbca|netca|dbshut|dbv|nid|adrci|tkprof|trcsess|emctl"
+    r"|loadjava|dropjava|relink|cmctl|tfactl|ahfctl|orachk"
 )
 OTHER_PACKAGE_MANAGER = re.compile(r"(dnf5?|yum|zypper|rpm|rhsm|apk|pacman)([_-]\w+)*|redhat_subscription")
 KERNEL_MODULES = ("modprobe", "kernel_blacklist", "sysctl", "selinux", "seboolean")
@@ -131,6 +139,7 @@ def find_obstacles(task: PlannedTask) -> Iterator[tuple[str, tuple[str, str]]]:
         yield task.module, WINDOWS
     programs = [words[0] for words in commands]
     yield from ((name, ORACLE_SOFTWARE) for name in (module, *programs) if ORACLE_TOOL.fullmatch(name))
+    yield from ((name, ORACLE_PROGRAMS) for name in programs if ORACLE_PROGRAM.fullmatch(name))
     if not set(programs) & {*APT_PROGRAMS, "dpkg"}:  # a script that has both chooses between them
         names = (module, str(task.arguments.get("use")), *programs)
         yield from ((name, NOT_DEBIAN) for name in names if OTHER_PACKAGE_MANAGER.fullmatch(name))

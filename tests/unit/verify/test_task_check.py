@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from lab.core.errors import BadInput, StepFailed
+from lab.core.errors import BadInput, LabError, StepFailed
 from lab.core.settings import LabSettings
 from lab.provision.packages import PackageLists
 from lab.replica.tasks import PlannedTask, find_impossible_tasks
@@ -40,6 +40,8 @@ def check(module: str, arguments: dict | str, offered: tuple[str, ...] = ("jq", 
         ("dnf", {"name": "jq"}, "run Debian"),
         ("shell", "cd /; yum -y update", "run Debian"),
         ("command", "srvctl stop instance -db clinic", "no Clusterware"),
+        ("command", "lsnrctl reload", "only sqlplus, expdp and impdp"),
+        ("shell", "su - oracle -c 'rman target / @backup.rcv'", "only sqlplus, expdp and impdp"),
         ("command", "/u01/grid/OPatch/opatchauto apply /stage/update", "Oracle's patches"),
         ("shell", "su - oracle -c 'cd /stage && $ORACLE_HOME/OPatch/opatch apply'", "Oracle's patches"),
         ("shell", "sudo -H -u grid {{ grid_home }}/bin/crsctl stop crs", "no Clusterware"),
@@ -130,6 +132,15 @@ def test_one_answer_names_all_obstacles(tmp_path: Path) -> None:
     change = PlannedProductionChange(playbook=tmp_path / "p.yml")
     with pytest.raises(StepFailed, match="3 obstacles, and 1 of 4 tasks can be tried: .*dnf.*chronyd.*tree"):
         validate_change(change, LabSettings(), PackageLists)
+
+
+@pytest.mark.slow
+def test_a_yaml_error_names_the_file_and_line_of_the_role(tmp_path):
+    (tmp_path / "p.yml").write_text("- {hosts: dbservers, roles: [notice]}")
+    (tasks := tmp_path / "roles/notice/tasks").mkdir(parents=True)
+    (tasks / "main.yml").write_text("---\n# A second document follows.\n---\n- ping:\n")
+    with pytest.raises(LabError, match=r"roles/notice/tasks/main\.yml:3"):
+        validate_change(PlannedProductionChange(playbook=tmp_path / "p.yml"), LabSettings(), PackageLists)
 
 
 @pytest.mark.parametrize("package", ["-oAPT::x=y", "jq; id", "jq-", "missing.deb", "a.rpm", "linux-image-amd64"])
