@@ -7,9 +7,11 @@ from dataclasses import replace
 from itertools import chain
 from pathlib import Path, PureWindowsPath
 
+from lab.core.errors import BadInput
 from lab.core.text import _, escaped, labelled
 from lab.schema.scripts.export_reader import CALL, EARLY_EXIT, RUNS_TWICE, ExportedStatement
 from lab.schema.scripts.sql_text import DML
+from lab.schema.scripts.substitution import Substitution, has_definition
 
 # Source: Flyway's manual, "Migrations". V is versioned, B a baseline, U an undo, and R repeatable.
 MIGRATION = re.compile(r"(?:V|[BU](?=.*__))(?P<version>\d+(?:[._]\d+)*)(?:__.*)?")
@@ -93,10 +95,16 @@ def order_statements(
     index = ScriptIndex(scripts)
     calls = {item: index.find(item) for item in chain(*scripts.values()) if item.is_call}
     problems, reached = list[tuple[Path, str]](), set[Path]()
+    unreadable: list[str] = []
 
-    def read(path: Path) -> Sequence[ExportedStatement]:
+    session = Substitution() if any(map(has_definition, scripts.values())) else None
+
+    def read(path: Path) -> Iterable[ExportedStatement]:
         reached.add(path)
-        return scripts[path]
+        try:
+            yield from session.run(path, scripts[path]) if session else scripts[path]
+        except BadInput as error:
+            unreadable.append(error.format_one_line())
 
     called_scripts = set(calls.values())
     first_scripts = []
@@ -108,6 +116,8 @@ def order_statements(
     problems += _find_repeated_versions(first_scripts)
     statements = []
     for path in first_scripts:
+        if session:
+            session.is_strict = False  # its values stay, but it may be from another tool than the script before
         for statement in expand_calls(path, read, calls.get):
             if statement.is_call:
                 message = _("`{}` must name one other script in schema/. Add the file, or remove the line")
@@ -122,7 +132,8 @@ def order_statements(
             )
         elif not script and not (calls or path.parent != folder or _read_version(path)):  # tools write empty files
             problems.append((path, _("the file has no statement")))
-    return statements, [escaped(labelled(path.relative_to(folder.parent), problem)) for path, problem in problems]
+    placed = (labelled(path.relative_to(folder.parent), problem) for path, problem in problems)
+    return statements, [*map(escaped, (*unreadable, *placed))]
 
 
 def expand_calls(

@@ -23,7 +23,7 @@ NEEDS = _("it needs {}")
 # Statements without which a table behaves differently for its writers.
 AFFECTS_WRITES = re.compile(r"(CREATE|ALTER|DROP) (TABLE|TRIGGER|CONSTRAINT)|INSERT|UPDATE|DELETE|TRUNCATE")
 ANY_TABLE = _("a table")  # in `LeftOut.tables`, if they are unknown
-DEFINE = re.compile(r"(?:DEF|DEFINE|ACC|ACCEPT)\s+(\w+)", FLAGS)
+ACCEPT = re.compile(r"ACC(?:EPT)?\s+(\w+)", FLAGS)
 CREATE_TABLE = re.compile(r"CREATE\s+(GLOBAL\s+TEMPORARY\s+)?TABLE\b", FLAGS)
 UNIQUE_INDEX = re.compile(r"CREATE\s+UNIQUE\b", FLAGS)
 
@@ -172,8 +172,8 @@ def _add_affected_tables(items: dict[ExportedStatement, LeftOut], statements: Se
 
 
 def _has_unknown_effect(statement: ExportedStatement, statements: Iterable[ExportedStatement]) -> bool:
-    """Tell whether the statement starts a program, defines a variable that is used, or hides its table in one."""
-    if variable := DEFINE.match(statement.sql):
+    """Tell whether the statement starts a program, asks for a variable that is used, or hides its table in one."""
+    if variable := ACCEPT.match(statement.sql):
         return any(f"&{variable[1]}".upper() in other.sql.upper() for other in statements)
     return bool(re.match(r"HOST\b|(ALTER\s+TABLE|INSERT\s+INTO)\s+(&|\$\{)", statement.sql, FLAGS))
 

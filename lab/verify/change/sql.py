@@ -12,6 +12,7 @@ from lab.core.text import _
 from lab.schema.scripts.export_order import CONNECTED_ACCOUNT, ScriptIndex, expand_calls, read_called_name
 from lab.schema.scripts.export_reader import FLAGS, ExportedStatement, read_export, remap_owner
 from lab.schema.scripts.references import has_dynamic_sql, list_words
+from lab.schema.scripts.substitution import Substitution
 from lab.services.dbclient.script import NAME, REMARK, normalize_name
 from lab.site.operation import refuse_sqlplus_commands
 from lab.site.site import Site
@@ -70,7 +71,8 @@ def read_change_script(script: Path, site: Site) -> SqlScript:
     accounts = {site.owner.upper(), site.exported} - {""}
     statements = []
     find = partial(_find_only_script, script, ScriptFolder(script.parent))
-    for statement in expand_calls(script, read_export, find):
+    session = Substitution()
+    for statement in expand_calls(script, lambda path: session.run(path, read_export(path)), find):
         try:
             _require_runnable(statement, accounts)
             _refuse_quoted_account(statement, site)

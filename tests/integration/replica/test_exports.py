@@ -325,7 +325,7 @@ def test_text_in_the_declared_encoding_reaches_the_database(make_site: MakeSite,
 def test_commands_of_sqlplus_are_named_without_their_passwords(make_site: MakeSite) -> None:
     database = make_site({"a.sql": "conn scott/tiger@production\nDEFINE password=tiger\nHOST echo tiger\n" + TABLE})
     summary = database.ensure_schema(recreate_outdated=False)
-    assert [item.title for item in database.read_schema_load().left_out] == ["DEFINE a.sql:2", "HOST a.sql:3"]
+    assert [item.title for item in database.read_schema_load().left_out] == ["HOST a.sql:3"]
     assert "all statements run as `owner`" in summary
     assert "tiger" not in summary
 

@@ -60,7 +60,7 @@ def test_a_file_that_cannot_work_is_named(tmp_path: Path, name: str, text: str, 
         "INSERT ALL INTO employees VALUES (1 2) SELECT 1 FROM dual;",
         "MERGE INTO employees USING;",
         "HOST sqlldr control=rows.ctl",
-        "DEFINE ward=ICU\nINSERT INTO wards VALUES ('&ward');",
+        "ACCEPT ward\nINSERT INTO wards VALUES ('&ward');",
         "ALTER TABLE &owner..employees ADD UNIQUE (id);",
     ],
 )
