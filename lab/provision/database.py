@@ -6,7 +6,7 @@ without knowing anything of the schema.
 
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import asdict, dataclass, field, replace
 from itertools import chain
 from typing import Any
@@ -182,9 +182,14 @@ class SiteDatabase:
         Then generate test rows if configured, create the table `lab_operations`, and store `version` in it.
         An application that creates its own tables runs before all this, because some refuse a schema that is not empty.
         """
-        if self.site.character_set_sql:
-            with self.connect("system") as connection:
-                connection.cursor().execute(self.site.character_set_sql)
+        with self.connect("system") as connection, connection.cursor() as cursor:
+            if self.site.character_set_sql:
+                cursor.execute(self.site.character_set_sql)
+            granted = set()
+            for statement, privilege in self.site.dictionary_grants.items():
+                with suppress(oracledb.DatabaseError):  # the load then names it, like any other GRANT
+                    cursor.execute(f"GRANT {privilege} TO {self.site.owner}")
+                    granted.add(statement)
         if self.create_tables:
             self.create_tables()
         with self.connect() as connection:
@@ -193,7 +198,7 @@ class SiteDatabase:
                     _("Your application has started, but has created no table in the replica's database"),
                     todo=_("Check that `environment` in site.yml leads it there, and that `health` needs the database"),
                 )
-            load, messages = load_schema(connection, self.site, self.load)
+            load, messages = load_schema(connection, self.site, self.load, granted)
             yield from messages
             with connection.cursor() as cursor:
                 cursor.execute(TABLE)

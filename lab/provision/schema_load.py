@@ -1,7 +1,7 @@
 """Loading a site's `schema/` into an empty account, and the record of that load in the lab's table there."""
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Set
 from dataclasses import asdict
 from itertools import groupby
 from pathlib import Path
@@ -10,6 +10,7 @@ import oracledb
 
 from lab.core.errors import StepFailed
 from lab.core.text import _
+from lab.schema.scripts.export_reader import ExportedStatement
 from lab.schema.scripts.export_runner import run_exported_statements
 from lab.schema.scripts.invalid_objects import find_invalid_objects
 from lab.schema.scripts.left_out import LeftOut, SchemaLoad, format_warnings
@@ -19,7 +20,7 @@ from lab.site.dump_file import is_data_pump_file_name
 from lab.site.site import Site
 
 DumpImporter = Callable[[Path], tuple[list[str], list[LeftOut]]]
-LOAD_RULES = 2  # part of the schema's hash, so that a load by older rules is repeated
+LOAD_RULES = 3  # part of the schema's hash, so that a load by older rules is repeated
 SCHEMA = "(schema)"  # the kind of the rows that a finished load writes: the schema's hash, and the parts of its record
 WRITE_PART = f"INSERT INTO {LEDGER} (op_key, kind, answer) VALUES (:1, '{SCHEMA}', :2)"
 READ_PARTS = f"SELECT answer FROM {LEDGER} WHERE kind = '{SCHEMA}' AND op_key LIKE 'load-%' ORDER BY op_key"
@@ -27,8 +28,13 @@ PART_BYTES = 4000  # the size of the column
 COUNT_TABLES = "SELECT COUNT(*) FROM user_tables"
 
 
-def load_schema(connection: oracledb.Connection, site: Site, import_dump: DumpImporter) -> tuple[SchemaLoad, list[str]]:
-    """Load the scripts and Data Pump files, and generate rows. Return the record and messages. Raises LabError."""
+def load_schema(
+    connection: oracledb.Connection, site: Site, import_dump: DumpImporter, done: Set[ExportedStatement]
+) -> tuple[SchemaLoad, list[str]]:
+    """Load the scripts and Data Pump files, and generate rows. Return the record and messages. Raises LabError.
+
+    `done` has the statements that an administrator has run already.
+    """
     load = SchemaLoad()
     messages: list[str] = []
     for are_dumps, group in groupby(site.schema, is_data_pump_file_name):
@@ -38,7 +44,7 @@ def load_schema(connection: oracledb.Connection, site: Site, import_dump: DumpIm
                 load.left_out += left_out
         else:
             paths = set(group)
-            statements = [statement for statement in site.schema_statements if statement.path in paths]
+            statements = [item for item in site.schema_statements if item.path in paths and item not in done]
             notes, left_out, rejected = run_exported_statements(connection, statements)
             messages += notes
             load.left_out += left_out

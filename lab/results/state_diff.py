@@ -10,6 +10,7 @@ NOTE = "note "  # a difference is harmless, unless the fact without this prefix 
 WAS_SET = f"{NOTE}SET PARAMETER"  # by a parameter file or by ALTER SYSTEM, so its value is never the engine's noise
 COUNTER = "counter "  # `position tolerance`: it may rise, and fall by the tolerance at most
 UNREAD = "unread "  # the rest of the name is a view that the database rejects, and the error
+MISSING_CALLS = "missing calls"  # a whole name. `count name`: the calls of built-ins that the stand-in lacks; the last
 # Special values.
 UP = "up"  # it works; otherwise the fact is missing. It may appear.
 INVALID = "INVALID"  # a database object that needs compiling. It may disappear.
@@ -59,6 +60,12 @@ def diff_replica_snapshots(before: Facts, after: Facts) -> Iterator[SnapshotDiff
             yield SnapshotDifference(part, name.removeprefix(NOTE), old.get(name), new.get(name), name.startswith(NOTE))
 
 
+def list_reached_calls(before: Facts, after: Facts) -> list[str]:
+    """List, for each database that has called a missing built-in between the snapshots, the last such built-in."""
+    counts = ((before[part].get(MISSING_CALLS), after[part].get(MISSING_CALLS)) for part in before.keys() & after)
+    return sorted({new.partition(" ")[2] for old, new in counts if new and new != old})
+
+
 def list_unread_views(state: Facts) -> list[str]:
     """List the dictionary views that a snapshot lacks, each with its error."""
     return [name.removeprefix(UNREAD) for name in state.get("database", ()) if name.startswith(UNREAD)]
@@ -74,4 +81,4 @@ def _is_column_of_invalid_view(name: str, *states: Mapping[str, str]) -> bool:
 def _is_significant_change(name: str, old: str | None, new: str | None) -> bool:
     if name.startswith(COUNTER):
         return bool(old and new and int(new.split()[0]) < int(old.split()[0]) - int(old.split()[1]))
-    return old != new and (old, new) not in ((None, UP), (INVALID, None))
+    return old != new and (old, new) not in ((None, UP), (INVALID, None)) and name != MISSING_CALLS

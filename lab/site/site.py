@@ -31,6 +31,7 @@ from lab.replica.images.payload import write_sql_operations_json_file
 from lab.replica.playbook import find_playbook_problem
 from lab.results.history import LOCUST
 from lab.schema.merge.header import MergeHeader
+from lab.schema.scripts.dictionary_grants import find_dictionary_grants
 from lab.schema.scripts.export_reader import ExportedStatement
 from lab.schema.scripts.left_out import LeftOut, find_unmet_needs
 from lab.schema.scripts.references import SchemaReferences
@@ -251,6 +252,11 @@ class Site:
         return bool({"opening": self.opening, "merge": self.merge}[name]) or name in self._hooks.scripts
 
     @property
+    def dictionary_grants(self) -> dict[ExportedStatement, str]:
+        """The statements of schema/ that let the owner read views of the dictionary, each with its privilege."""
+        return find_dictionary_grants(self.schema_statements, (self.owner, self.exported))
+
+    @property
     def character_set_sql(self) -> str:
         """The statement that gives a database the site's character set, or "" if the engine has only AL32UTF8."""
         is_possible = CAPABILITIES[self.engine].changes_character_set
@@ -464,7 +470,8 @@ class Site:
 
     def _build_emergency_variables(self) -> dict[str, Any]:
         statements = {operation.name: operation.statements for operation in self.sql_operations}
-        sql = HospitalEmergencySql(LEDGER, statements, self.opening, self.character_set_sql, self.merge)
+        privileges = [*self.dictionary_grants.values()]
+        sql = HospitalEmergencySql(LEDGER, statements, self.opening, self.character_set_sql, self.merge, privileges)
         file = write_sql_operations_json_file(asdict(sql))
         return {
             "emergency_server_owner": self.owner,

@@ -15,6 +15,7 @@ from lab.cli.site_check import (
     find_unknown_accepted_checkers,
 )
 from lab.cli.site_limits import describe_limits, warn_of_unused_limits
+from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import BadInput
 from lab.core.settings import selected_site_folder
 from lab.core.text import COMMA, NEWLINE, _, escaped, local
@@ -26,6 +27,7 @@ from lab.rehearsal.obstacles import find_obstacles
 from lab.rehearsal.suites.session import collect_rehearsals
 from lab.schema.scripts.export_reader import PASSED_OVER, PRIVATE_VALUES, format_notes
 from lab.schema.scripts.left_out import format_warnings
+from lab.schema.scripts.missing_calls import warn_of_missing_calls
 from lab.site.dump_file import is_data_pump_file_name
 from lab.site.job_script import warn_of_outdated_job_script
 from lab.site.loader import check_site, reuse_site
@@ -126,6 +128,7 @@ def validate_site_folder(folder: Path | None) -> int:
     problems += find_plan_drill_and_form_errors(place.resolve(), site)
     problems += find_unknown_accepted_checkers(site.accept_unchecked)
     warnings = [*format_warnings(left_out), *_warn_of_private_values(site), *_warn_of_renamed_dumps(site)]
+    warnings += warn_of_missing_calls(site.schema_statements if CAPABILITIES[site.engine].own_grammar else ())
     warnings += warn_of_outdated_job_script(place)
     for warning in warnings:
         echo(warning)

@@ -20,9 +20,10 @@ from lab.replica.docker.changes import find_files_differing_from_image, hash_wit
 from lab.replica.docker.execution import run_in_container
 from lab.replica.docker.standby import read_status_of_both_sites
 from lab.replica.docker.status import active_node
-from lab.results.state_diff import DELETED, NOTE, UP
+from lab.results.state_diff import DELETED, MISSING_CALLS, NOTE, UP
 from lab.services.standby.broker import UNREACHABLE
 from lab.services.standby.state import DR
+from standin.api import missing_built_in
 
 RELEASE = "/opt/his/lib"
 CIB_FILE = "/var/lib/pacemaker/cib/cib.xml"
@@ -89,7 +90,11 @@ def _read_changed_files_and_settings(client: docker.DockerClient, topology: Topo
 
 
 def _read_db_instance_settings(topology: Topology, host: Host) -> dict[str, str]:
-    return run_script_and_parse_settings(host, f"{MOUNT}; {CAPABILITIES[topology.settings.engine].show_settings}")
+    facts = run_script_and_parse_settings(host, f"{MOUNT}; {CAPABILITIES[topology.settings.engine].show_settings}")
+    if calls := facts.get(MISSING_CALLS):
+        count, number = calls.split()
+        facts[MISSING_CALLS] = f"{count} {missing_built_in(int(number))}"
+    return facts
 
 
 def run_script_and_parse_settings(host: Host, script: str) -> dict[str, str]:

@@ -6,7 +6,7 @@ from datetime import datetime
 from itertools import pairwise
 
 from lab.core.errors import RunDataIncomplete
-from lab.core.text import Text, _, labelled
+from lab.core.text import COMMA, Text, _, labelled
 from lab.results.analysis.windows import workload_end_time
 from lab.results.checkers.checker import (
     WITH_PEOPLE,
@@ -21,6 +21,7 @@ from lab.results.failovers import LAG_SAMPLES, SITE_SAMPLES
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.records import require
 from lab.results.run_data import RunData
+from lab.results.state_diff import list_reached_calls
 from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Miss, Outcome
 
@@ -124,6 +125,27 @@ def check_workload_ran(run_data: RunData) -> Finding:
         tuple(problems),
         (Miss(first, workload_end_time(run_data)),),
     )
+
+
+SCHEMA_WITH_MISSING_CALLS = 9  # run.json's `schema` since which a program with such a call loads
+
+
+@checker(
+    CheckerCategory.VALIDITY,
+    _("Did the stand-in have each built-in that was called?"),
+    when=lambda run: run.run.schema >= SCHEMA_WITH_MISSING_CALLS and run.run.engine == "standin",
+)
+def check_missing_calls(run_data: RunData) -> Finding:
+    """Check that no PL/SQL has called one of Oracle's built-ins which the stand-in lacks, such as `UTL_FILE.FOPEN`.
+
+    The database counts these calls, so a handler cannot hide one. The result is then "unknown", because Oracle would
+    have done more.
+    """
+    servers = require(run_data.states_before_and_after.servers, "state.json: servers")
+    if names := list_reached_calls(servers.before, servers.after):
+        summary = _("a program called {}, which the stand-in lacks; `lab site check` lists such calls")
+        return Finding("missing-calls", Outcome.UNKNOWN, summary.format(COMMA.join(names)))
+    return Finding("missing-calls", Outcome.PASS, _("no missing built-in was called"))
 
 
 SCHEMA_WITH_END_RECORD = 2  # run.json's `schema` since which a ledger has an end

@@ -125,6 +125,10 @@ class ExportedStatement:
         file = f"schema/{name}" if is_in_schema else self.path.name
         return f"{file}:{self.line}" if self.line else file
 
+    def place_of(self, offset: int) -> str:
+        """Return the place of the character at this offset in `sql`."""
+        return replace(self, line=self.line and self.line + self.sql.count("\n", 0, offset)).place
+
     @property
     def place_and_start(self) -> str:
         """The place and the first words, without comments, passwords or texts, for an error message."""

@@ -31,11 +31,12 @@ NO_SUCH_OBJECT = {942, 1418, 1434, 2289, 2441, 2443, 4042, 4043, 4080, 12003}
 NEEDS_ANOTHER_OBJECT = NO_SUCH_OBJECT | {902, 904, 1400, 2268, 2270, 2291, 3001, 4063, 4098, 6550}
 NO_SPACE = {257, 1114, 1536, 1652, 1653, 1654, 1658, 1659, 1691, 4030, 4031, 12953, 12954, 30036}
 ALREADY_EXISTS = {955, 1408, 2260, 2261, 2264, 2275}
-UNIMPLEMENTED = 3001
+NO_SUCH_TABLE, UNIMPLEMENTED = 942, 3001
 REPLICAS_LIMITS = ("ORA-01917", "ORA-01919", "ORA-03001")  # no such user or role; a clause that the stand-in lacks
 NO_SUCH_COLUMN, NAME_IN_USE, NO_SUCH_TABLESPACE, ALREADY_NOT_NULL = 904, 955, 959, 1442
 NO_PRIVILEGES = _("the replica does not set privileges of {}")
 
+TABLE = re.compile(rf"{NAME}(?:\.{NAME})?")  # before 23ai, ORA-00942 names it only by its position
 DROP = re.compile(rf"(ALTER\s+TABLE\s+{OBJECT}\s+)?DROP\b", FLAGS)
 GRANT = re.compile(r"(?:GRANT|REVOKE)\b.*?\b(?:TO|FROM)\s+" + rf"({NAME}(?:\s*,\s*{NAME})*)", FLAGS)
 ONLY_NOT_NULL = re.compile(
@@ -315,6 +316,8 @@ class _ExportRunner:
                 raise StepFailed(
                     message, where=statement.place, todo=_("Load fewer rows, or free some space")
                 ) from None
+            if error.args[0].code == NO_SUCH_TABLE and (table := TABLE.match(statement.sql, error.args[0].offset)):
+                message += f" ({table[0].upper()})" if table.start() and "(" not in message else ""
             return _Failure(statement, error.args[0].code, mask_data_in_error(message))
         self.may_have_changed = self.may_have_changed or not (found_no_rows or CHANGES_NOTHING.match(statement.code))
         if statement.verb != "INSERT":

@@ -227,6 +227,9 @@ class LocalDatabase:
         if self.settings.own.character_set_sql:
             script += f"{self.settings.own.character_set_sql};\n"
         self._run_sqlplus(script, "The schema for the copy could not be created")
+        for privilege in self.settings.own.privileges:
+            with suppress(StepFailed):  # this engine lacks the view, and so does the main database
+                self.run_statements([f"GRANT {privilege} TO {schema}"], "The copy did not get its privileges")
 
     def ensure_locked_account(self, name: str) -> None:
         """Create an account that cannot log on, unless one has this name. Raises StepFailed."""

@@ -40,6 +40,7 @@ class HospitalEmergencySql:
         opening: Statements that prepare a database copy for use. They must be safe to repeat.
         character_set_sql: The statement that gives this database the main database's character set; may be empty.
         merge: The statements of the site's script for the merge; may be empty.
+        privileges: The owner's privileges on the dictionary, which no export carries.
     """
 
     ledger: str = "operations"
@@ -47,6 +48,7 @@ class HospitalEmergencySql:
     opening: Sequence[str] = ()
     character_set_sql: str = ""
     merge: Sequence[str] = ()
+    privileges: Sequence[str] = ()
 
 
 def read_sequence_restart_values(connection: oracledb.Connection) -> dict[str, int]:

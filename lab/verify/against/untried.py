@@ -21,11 +21,13 @@ from lab.services.dbclient.script import normalize_name
 from lab.verify.checks.empty_tables import Table, find_untried_alters
 from lab.verify.checks.hidden_effects import open_session
 from lab.verify.checks.indexes import find_untried_index_losses, without_invisible_indexes
+from lab.verify.checks.missing_calls import find_added_calls
 from lab.verify.checks.passed_over import OwnThings, find_untried_statements
 from lab.verify.checks.schema_versions import LoadedSchema, list_added_statements, to_one_line
 from lab.verify.findings import Finding
 from lab.verify.replica.usage.jobs import read_database_jobs
 from lab.verify.replica.usage.tracker import find_untried_database_jobs
+from lab.verify.snapshots.leftovers import ConfigSnapshot
 
 CHECKSUM_LENGTH = 8
 RENAME = re.compile(rf"(?:ALTER\s+TABLE|RENAME)\s+{OBJECT}\s+(?:RENAME\s+)?TO\s+{OBJECT}", FLAGS)
@@ -55,6 +57,11 @@ def find_untried_jobs(old_jobs: Mapping[str, str], replica: SiteReplica, since: 
     jobs = dict(read_database_jobs(replica).items() - old_jobs.items())
     for finding in find_untried_database_jobs(replica, jobs.keys(), since):
         yield _add_checksum(finding, jobs[finding.name])
+
+
+def find_untried_calls(engine: str, old: ConfigSnapshot, new: ConfigSnapshot) -> Iterator[Finding]:
+    """Yield a finding for each new call of a built-in that the stand-in lacks."""
+    return (_add_checksum(finding, code) for finding, code in find_added_calls(engine, old, new))
 
 
 def _add_checksum(finding: Finding, *contents: str) -> Finding:

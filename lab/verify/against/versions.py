@@ -23,6 +23,7 @@ from lab.verify.against.difference import CommitDifference
 from lab.verify.against.edits import Edit, Reach
 from lab.verify.against.schemas import SchemaComparison
 from lab.verify.against.site_versions import find_weaker_checks
+from lab.verify.against.untried import find_untried_calls
 from lab.verify.answer.changed import PACKAGE_FOLDERS
 from lab.verify.answer.report import ChangeVerificationReport
 from lab.verify.checks.engine_differences import describe_engine_differences
@@ -164,6 +165,8 @@ class _Comparison:
         report.runs.latency.is_skipped = not (difference.changed or predicted)
         planned = [*plan.fallbacks, *report.programme.rehearsals]
         yield from difference.find_untried_files(planned)
+        schemas = (difference.old.snapshot.schema, difference.new.snapshot.schema)
+        yield from find_untried_calls(report.settings.engine, *schemas)
         trial.say(CHOSEN.format(len(planned), report.programme.estimate_minutes(len(timed))))
 
     def _has_base_too(self, rehearsal: Rehearsal, difference: CommitDifference) -> bool:

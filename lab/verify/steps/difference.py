@@ -11,6 +11,7 @@ from lab.verify.checks.coverage import describe_untested_parts
 from lab.verify.checks.empty_tables import find_untried_alters, read_tables
 from lab.verify.checks.foreign_keys import ForeignKey, find_lost_indexes, find_new_keys, query_foreign_keys
 from lab.verify.checks.indexes import find_untried_index_losses, without_invisible_indexes
+from lab.verify.checks.missing_calls import find_added_calls
 from lab.verify.checks.sequences import describe_short_sequences, read_short_sequences, select_inherited
 from lab.verify.findings import Finding
 from lab.verify.replica.usage.tracker import UsageTracker
@@ -46,6 +47,9 @@ def examine_difference(trial: Trial) -> Iterator[Finding]:
     in_dictionary = {item for item in changed if not isinstance(item, SchemaItem) and item.part == "database"}
     parts = {i: how for i, how in changed.items() if i not in in_dictionary or i.name.startswith(DATABASE_SETTINGS)}
     yield from describe_untested_parts(change, replica.site, parts, now.schema)
+    script = change.sql.statements if change.sql else ()
+    added = find_added_calls(report.settings.engine, original.snapshot.schema, now.schema, script)
+    yield from (finding for finding, _code in added)
     yield from _examine_tables(trial)
     yield from _examine_sequences(trial)
     has_touched_database = in_dictionary or any(isinstance(item, SchemaItem) for item in changed)

@@ -15,6 +15,12 @@ def data_of_another_run(run: RunData) -> RunData:
     return with_state(run, ("run",), "0badcafe")
 
 
+@mutant("missing-calls", says=Outcome.UNKNOWN)
+def handler_hides_a_missing_call(run: RunData) -> RunData:
+    """A program called a built-in that the stand-in lacks, and WHEN OTHERS hid the error."""
+    return with_state(run, ("servers", "after", "dbserver-a", "missing calls"), "12 UTL_FILE.FOPEN")
+
+
 @mutant("faults-proved", says=Outcome.UNKNOWN)
 def fault_without_proof(run: RunData) -> RunData:
     """The fault's command returned, but nothing was observed on the server."""

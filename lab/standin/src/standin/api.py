@@ -14,7 +14,16 @@ from standin.tns.errors import ProtocolError
 if TYPE_CHECKING:
     from standin.interface import OraError
 
-__all__ = ["Connect", "ProtocolError", "mistake", "read_connect", "redirect", "refuse"]
+__all__ = [
+    "Connect",
+    "ProtocolError",
+    "missing_built_in",
+    "missing_calls",
+    "mistake",
+    "read_connect",
+    "redirect",
+    "refuse",
+]
 
 
 def mistake(sql: str) -> OraError | None:
@@ -22,3 +31,24 @@ def mistake(sql: str) -> OraError | None:
     from standin.sql import check  # noqa: PLC0415 - a listener has no SQL parser
 
     return check.mistake(sql)
+
+
+def missing_calls(sql: str) -> list[tuple[str, int]]:
+    """List the built-ins that a statement names and the stand-in lacks, each with its offset.
+
+    A program with such a name compiles, and raises ORA-03001 when it gets there.
+    """
+    from standin.interface import OraError  # noqa: PLC0415
+    from standin.sql.built_ins import find_calls  # noqa: PLC0415
+
+    try:
+        return list(find_calls(sql))
+    except OraError:  # it is no statement at all
+        return []
+
+
+def missing_built_in(number: int) -> str:
+    """Return the name of the built-in that `dbsettings` reports as the last missing call by this number."""
+    from standin.sql.built_ins import name_of  # noqa: PLC0415
+
+    return name_of(number)

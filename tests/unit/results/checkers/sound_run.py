@@ -10,6 +10,8 @@ from lab.plan.limits import FailoverExpectation, Limits
 from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.metadata import parse_metadata
 from lab.results.run_data import NodeStateSample, RunData
+from lab.results.run_state import RunState, ServerStates
+from lab.results.state_diff import MISSING_CALLS
 from lab.results.timeline import TimelineEntry
 from lab.sample.operations import OPERATION_TABLES, PATHS
 from tests.stored_values import make_entry, with_metadata
@@ -232,6 +234,15 @@ def limits(**values: Any) -> Callable[[RunData], RunData]:
 def owing(**steps: Any) -> Callable[[RunData], RunData]:
     """Return a function that gives a run other required steps."""
     return lambda run: with_metadata(run, owed={**run.required_steps.to_json(), **steps})
+
+
+def with_missing_calls(run, before=None, after=None):
+    """Add snapshots in which the database has these counts of missing built-ins, such as `2 UTL_FILE.FOPEN`."""
+    old, new = ({"dbserver-a": {MISSING_CALLS: calls} if calls else {}} for calls in (before, after))
+    servers = ServerStates(before=old, after=new)
+    return replace(
+        run, state=RunState(run=run.run.key_prefix, time=run.end, unix=0, zone=0, tables={}, servers=servers)
+    )
 
 
 def compared(run: RunData, *kinds: str) -> RunData:

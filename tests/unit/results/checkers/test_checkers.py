@@ -22,7 +22,17 @@ from tests.unit.results.checkers.escalation_run import ESCALATION_CASES
 from tests.unit.results.checkers.exercise_run import EXERCISE_CASES
 from tests.unit.results.checkers.night_cases import NIGHT_CASES
 from tests.unit.results.checkers.own_run import OWN_CASES
-from tests.unit.results.checkers.sound_run import END, FAULT_AT, RUN, WHOLE_BACKUP, failed, limits, sound_run, visit
+from tests.unit.results.checkers.sound_run import (
+    END,
+    FAULT_AT,
+    RUN,
+    WHOLE_BACKUP,
+    failed,
+    limits,
+    sound_run,
+    visit,
+    with_missing_calls,
+)
 from tests.unit.results.checkers.takings_cases import TAKINGS_CASES
 from tests.unit.results.checkers.test_commits import burst_at, with_bursts
 from tests.unit.results.checkers.test_reads import READ_CASES
@@ -258,6 +268,9 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("faults-hit-work", UNKNOWN, "no recent answer", marks(lambda m: replace(m, time=m.time + 1000))),
     ("faults-hit-work", PASS, "one of its servers answered", fault(used_by=["appserver-1", "appserver-3"])),
     ("faults-hit-work", Outcome.NOT_CHECKED, "meant to be idle", fault(idle=True, used_by=[])),
+    ("missing-calls", UNKNOWN, "the first", lambda run: with_missing_calls(run, None, "1 UTL_FILE.FOPEN")),
+    ("missing-calls", UNKNOWN, "more", lambda run: with_missing_calls(run, "1 DBMS_JOB.RUN", "2 DBMS_JOB.RUN")),
+    ("missing-calls", PASS, "earlier", lambda run: with_missing_calls(run, "1 DBMS_JOB.RUN", "1 DBMS_JOB.RUN")),
     ("faults-proved", UNKNOWN, "no fault", without("fault")),
     ("faults-proved", UNKNOWN, "no proof", fault(proof=None)),
     ("faults-proved", UNKNOWN, "a blank proof", fault(proof={"dbserver-a": " "})),
@@ -307,7 +320,7 @@ def test_every_checker_has_a_fail_and_an_unknown_case(checker: str) -> None:
         if name == checker
     }
     assert outcomes >= (
-        {UNKNOWN} if checker in ("faults-proved", "faults-hit-work") else {FAIL, UNKNOWN}
+        {UNKNOWN} if checker in ("faults-proved", "faults-hit-work", "missing-calls") else {FAIL, UNKNOWN}
     )  # a missed strike fails no hospital
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from lab.results.checkers.judge import compute_run_verdict
-from lab.results.checkers.validity import SCHEMA_WITH_USED_BY
+from lab.results.checkers.validity import SCHEMA_WITH_MISSING_CALLS, SCHEMA_WITH_USED_BY
 from lab.results.run_data import RunData, load_run_data
 from tests.mutants.catalogue import read_mutants
 from tests.mutants.stored_runner import Result, judge_mutants, only_killers, passed_runs
@@ -20,7 +20,7 @@ from tests.unit.results.checkers.escalation_run import sound_escalation
 from tests.unit.results.checkers.exercise_run import sound_exercise
 from tests.unit.results.checkers.own_run import sound_own_run
 from tests.unit.results.checkers.recorded import unpack
-from tests.unit.results.checkers.sound_run import compared, owing, sound_run
+from tests.unit.results.checkers.sound_run import compared, owing, sound_run, with_missing_calls
 from tests.unit.results.checkers.stored_run import write
 from tests.unit.results.checkers.test_commits import burst_at, with_bursts
 
@@ -40,6 +40,11 @@ def stories() -> Sequence[RunData]:
             "3.1-one-node",
             with_metadata(sound_run(), schema=SCHEMA_WITH_USED_BY),
             "faults-hit-work",
+        ),
+        of(
+            "3.1-one-node",
+            with_metadata(with_missing_calls(sound_run()), schema=SCHEMA_WITH_MISSING_CALLS),
+            "missing-calls",
         ),
         of("3.1-one-node", with_bursts(sound_run(), burst_at()), "lost-commits"),
         sound_run(),

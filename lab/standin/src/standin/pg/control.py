@@ -11,6 +11,8 @@ from standin.pg.settings import role_setting, setting_of
 from standin.pg.system import alter_system
 from standin.sql.cursor import TokenCursor
 from standin.sql.durability import refuse_commit_nowait
+from standin.sql.locking import read_lock
+from standin.sql.names import fold, quote
 from standin.sql.refusal import refuse
 from standin.sql.tokens import TokenKind
 
@@ -20,14 +22,6 @@ if TYPE_CHECKING:
 _SEMICOLON = {
     "COMMIT": (2185, "a token other than WORK follows COMMIT"),
     "ROLLBACK": (2181, "invalid option to ROLLBACK WORK"),
-}
-_MODES = {
-    "ROW SHARE": "ROW SHARE",
-    "SHARE UPDATE": "ROW SHARE",
-    "ROW EXCLUSIVE": "ROW EXCLUSIVE",
-    "SHARE": "SHARE",
-    "SHARE ROW EXCLUSIVE": "SHARE ROW EXCLUSIVE",
-    "EXCLUSIVE": "EXCLUSIVE",
 }
 
 
@@ -144,23 +138,11 @@ async def _isolation_level(session: PgSession, cursor: TokenCursor, value: str) 
 
 async def _lock(session: PgSession, cursor: TokenCursor) -> None:
     """LOCK TABLE a, b IN … MODE [NOWAIT | WAIT n]"""
-    cursor.expect("TABLE")
-    tables = [cursor.dotted_name()]
-    while cursor.accept_op(","):
-        tables.append(cursor.dotted_name())
-    cursor.expect("IN")
-    words = []
-    while not cursor.at_word("MODE"):
-        words.append(cursor.next().value)
-    mode = _MODES.get(" ".join(words))
-    if mode is None:
-        raise cursor.error(1737, "valid modes: [ROW] SHARE, [[SHARE] ROW] EXCLUSIVE, SHARE UPDATE")
-    cursor.expect("MODE")
-    nowait = " NOWAIT" if cursor.accept("NOWAIT") else ""
-    seconds = cursor.number() if cursor.accept("WAIT") else ""
+    tables, mode, seconds = read_lock(cursor)
     cursor.finish()
     await session.statements.begin()
-    text = f"LOCK TABLE {', '.join(tables)} IN {mode} MODE{nowait}"
+    names = (".".join(quote(fold(name)) for name in path) for path in tables)
+    text = f"LOCK TABLE {', '.join(names)} IN {mode}"
     if seconds:
         await session.statements.guarded_text(f"SET LOCAL lock_timeout = '{seconds}s'")
     await session.statements.guarded_text(text)

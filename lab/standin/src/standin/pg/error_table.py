@@ -77,6 +77,11 @@ _BY_TEXT = (
         r"materialized view .* has not been populated",
         (3001, "unimplemented feature: reading a materialized view BUILD DEFERRED before its first refresh"),
     ),
+    (
+        "55000",
+        r"cannot use a deferrable",
+        (3001, "unimplemented feature: a foreign key to a deferrable key of the same statement"),
+    ),
     ("55000", r"cannot (insert into|update) column", (1733, "virtual column not allowed here")),
     ("0A000", r"cannot (insert into|update) column", (1733, "virtual column not allowed here")),
     ("42601", r"each \w+ query must have", (1789, "query block has incorrect number of result columns")),

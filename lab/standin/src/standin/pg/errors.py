@@ -133,7 +133,7 @@ def _no_table(message: str, sequences: frozenset[str]) -> tuple[int, str]:
         return 904, f'"{unfold(name[-1])}": invalid identifier'
     if view := missing_dictionary_view(message):  # it may also be a user's table that is created later
         return 942, f"table or view does not exist (the stand-in has no dictionary view {view})"
-    return 942, "table or view does not exist"
+    return 942, "table or view does not exist" + (f" ({unfold(name[-1].split('.')[-1])})" if name else "")
 
 
 def missing_dictionary_view(message: str) -> str:

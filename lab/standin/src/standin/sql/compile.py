@@ -120,5 +120,6 @@ def stored_steps(sql: str, owner: str, catalog: Catalog) -> dict[str, tuple[Prog
             programs = {TRIGGER: (trigger_steps(w, unit),)}
         case plsql.Package():
             programs = packages.all_steps(w, unit)
+    programs[routines.LOCAL] = tuple({one.start: one for one in w.autonomous}.values())
     definer = "" if w.invoker else owner
     return {name: tuple(replace(one, owner=definer, made=()) for one in some) for name, some in programs.items()}

@@ -3,8 +3,18 @@
 from __future__ import annotations
 
 from standin.sql import tree
+from standin.sql.cursor import TokenCursor
 from standin.sql.definitions import Altered, Change, ColumnDefinition, Constraint, Definition, Modified
 from standin.sql.tokens import TokenKind, tokenize
+
+_MODES = {
+    "ROW SHARE": "ROW SHARE",
+    "SHARE UPDATE": "ROW SHARE",
+    "ROW EXCLUSIVE": "ROW EXCLUSIVE",
+    "SHARE": "SHARE",
+    "SHARE ROW EXCLUSIVE": "SHARE ROW EXCLUSIVE",
+    "EXCLUSIVE": "EXCLUSIVE",
+}
 
 
 def is_nonblocking(sql: str, node: Definition) -> bool:
@@ -32,3 +42,19 @@ def _is_nonblocking_change(change: Change) -> bool:
 def is_rowid(node: tree.Node) -> bool:
     """Return whether an expression is the pseudocolumn ROWID."""
     return isinstance(node, tree.Name) and node.path[-1] == "ROWID"
+
+
+def read_lock(cursor: TokenCursor) -> tuple[tuple[tree.Path, ...], str, str]:
+    """Read TABLE a, b IN … MODE [NOWAIT | WAIT n]. Return the tables, PostgreSQL's mode with any NOWAIT, and n."""
+    cursor.expect("TABLE")
+    tables = cursor.listed(cursor.path)
+    cursor.expect("IN")
+    words = []
+    while not cursor.at_word("MODE"):
+        words.append(cursor.next().value)
+    mode = _MODES.get(" ".join(words))
+    if mode is None:
+        raise cursor.error(1737, "valid modes: [ROW] SHARE, [[SHARE] ROW] EXCLUSIVE, SHARE UPDATE")
+    cursor.expect("MODE")
+    nowait = " NOWAIT" if cursor.accept("NOWAIT") else ""
+    return tables, f"{mode} MODE{nowait}", cursor.number() if cursor.accept("WAIT") else ""

@@ -177,6 +177,14 @@ class Nothing(Statement):
     """NULL;"""
 
 
+class Lock(Statement):
+    """LOCK TABLE. mode: PostgreSQL's, with any NOWAIT. seconds: of WAIT."""
+
+    tables: tuple[Path, ...]
+    mode: str
+    seconds: str
+
+
 class Transaction(Statement):
     word: str  # COMMIT, ROLLBACK or SAVEPOINT
     savepoint: str = ""  # none for the whole of it

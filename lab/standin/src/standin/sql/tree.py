@@ -109,6 +109,7 @@ class Call(Node):
     path: Path
     arguments: tuple[Node, ...]
     fallback: Node | None = None  # DEFAULT … ON CONVERSION ERROR
+    is_missing: bool = False  # a function that the stand-in lacks, whose arguments were not read
 
 
 class Named(Node):

@@ -59,7 +59,7 @@ BEGIN
   IF FOUND AND place = '' AND NOT sys.is_hidden(owner, lacking) THEN
     PERFORM sys.fail('O1031', 'insufficient privileges');
   ELSIF FOUND THEN
-    RAISE undefined_table USING HINT = place;
+    RAISE undefined_table USING HINT = place, MESSAGE = format('no grant on "%s"', (SELECT relname FROM pg_class WHERE oid = lacking));
   END IF;
 END $$;
 -- A view passes on only what its owner may pass on.

@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from standin.sql import plsql, tree
+from standin.sql.built_ins import KNOWN_PACKAGES
 from standin.sql.names import fold
-from standin.sql.packages import PACKAGES
 from standin.sql.plsql import Block, Routine, Statement
 from standin.sql.tree import Node
 
@@ -42,7 +42,7 @@ def runs_whole(loop: Statement) -> bool:
     """Whether PL/pgSQL can run a loop of a program that needs steps: nothing in it leaves it or may need them."""
     for node in tree.walk(loop):
         called = node.call if isinstance(node, plsql.Invoke) and not node.of_variable else None
-        supplied = isinstance(called, tree.Call | tree.Name) and called.path[0] in (*RAISING, *PACKAGES)
+        supplied = isinstance(called, tree.Call | tree.Name) and called.path[0] in (*RAISING, *KNOWN_PACKAGES)
         if (
             isinstance(node, plsql.Transaction | plsql.Goto | plsql.Return | plsql.ExecuteImmediate | Routine)
             or (called and not supplied)
@@ -77,7 +77,7 @@ def only_raises(handler: plsql.Handler) -> bool:
 
 def _changes(node: Node) -> bool:
     calls = isinstance(node, plsql.Invoke) and not node.of_variable and not _raises(node)
-    return calls or is_change(node) or isinstance(node, plsql.ExecuteImmediate | plsql.Open)
+    return calls or is_change(node) or isinstance(node, plsql.ExecuteImmediate | plsql.Open | plsql.Lock)
 
 
 def _raises(node: Statement) -> bool:

@@ -70,7 +70,9 @@ def _convertible(reader: Expressions, start: int) -> Node:
 
 
 def _extract(reader: Expressions, start: int) -> Node:
-    """(unit FROM value)"""
+    """(unit FROM value), or of an XMLTYPE (value, path)"""
+    if reader.peek(2).value != "FROM":
+        return tree.Call(("EXTRACT",), reader.arguments(), start=start)
     reader.expect_op("(")
     unit = reader.next().value
     if unit not in _PARTS:

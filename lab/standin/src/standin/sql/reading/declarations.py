@@ -16,7 +16,7 @@ def data_type(reader: QueryReader) -> DataType:
     """A built-in type, name%TYPE, table%ROWTYPE, or a type that was declared or created."""
     token = reader.token
     if token.kind is TokenKind.WORD and token.value in TYPE_WORDS and reader.peek().value not in (".", "%"):
-        return read_type(reader)
+        return read_type(reader, in_program=True)
     path = reader.path()
     if reader.accept_op("%"):
         return plsql.Anchored(path, reader.next().value, start=token.start)
@@ -55,6 +55,9 @@ def _pragma(reader: QueryReader) -> Node:
     kind = reader.next()
     if kind.value == "AUTONOMOUS_TRANSACTION":
         return plsql.Autonomous(start=kind.start)
+    if kind.value == "RESTRICT_REFERENCES":  # only the compiler checks it
+        reader.skip_parens()
+        return plsql.Nothing(start=kind.start)
     if kind.value != "EXCEPTION_INIT":
         refuse(f"PRAGMA {kind.value}", kind.start)
     reader.expect_op("(")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from standin.sql import tree
+from standin.sql.built_ins import KNOWN_PACKAGES
 from standin.sql.cursor import TokenCursor
 from standin.sql.functions import ABSENT, RESERVED, WORDS
 from standin.sql.reading.aggregates import AGGREGATES, read_aggregate
@@ -230,7 +231,8 @@ class Expressions(TokenCursor):
                 return tree.Word(self.next().value, start=token.start)
             if token.value == "CURSOR" and following.value == "(":
                 raise self.error(22902, "CURSOR expression not allowed")
-            if token.value in RESERVED and not (token.value == "SET" and following.value == "("):
+            is_name = (token.value, following.value) == ("SET", "(") or (token.value == "SESSION" and self.in_program)
+            if token.value in RESERVED and not is_name:
                 raise self.error(936, "missing expression")
         path = self.member_path()
         if not self.at_op("("):
@@ -243,7 +245,7 @@ class Expressions(TokenCursor):
     def member_path(self) -> tree.Path:
         """Read a dotted name, in which SYS.DBMS_LOB is the same as DBMS_LOB."""
         path = self.path()
-        return path[1:] if path[:-1] == ("SYS", "DBMS_LOB") else path
+        return path[1:] if len(path) == 3 and path[0] == "SYS" and path[1] in KNOWN_PACKAGES else path
 
     def trailing(self, left: Node) -> Node:
         """What may follow a name, a call or a placeholder: .name, (arguments) and, in PL/SQL, %attribute."""
@@ -269,6 +271,9 @@ class Expressions(TokenCursor):
                 return special(self, start)
             if name in AGGREGATES:
                 return read_aggregate(self, name, start)
+            if name in ABSENT and self.in_program:
+                self.skip_parens()  # several have a syntax of their own
+                return tree.Call(path, (), is_missing=True, start=start)
             if name in ABSENT:
                 refuse(f"function {name}", start)
         if len(path) == 2 and (special := SPECIAL.get(".".join(path))) is not None:

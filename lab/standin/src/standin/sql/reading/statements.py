@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from standin.sql import plsql, tree
 from standin.sql.durability import refuse_commit_nowait
+from standin.sql.locking import read_lock
 from standin.sql.names import fold, is_name
 from standin.sql.plsql import Argument, Statement, Statements
 from standin.sql.refusal import refuse
@@ -131,6 +132,11 @@ def _rollback(reader: Programs) -> Statement:
     return plsql.Transaction("ROLLBACK", reader.word() if back else "")
 
 
+def _lock(reader: Programs) -> Statement:
+    """TABLE …"""
+    return plsql.Lock(*read_lock(reader))
+
+
 def _pipe(reader: Programs) -> Statement:
     reader.expect("ROW")
     return plsql.Pipe(reader.enclosed(reader.condition))
@@ -192,6 +198,7 @@ STATEMENTS: dict[str, Callable[[Programs], Statement]] = {
     "COMMIT": _commit,
     "ROLLBACK": _rollback,
     "SAVEPOINT": lambda reader: plsql.Transaction("SAVEPOINT", reader.word()),
+    "LOCK": _lock,
     "OPEN": _open,
     "FETCH": _fetch,
     "CLOSE": lambda reader: plsql.Close(reader.target()),

@@ -31,8 +31,8 @@ def any_type(cursor: TokenCursor) -> Type:
     return Type(path, created=True, start=token.start)
 
 
-def read_type(cursor: TokenCursor) -> Type:
-    """A built-in type."""
+def read_type(cursor: TokenCursor, in_program: bool = False) -> Type:
+    """A built-in type. In PL/SQL, INTEGER is a subtype of NUMBER, and can have a precision."""
     token = cursor.token
     if token.kind is not TokenKind.WORD or token.value not in TYPE_WORDS:
         raise cursor.error(902, "invalid datatype")
@@ -44,7 +44,8 @@ def read_type(cursor: TokenCursor) -> Type:
         cursor.expect("PRECISION")
     if word in ("CHAR", "CHARACTER") and cursor.accept("VARYING"):
         word = "VARCHAR2"
-    sizes, in_characters = _sizes(cursor) if word in _SIZED and cursor.at_op("(") else ((), False)
+    is_sized = word in _SIZED or (word in ("INT", "INTEGER", "SMALLINT") and in_program)
+    sizes, in_characters = _sizes(cursor) if is_sized and cursor.at_op("(") else ((), False)
     words: tuple[str, ...] = (word,)
     if word == "LONG" and cursor.accept("RAW"):
         words = ("LONG", "RAW")

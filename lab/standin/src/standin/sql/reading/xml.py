@@ -59,11 +59,10 @@ def _name(reader: Expressions) -> str:
 
 
 def xml_rows(reader: Expressions, start: int) -> Node:
-    """(query), as a text that the statement has, so that it can be read with it"""
-    reader.expect_op("(")
-    text = reader.next()
-    if text.kind is not TokenKind.STRING or not reader.accept_op(")"):
-        refuse("DBMS_XMLGEN.GETXMLTYPE of what is no literal", start)
+    """(query). A text that the statement has is read with it; any other when it runs."""
+    if reader.peek().kind is not TokenKind.STRING or reader.peek(2).value != ")":
+        return tree.Call(("DBMS_XMLGEN", "GETXMLTYPE"), reader.arguments(), start=start)
+    text = reader.enclosed(reader.next)
     inner = type(reader)(text.value)
     query = inner.query()
     inner.finish()

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from standin.interface import OraError
 from standin.sql import tree
+from standin.sql.built_ins import KNOWN_PACKAGES, MEMBERS, lack
 from standin.sql.checking.arguments import check_arguments
 from standin.sql.functions import NATIVE, OWN, RENAMED
 from standin.sql.names import fold, literal, quote
@@ -36,6 +37,8 @@ def call(w: Writer, node: tree.Call) -> str:
     """What stands for each of Oracle's functions, packages, constructors and the user's own functions."""
     path, name = node.path, node.path[-1]
     if len(path) == 1 or path[:-1] in (("SYS",), ("STANDARD",)):
+        if node.is_missing:
+            lack(name, node.start)
         check_arguments(name, len(node.arguments), node.start)
         if name in CALLS:
             return CALLS[name](w, node)
@@ -45,10 +48,12 @@ def call(w: Writer, node: tree.Call) -> str:
             return RENAMED[name] + arguments(w, node)
         if name in OWN:
             return f"sys.{quote(fold(name))}{arguments(w, node)}"
-    if len(path) == 2 and path[0] in PACKAGES:
+    if len(path) == 2 and path[0] in KNOWN_PACKAGES:
         return package_member(path, node.start) + arguments(w, _with_raw_literals(node))
-    if len(path) > 1 and is_xml_method(name):
-        return xml_method(w.name_text(tree.Name(path[:-1], start=node.start)), name, node.start)
+    if path[-2:] == ("XMLTYPE", "CREATEXML"):
+        return CALLS["XMLTYPE"](w, node)
+    if len(path) > 1 and is_xml_method(name) and w.catalog.package(w.schema, list(map(fold, path[:-1]))) is None:
+        return xml_method(w, w.name_text(tree.Name(path[:-1], start=node.start)), name, node)
     return _created(w, node)
 
 
@@ -64,7 +69,9 @@ def _with_raw_literals(node: tree.Call) -> tree.Call:
 def package_member(path: tree.Path, start: int) -> str:
     """PostgreSQL's name of a member of Oracle's package; what ours has not is refused by name."""
     package, member = path
-    if member not in PACKAGES[package]:
+    if f"{package}.{member}" in MEMBERS:
+        lack(f"{package}.{member}", start)
+    if member not in PACKAGES.get(package, ()):
         refuse(f"{package}.{member}", start)
     return f"{quote(fold(package))}.{quote(fold(member))}"
 
@@ -196,6 +203,14 @@ def _path(w: Writer, node: tree.Call) -> str:
     return w.scope.hierarchy.path(w, node)
 
 
+def _value(w: Writer, node: tree.Call) -> str:
+    """VALUE(alias) of TABLE(…) over single values. With any other argument, it is a user's function."""
+    match node.arguments:
+        case (tree.Name((alias,)),) if w.scope.is_alias(fold(alias)):
+            return w.name_text(tree.Name((alias, "COLUMN_VALUE"), start=node.start))
+    return _created(w, node)
+
+
 # ---- conversions
 def _conversion(w: Writer, node: tree.Call) -> str:
     """TO_NUMBER, TO_DATE, TO_TIMESTAMP"""
@@ -263,6 +278,7 @@ CALLS: dict[str, Callable[[Writer, tree.Call], str]] = {
     "LEAST": _extreme,
     "LNNVL": lambda w, node: f"({arguments(w, node)} IS NOT TRUE)",
     "NVL2": _nvl2,
+    "VALUE": _value,
     "SET": lambda w, node: f"sys.set_of{arguments(w, node)}",
     "SYS_CONNECT_BY_PATH": _path,
     **dict.fromkeys(("TO_DATE", "TO_NUMBER", "TO_TIMESTAMP"), _conversion),

@@ -12,7 +12,7 @@ from standin.sql.locking import is_rowid
 from standin.sql.names import fold, literal, quote
 from standin.sql.refusal import refuse
 from standin.sql.writing.cursors import cursor_query
-from standin.sql.writing.literals import typed
+from standin.sql.writing.literals import is_null, typed
 
 if TYPE_CHECKING:
     from standin.sql.writing.writer import Writer, Writers
@@ -76,7 +76,7 @@ def _unary(w: Writer, node: tree.Unary) -> str:
     if node.operator in ("NOT", "EXISTS"):
         return f"{node.operator} {w.text(node.value)}"
     if node.operator in ("+", "-"):
-        return f"({node.operator} {w.text(node.value)})"
+        return "NULL::numeric" if is_null(node.value) else f"({node.operator} {w.text(node.value)})"
     if isinstance(node.value, tree.Query):
         return cursor_query(w, node.value)
     if w.scope.hierarchy is None:

@@ -10,6 +10,7 @@ from standin.sql.checking.sequences import check_sequences
 from standin.sql.names import fold, literal, quote
 from standin.sql.writing.aggregates import key
 from standin.sql.writing.columns import output
+from standin.sql.writing.literals import typed
 from standin.sql.writing.scope import Scope
 from standin.sql.writing.selects import select
 
@@ -17,6 +18,7 @@ if TYPE_CHECKING:
     from standin.sql.writing.writer import Writer, Writers
 
 _SET = {"MINUS": "EXCEPT", "MINUS ALL": "EXCEPT ALL"}
+_MANY_ROWS = 20
 
 
 def query(w: Writer, node: tree.Query, combined: bool = False, untyped: bool = False) -> str:
@@ -41,6 +43,8 @@ def _body(w: Writer, node: tree.Query, combined: bool, untyped: bool) -> str:
         return select(w, body, node.order, combined, untyped)
     if isinstance(body, tree.Query):
         text = f"({query(w, body, combined, untyped)})"
+    elif rows := _list_written_rows(w, body):
+        text = _values(w, rows)
     else:
         text = _part(w, body.first, untyped)
         for operator, part in body.rest:
@@ -48,6 +52,34 @@ def _body(w: Writer, node: tree.Query, combined: bool, untyped: bool) -> str:
             text = f"({text})" if part is not body.rest[-1][1] else text
     keys = [_position(w, item) for item in node.order]
     return f"{text} ORDER BY {', '.join(keys)}" if keys else text
+
+
+def _list_written_rows(w: Writer, body: tree.Combined) -> list[list[tree.Item]]:
+    """The rows of a long UNION ALL of values FROM DUAL, which PostgreSQL would plan in quadratic time; else none."""
+    if len(body.rest) < _MANY_ROWS or any(operator != "UNION ALL" for operator, _part in body.rest):
+        return []
+    rows = []
+    for part in (body.first, *(part for _operator, part in body.rest)):
+        if not isinstance(part, tree.Select) or part != tree.Select(part.items, part.sources, start=part.start):
+            return []
+        items = [item for item in part.items if isinstance(item, tree.Item)]
+        needs_row = any(_needs_row(inner) for item in items for inner in tree.walk(item))
+        if needs_row or len(items) != len(part.items) or not w.is_dual(part.sources):
+            return []
+        rows.append(items)
+    return rows if len(set(map(len, rows))) == 1 else []
+
+
+def _needs_row(node: tree.Node) -> bool:
+    if isinstance(node, tree.Name):
+        return node.path[-1] in ("DUMMY", "ROWID", "NEXTVAL", "CURRVAL")
+    return isinstance(node, tree.Aggregate | tree.Query) or (isinstance(node, tree.Word) and node.word == "ROWNUM")
+
+
+def _values(w: Writer, rows: list[list[tree.Item]]) -> str:
+    values = ", ".join(f"({', '.join(typed(w, item.value) for item in row)})" for row in rows)
+    names = ", ".join(f"column{number} AS {quote(fold(item.name))}" for number, item in enumerate(rows[0], 1))
+    return f'SELECT {names} FROM (VALUES {values}) AS "rows$"'
 
 
 def _part(w: Writer, part: tree.Select | tree.Query, untyped: bool) -> str:

@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from standin.sql import tree
+from standin.sql.built_ins import KNOWN_PACKAGES
 from standin.sql.catalog import EMPTY
 from standin.sql.checking.sequences import misplaced
 from standin.sql.names import fold, literal, quote
-from standin.sql.packages import PACKAGES
 from standin.sql.writing.calls import package_member, standalone, stored
 from standin.sql.writing.columns import columns_of, expanded
 
@@ -32,7 +32,7 @@ def reference(w: Writer, node: tree.Name) -> str:
     package = w.catalog.package(w.schema, names[:-1]) if len(path) > 1 else None
     if package is not None and names[-1] in package.routines:
         return stored(w, package.routine(names[-1]), node)
-    if len(path) == 2 and path[0] in PACKAGES:
+    if len(path) == 2 and path[0] in KNOWN_PACKAGES:
         return f"{package_member(path, node.start)}()"
     return _function(w, node, names) or column(w, names)
 

@@ -164,6 +164,8 @@ class Writer:
 
     def shape(self, node: Node) -> Shape | None:
         """The type of a collection, by its constructor, its function or a CAST."""
+        if isinstance(node, tree.Call) and node.path[-1] == "XMLSEQUENCE":
+            return Shape("xml[]", "nested", Shape("xml"))
         if isinstance(node, tree.Cast):
             return self.catalog.type(self.schema, list(map(fold, node.type.words)))
         names = list(map(fold, node.path)) if isinstance(node, tree.Name | tree.Call) else []

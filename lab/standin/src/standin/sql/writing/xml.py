@@ -1,4 +1,4 @@
-"""XMLTYPE(text), XMLELEMENT, XMLFOREST, XMLTABLE, DBMS_XMLGEN and the methods that give an XMLType's text."""
+"""XMLTYPE(text), XMLELEMENT, XMLFOREST, XMLTABLE, DBMS_XMLGEN and an XMLType's methods."""
 
 from __future__ import annotations
 
@@ -13,22 +13,30 @@ from standin.sql.refusal import refuse
 if TYPE_CHECKING:
     from standin.sql.writing.writer import Writer, Writers
 
-_METHODS = {"GETSTRINGVAL": "::text::varchar", "GETCLOBVAL": "::text::sys.clob", "GETNUMBERVAL": "::text::numeric"}
-_OTHERS = word_set("EXTRACT EXISTSNODE TRANSFORM GETBLOBVAL GETROOTELEMENT GETNAMESPACE ISFRAGMENT")
+_AS_VALUE = {"GETSTRINGVAL": "varchar", "GETCLOBVAL": "sys.clob", "GETNUMBERVAL": "numeric"}
+_FUNCTIONS = {
+    "EXTRACT": "sys.xml_extract",
+    "EXISTSNODE": "sys.existsnode",
+    "APPENDCHILDXML": "sys.appendchildxml",
+    "GETROOTELEMENT": "sys.xml_root_name",
+}
+_OTHERS = word_set("TRANSFORM GETBLOBVAL GETNAMESPACE ISFRAGMENT DELETEXML INSERTXMLBEFORE")
 
 
 def is_xml_method(name: str) -> bool:
-    """Whether this is one of the methods that give text."""
-    return name in _METHODS
+    """Whether this is one of the methods that the stand-in has."""
+    return name in _AS_VALUE or name in _FUNCTIONS
 
 
-def xml_method(text: str, name: str, start: int) -> str:
-    """text.name()"""
+def xml_method(w: Writer, text: str, name: str, call: tree.Call | tree.Element) -> str:
+    """text.name(…)"""
     if name in _OTHERS:
-        refuse(f"XMLTYPE.{name}", start)
-    if name not in _METHODS:
-        raise OraError(904, f'"{name}": invalid identifier', start)
-    return f"({text}){_METHODS[name]}"
+        refuse(f"XMLTYPE.{name}", call.start)
+    if name in _FUNCTIONS:
+        return f"{_FUNCTIONS[name]}({', '.join([text, *map(w.text, call.arguments)])})"
+    if name not in _AS_VALUE:
+        raise OraError(904, f'"{name}": invalid identifier', call.start)
+    return f"({text})::text::{_AS_VALUE[name]}"
 
 
 def _element(w: Writer, node: tree.XmlElement) -> str:
@@ -65,14 +73,18 @@ def method(w: Writer, node: tree.Field | tree.Element | tree.Attribute) -> str:
     """What is called behind a value is a method of an XMLType."""
     match node:
         case tree.Element(tree.Field(of, name)):
-            return xml_method(w.text(of), name, node.start)
+            return xml_method(w, w.text(of), name, node)
+        case tree.Field(_, name) if name in _AS_VALUE:  # PL/SQL needs no parentheses
+            return method(w, tree.Element(node, (), start=node.start))
         case tree.Field(_, name):
             raise OraError(904, f'"{name}": invalid identifier', node.start)
     raise OraError(907, "missing right parenthesis", node.start)
 
 
 XML_CALLS: dict[str, Callable[[Writer, tree.Call], str]] = {
-    "XMLTYPE": lambda w, node: f"sys.xml_of(({w.text(node.arguments[0])})::text)"
+    "XMLTYPE": lambda w, node: f"sys.xml_of(({w.text(node.arguments[0])})::text)",
+    "EXTRACT": lambda w, node: f"sys.xml_extract({', '.join(map(w.text, node.arguments))})",
+    "XMLCONCAT": lambda w, node: f"xmlconcat({', '.join(map(w.text, node.arguments))})",
 }
 WRITERS: Writers = {
     tree.XmlElement: _element,

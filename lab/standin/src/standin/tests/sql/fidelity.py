@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from standin.sql.built_ins import KNOWN_PACKAGES
 from standin.sql.functions import (
     ABSENT,
     AGGREGATES,
@@ -44,10 +45,10 @@ def _functions() -> str:
     provided = sorted(
         {*AGGREGATES, *COUNTING, *POSITIONAL, *NATIVE, *OWN, *RENAMED, *SPECIAL_AGGREGATES, *SPECIAL, *CALLS}
     )
-    lines = [f"Provided: {', '.join(provided)}.", "", f"Refused by name: {', '.join(sorted(ABSENT))}.", ""]
-    lines += [f"- {package}: {', '.join(sorted(names))}" for package, names in sorted(PACKAGES.items()) if names]
-    absent = sorted(package for package, names in PACKAGES.items() if not names)
-    lines += ["", f"Other packages that are refused by name: {', '.join(absent)}."]
+    lines = [f"Provided: {', '.join(provided)}.", "", f"Missing: {', '.join(sorted(ABSENT))}.", ""]
+    lines += [f"- {package}: {', '.join(sorted(names))}" for package, names in sorted(PACKAGES.items())]
+    absent = sorted(KNOWN_PACKAGES - PACKAGES.keys())
+    lines += ["", f"Missing packages: {', '.join(absent)}."]
     return "\n".join(lines)
 
 

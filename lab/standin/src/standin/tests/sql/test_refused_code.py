@@ -10,9 +10,6 @@ from standin.sql.define import define
 from standin.sql.reading.definitions import read_definition
 
 BLOCKS = [
-    ("begin dbms_job.submit(1); end;", "DBMS_JOB.SUBMIT"),
-    ("begin dbms_scheduler.create_job('x'); end;", "DBMS_SCHEDULER.CREATE_JOB"),
-    ("begin utl_file.fclose_all; end;", "UTL_FILE.FCLOSE_ALL"),
     ("declare pragma autonomous_transaction; begin null; end;", "AUTONOMOUS_TRANSACTION in an anonymous block"),
     ("declare n number; begin execute immediate 'x' || '1' bulk collect into n; end;", "BULK COLLECT into what is no"),
     ("declare subtype s is number not null; begin null; end;", "NOT NULL of a subtype"),

@@ -7,8 +7,9 @@ from typing import TYPE_CHECKING
 
 from standin.interface import OraError
 from standin.sql import plsql, tree
+from standin.sql.built_ins import KNOWN_PACKAGES
 from standin.sql.names import fold, quote, unfold
-from standin.sql.packages import FUNCTIONS_WITH_OUT, PACKAGE_OUTS, PACKAGES
+from standin.sql.packages import FUNCTIONS_WITH_OUT, PACKAGE_OUTS
 from standin.sql.refusal import refuse
 from standin.sql.shapes import Shape
 from standin.sql.tree import Node, Path
@@ -63,9 +64,9 @@ def call_text(w: ProgramWriter, node: plsql.Invoke) -> list[str]:
         if len(items) == 3:
             items.append(f"sys.failure_text({w.own(w.failure)})" if w.failure else "NULL")
         return [f"PERFORM sys.raise_application_error({', '.join(items)})"]
+    name = package_member(path, node.start) if len(path) == 2 and path[0] in KNOWN_PACKAGES else ""
     arguments = ", ".join([*given_first(w, call), *_arguments(w, call)])
-    if len(path) == 2 and path[0] in PACKAGES:
-        name = package_member(path, node.start)
+    if name:
         if path[0] == "DBMS_LOB" and call.arguments:
             write_through(w, call)
         return [f"{'CALL' if path in PACKAGE_OUTS else 'PERFORM'} {name}({arguments})"]
@@ -105,7 +106,7 @@ def _arguments(w: ProgramWriter, call: Called, skipped: int = 0) -> list[str]:
     """value, name => value, …: what comes back into an element or a package's variable goes through a copy."""
     modes, given = modes_of(w, call.path), arranged(w, routine_name(w, call), call)
     by_name = {item[0]: item for item in modes}
-    alone = not routine_of(w, call) and call.path[0] not in PACKAGES  # so it is not overloaded
+    alone = not routine_of(w, call) and call.path[0] not in KNOWN_PACKAGES  # so it is not overloaded
     named = [fold(item.name) for item in given if isinstance(item, tree.Named)]
     if alone and any(mode != "i" and name not in named for name, mode, _ in modes[skipped + len(given) - len(named) :]):
         text = f"line 1, column 1:\nPLS-00306: wrong number or types of arguments in call to '{call.path[-1]}'"

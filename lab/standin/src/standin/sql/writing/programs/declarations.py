@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 
 from standin.interface import OraError
 from standin.sql import plsql, tree
+from standin.sql.built_ins import TYPES
 from standin.sql.catalog import EMPTY
 from standin.sql.checking.programs import captured
 from standin.sql.exceptions import base36
@@ -46,8 +47,13 @@ def shape_of(w: ProgramWriter, node: DataType, sized: bool = True) -> Shape:
     if shape is None and w.package is not None and names[:-1] == [w.package.name]:
         shape = w.package.types.get(names[-1])
     shape = shape or w.catalog.type(w.schema, names)
+    supplied = ".".join(node.words).removeprefix("SYS.")
+    if shape is None and supplied in ("DBMS_XMLGEN.CTXHANDLE", "DBMS_XMLGEN.CTXTYPE"):
+        return Shape("numeric")
+    if shape is None and supplied in TYPES:
+        return Shape("text", supplied)  # it can be passed on, but it has no parts
     if shape is None and (names[0] == "sys" or names[0].startswith(_SUPPLIED)):
-        refuse(f"type {_written(names)}", node.start)
+        refuse(f"type {supplied}", node.start)
     if shape is None:
         text = f"PLS-00201: identifier '{'.'.join(node.words)}' must be declared"
         raise OraError(6550, f"line 1, column 1:\n{text}", node.start)
@@ -203,7 +209,7 @@ def declare(
                 own = f"EU{base36(zlib.crc32(f'{w.inside}.{name}'.encode()), 3)}"
                 w.exceptions[name] = str(-code) if code else own
             case plsql.Autonomous() if not w.stepping:
-                refuse("PRAGMA AUTONOMOUS_TRANSACTION in an anonymous block or a local routine", node.start)
+                refuse("PRAGMA AUTONOMOUS_TRANSACTION in an anonymous block", node.start)
     return found
 
 
@@ -222,7 +228,10 @@ def parameters_of(w: ProgramWriter, nodes: Iterable[plsql.Parameter]) -> tuple[P
     for node in nodes:
         name, shape = fold(node.name), shape_of(w, node.type, False)
         w.variables[name] = shape
-        found.append(ParameterShape(name, shape.pg, node.mode, w.value(node.default) if node.default else None))
+        default = w.value(node.default) if node.default else None
+        if default and default.startswith("sys.missing_call("):  # PostgreSQL checks a default's type at once
+            default = f"CASE WHEN {default} THEN NULL::{'text' if shape.is_anchor else shape.pg} END"
+        found.append(ParameterShape(name, shape.pg, node.mode, default))
     return tuple(found)
 
 

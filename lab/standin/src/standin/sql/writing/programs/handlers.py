@@ -7,13 +7,15 @@ steps (pg/sql/630_outliving.sql)."""
 
 from __future__ import annotations
 
+import zlib
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from standin.interface import OraError
 from standin.sql import plsql
+from standin.sql.built_ins import EXCEPTIONS
 from standin.sql.checking.programs import only_raises
-from standin.sql.exceptions import PREDEFINED, message_of, state_of
+from standin.sql.exceptions import PREDEFINED, base36, message_of, state_of
 from standin.sql.names import fold, literal, quote
 from standin.sql.shapes import Declared, Shape
 from standin.sql.tree import Path
@@ -103,6 +105,8 @@ def _is(w: ProgramWriter, path: Path, start: int) -> str:
 def _known(w: ProgramWriter, path: Path, start: int) -> tuple[str, int, str]:
     """The SQLSTATE of an exception, its ORA- number (0 for a user's own) and what RAISE says."""
     name = path[-1]
+    if ".".join(path).removeprefix("SYS.") in EXCEPTIONS:
+        return f"EU{base36(zlib.crc32('.'.join(path[-2:]).encode()), 3)}", 0, name.lower()
     package = w.catalog.package(w.schema, list(map(fold, path[:-1]))) if len(path) > 1 else None
     known = (package.exceptions if package else w.exceptions).get(name) or PREDEFINED.get(name)
     if known is None:

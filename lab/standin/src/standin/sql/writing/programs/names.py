@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from standin.interface import OraError
 from standin.sql import tree
+from standin.sql.built_ins import TYPES, lack
 from standin.sql.names import fold, literal, quote, unfold
 from standin.sql.plsql import TIMING_POINTS
 from standin.sql.refusal import refuse
@@ -69,6 +70,8 @@ def _part(w: ProgramWriter, of: Place | Method | None, name: str, start: int) ->
     """of.name"""
     if not isinstance(of, Place):
         return None
+    if of.shape.kind in TYPES:
+        lack(of.shape.kind, start)
     return Method(of, name, start) if of.shape.kind in COLLECTIONS else field(of, fold(name), w.temporary)
 
 
@@ -76,6 +79,8 @@ def _called(w: ProgramWriter, of: Place | Method | None, given: tuple[Node, ...]
     """of(arguments)"""
     if isinstance(of, Method):
         return replace(of, arguments=given)
+    if of is not None and of.shape.kind in TYPES:
+        lack(of.shape.kind, start)
     if of is None or of.shape.kind not in COLLECTIONS:
         return None
     if len(given) != 1:

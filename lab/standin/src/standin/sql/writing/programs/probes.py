@@ -10,11 +10,13 @@ from functools import cached_property
 
 from standin.interface import OraError
 from standin.sql import plsql, tree
+from standin.sql.built_ins import MissingBuiltIn
 from standin.sql.names import fold, literal, quote
 from standin.sql.shapes import RECORD, Declared, ParameterShape, Shape
 from standin.sql.tree import Node
 from standin.sql.writing.dictionary import call
 from standin.sql.writing.programs import packages, triggers
+from standin.sql.writing.programs.calls import call_text
 from standin.sql.writing.programs.cursors import attributes, declared_cursor
 from standin.sql.writing.programs.declarations import declarations, parameters_of
 from standin.sql.writing.programs.layout import block, function, labelled
@@ -122,6 +124,19 @@ class Prober(ProgramWriter):
 
     def _of(self, node: Node) -> list[str]:
         """The probes of a statement, a query or an expression."""
+        try:
+            with self.having(in_statement=not isinstance(node, plsql.Block | plsql.CursorLoop)):
+                return self._of_supported(node)
+        except MissingBuiltIn:
+            return self._of_arguments(node)
+
+    def _of_arguments(self, node: Node) -> list[str]:
+        """What is given to a missing routine must be there nevertheless."""
+        called = node.call if isinstance(node, plsql.Invoke) else node
+        given = called.arguments if isinstance(called, tree.Call) else ()
+        return self._all(item.value if isinstance(item, tree.Named) else item for item in given)
+
+    def _of_supported(self, node: Node) -> list[str]:
         self._begin()
         match node:
             case plsql.Block():
@@ -140,7 +155,7 @@ class Prober(ProgramWriter):
                     counted = [line for into in targets for line in self._counted(text, into, "sql", node)]
                 return [_probe(text, "sql", node), *counted, *self._all(targets)]
             case plsql.Invoke(called):
-                calls = [] if meant(self, called) else self.plain(node)[:1]
+                calls = [] if meant(self, called) else call_text(self, node)[:1]
                 return [_call_probe(text, called) for text in calls]
             case plsql.FetchStatement(tree.Name((name,))) if (known := self.cursors.get(fold(name))) and known.query:
                 counted = self._counted(known.query, node.into, "plsql", node)

@@ -24,6 +24,7 @@ from standin.sql.writing.types import from_stored
 if TYPE_CHECKING:
     from standin.sql.writing.programs.writer import Modes, ProgramWriter
 
+LOCAL = "$local"  # the last part of the path of an autonomous routine inside another one
 _MODES = {"IN": "i", "OUT": "o", "INOUT": "b"}
 _STATE = ("ora.user", "ora.state", "ora.output", "ora.output_enabled", "ora.handling")  # for an autonomous program
 _ASKED_AS = 'IF "by sql$" THEN PERFORM sys.require_opener(); END IF'  # of an invoker's function
@@ -116,7 +117,7 @@ def _pragma(node: Routine) -> tuple[Routine, bool]:
 
 
 def definition(w: ProgramWriter, node: Routine, full: str, path: tuple[str, ...] = ()) -> str:
-    """CREATE FUNCTION or PROCEDURE. path: of a stored program, which may be autonomous."""
+    """CREATE FUNCTION or PROCEDURE. path: of a stored program; none of a local one."""
     name = fold(node.name)
     known = {item: w.variables.get(item, RECORD) for item in sorted(w.captures.get(name, ()))}
     if any(shape.pg in ("record", "refcursor") for shape in known.values()):
@@ -125,18 +126,23 @@ def definition(w: ProgramWriter, node: Routine, full: str, path: tuple[str, ...]
         head = head_of(w, node, full)
         w.modes[name] = head.modes
         is_function = bool(head.returns)
-        plain, is_autonomous = _pragma(node) if path and node.block else (node, False)
+        plain, is_autonomous = _pragma(node) if w.owner != "pg_temp" and node.block else (node, False)
+        taken = [ParameterShape(item, shape.pg, "IN" if is_function else "INOUT") for item, shape in known.items()]
         if node.block is None:
             why = f'not executed, package body "{unfold(w.owner)}.{unfold(w.inside)}" does not exist'
             text = block([f"PERFORM sys.raise_ora(4067, {literal(why)})"])
         elif is_autonomous:
-            stepping.program(w, plain)  # what the server will run: it is checked now
-            text = function(_entered(w, node, head, [autonomous(head, [w.owner, *path], node.start)]), [])
+            program = stepping.program(w, plain)  # what the server will run: it is checked now
+            asked = head
+            if not path:  # the variables round a local routine travel as further parameters
+                w.autonomous.append(replace(program, parameters=(*program.parameters, *taken)))
+                asked = replace(head, parameters=(*head.parameters, *taken))
+            call = autonomous(asked, [w.owner, *(path or (w.inside, LOCAL))], node.start)
+            text = function(_entered(w, node, head, [call]), [])
         else:
             with w.having(captured=dict.fromkeys(known, is_function)):
                 text = _text(w, plain, head, _in_steps(plain, head, [w.owner, *path]) if path else [])
     result = 1 if head.by_result else 0
-    taken = [ParameterShape(item, shape.pg, "IN" if is_function else "INOUT") for item, shape in known.items()]
     parameters = ", ".join(map(_parameter, (*head.taken[:result], *taken, *head.taken[result:])))
     returns = f" RETURNS {head.returns}" if is_function else ""
     kind = "FUNCTION" if is_function else "PROCEDURE"

@@ -10,6 +10,7 @@ from standin.sql import plsql, tree
 from standin.sql.checking.programs import keeps_changes
 from standin.sql.names import fold, literal, quote
 from standin.sql.plsql import Statement
+from standin.sql.refusal import refuse
 from standin.sql.shapes import RECORD, Declared, Shape
 from standin.sql.writing.changes import Written
 from standin.sql.writing.columns import titles
@@ -158,6 +159,13 @@ def _return(w: ProgramWriter, node: plsql.Return) -> list[str]:
     return [f"{quote(w.returning)} := {value}", "RETURN"] if w.returning else [f"RETURN {value}"]
 
 
+def _lock(w: ProgramWriter, node: plsql.Lock) -> list[str]:
+    if node.seconds:
+        refuse("LOCK TABLE … WAIT in PL/SQL", node.start)
+    tables = (".".join(map(quote, w.relation(path))) for path in node.tables)
+    return [f"LOCK TABLE {', '.join(tables)} IN {node.mode}", "PERFORM sys.changed()"]  # a handler must keep the lock
+
+
 def _pipe(w: ProgramWriter, node: plsql.Pipe) -> list[str]:
     return [f'"pipe$"[coalesce(cardinality("pipe$"), 0) + 1] := {w.value(node.row)}']
 
@@ -179,6 +187,7 @@ SIMPLE: dict[type[Statement], Callable[[ProgramWriter, Any], list[str]]] = {
     plsql.Invoke: call_text,
     plsql.Return: _return,
     plsql.Pipe: _pipe,
+    plsql.Lock: _lock,
     plsql.Raise: raised,
     plsql.Nothing: lambda w, node: ["NULL"],
     plsql.Open: open_text,

@@ -6,9 +6,9 @@ from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from standin.sql import plsql, steps, tree
+from standin.sql.built_ins import KNOWN_PACKAGES, MissingBuiltIn
 from standin.sql.checking.programs import runs_whole
 from standin.sql.names import fold, quote, unfold
-from standin.sql.packages import PACKAGES
 from standin.sql.plsql import Routine, Statement, Statements
 from standin.sql.shapes import Declared, Shape
 from standin.sql.steps import Phrase
@@ -67,6 +67,13 @@ def _value(w: ProgramWriter, node: Node | None) -> Phrase | None:
 
 
 def _step(w: ProgramWriter, node: Statement) -> Statement:
+    try:
+        return _supported_step(w, node)
+    except MissingBuiltIn as missing:
+        return Phrase(f"PERFORM {missing.call}")
+
+
+def _supported_step(w: ProgramWriter, node: Statement) -> Statement:
     match node:
         case plsql.Block():
             return _block(w, node)
@@ -135,7 +142,7 @@ def _call(w: ProgramWriter, node: plsql.Invoke) -> Statement:
     plain, call = _leaf(w, node), node.call
     if not isinstance(call, Called) or meant(w, call) is not None:
         return plain
-    if call.path[-1] == "RAISE_APPLICATION_ERROR" or (len(call.path) == 2 and call.path[0] in PACKAGES):
+    if call.path[-1] == "RAISE_APPLICATION_ERROR" or (len(call.path) == 2 and call.path[0] in KNOWN_PACKAGES):
         return plain
     names, own = list(map(fold, call.path)), w.package
     local = names[0] if len(names) == 1 and names[0] in w.local else ""

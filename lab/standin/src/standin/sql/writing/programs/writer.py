@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from functools import cached_property
 
 from standin.sql import plsql, tree
+from standin.sql.built_ins import MissingBuiltIn
 from standin.sql.catalog import Catalog, PackageSpecification
 from standin.sql.checking.programs import is_change, last_statements
 from standin.sql.names import as_definer, fold, literal, quote, search_path
@@ -17,6 +18,7 @@ from standin.sql.shapes import RECORD, Declared, DeclaredCursor, Shape
 from standin.sql.steps import Phrase, Program
 from standin.sql.tree import Node, Path
 from standin.sql.writing.calls import arguments
+from standin.sql.writing.columns import titles
 from standin.sql.writing.locators import query_with_addresses
 from standin.sql.writing.programs import cursors, locators, names, routines, stepping, triggers
 from standin.sql.writing.programs.bulk import gathered, target_text
@@ -28,6 +30,7 @@ from standin.sql.writing.scope import Scope
 from standin.sql.writing.writer import Writer
 
 Modes = tuple[tuple[str, str, str], ...]  # name, mode (i, o, b) and type of each parameter; type "": as it is given
+_WITH_STATEMENTS = (Block, plsql.If, plsql.Loop)
 
 
 class ProgramWriter(Writer):
@@ -43,7 +46,7 @@ class ProgramWriter(Writer):
     again; guard: of the block whose handlers keep its changes; looping: the cursors of the FOR loops round the
     statement; moment: what holds the innermost one's SYSDATE.
     Of the statement at hand: before, after, what comes round it; collecting: its BULK COLLECT; gathering: what a FORALL
-    collects, and where; named: the variables of the phrase.
+    collects, and where; named: the variables of the phrase; in_statement: a missing built-in replaces it as a whole.
     Where steps are written (stepping): programs, the block's routines; local: the names of all procedures known;
     labels: of the blocks round the statement."""
 
@@ -56,6 +59,7 @@ class ProgramWriter(Writer):
         self.breaks = [offset for offset, sign in enumerate(sql) if sign == "\n" and offset >= first]
         self.made: list[str] = []
         self.made_last: list[str] = []
+        self.autonomous: list[Program] = []  # the local routines that have a transaction of their own
         self.written: set[str] = set()
         self.passed: set[str] = set()
         self.trigger: triggers.TriggerRows | None = None
@@ -70,7 +74,7 @@ class ProgramWriter(Writer):
         self.captures: dict[str, frozenset[str]] = {}
         self.lines: list[Declared] = []
         self.returning = self.piped = self.failure = self.guard = self.moment = ""
-        self.raised_here = self.stepping = False
+        self.raised_here = self.stepping = self.in_statement = False
         self.captured: dict[str, bool] = {}
         self.last: Statements = ()
         self.depth = self.failures = 0
@@ -89,8 +93,10 @@ class ProgramWriter(Writer):
         """Other values of these attributes for a while."""
         kept = {name: getattr(self, name) for name in changes}
         vars(self).update(changes)
-        yield
-        vars(self).update(kept)
+        try:
+            yield
+        finally:
+            vars(self).update(kept)
 
     @contextmanager
     def inner_names(self, name: str = "", shape: Shape = RECORD) -> Iterator[None]:
@@ -167,12 +173,26 @@ class ProgramWriter(Writer):
     def value(self, node: Node) -> str:
         """An expression that has nothing to do with what was written before."""
         self._begin()
-        return self.text(node)
+        try:
+            return self.text(node)
+        except MissingBuiltIn as missing:
+            if self.in_statement:
+                raise
+            if isinstance(node, tree.Logic):  # its later parts may never be evaluated
+                return f" {node.operator} ".join(f"({self.value(part)})" for part in node.parts)
+            return missing.call
 
     def rows(self, query: tree.Query) -> str:
         """The same for a query."""
         self._begin()
-        return self.query_text(query_with_addresses(self, query))
+        try:
+            return self.query_text(query_with_addresses(self, query))
+        except MissingBuiltIn as missing:
+            if self.in_statement:
+                raise
+            self._begin()
+            columns = ", ".join(f"NULL AS {quote(name)}" for name in titles(self, query))
+            return f"SELECT {columns} WHERE {missing.call}"
 
     def _begin(self) -> None:
         self.scope = Scope()
@@ -197,7 +217,11 @@ class ProgramWriter(Writer):
         """A statement without what comes round it."""
         self._begin()
         write = SIMPLE.get(type(node)) or CAREFUL[type(node)]
-        return write(self, node) + (noted_change(self) if is_change(node) else [])
+        try:
+            with self.having(in_statement=not isinstance(node, _WITH_STATEMENTS)):
+                return write(self, node) + (noted_change(self) if is_change(node) else [])
+        except MissingBuiltIn as missing:
+            return [f"PERFORM {missing.call}"]
 
     def statement(self, node: Statement) -> list[str]:
         with self.having(before=[], after=[]):

@@ -7,10 +7,11 @@ from collections.abc import Iterator
 import oracledb
 import pytest
 
-from . import bulk, collections, cursors, errors, flow, packages
+from . import bulk, collections, cursors, errors, flow, packages, vendors
 from .cases import Case
 
 CASES = [*flow.CASES, *errors.CASES, *cursors.CASES, *bulk.CASES, *collections.CASES, *packages.CASES]
+CASES += vendors.CASES
 _MADE = (
     "select object_type, object_name from user_objects where object_name like 'ZZ%' and object_type in "
     "('TABLE', 'PROCEDURE', 'FUNCTION', 'PACKAGE', 'TYPE', 'SEQUENCE', 'VIEW') order by decode(object_type, "
