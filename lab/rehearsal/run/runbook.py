@@ -144,9 +144,9 @@ class Runbook:
 class PlaybookStepRecorder:
     """An ansible-runner event handler that records a playbook's steps and planned stops on the timeline.
 
-    Each play is one step. The step begins with its first task; argument validation does not count.
-    If all its tasks were skipped, the step is recorded as skipped. So the log announces a step only when
-    one of its tasks has run.
+    Each play is one step, with all batches of its `serial`. The step begins with its first task;
+    argument validation does not count. If all its tasks were skipped, the step is recorded as skipped.
+    So the log announces a step only when one of its tasks has run.
 
     A task reports a backup by setting the Ansible fact `logical_backup_figures`. Then
     `on_backup` is called with the server's name and the figures. A task reports a server's planned downtime by
@@ -180,7 +180,7 @@ class PlaybookStepRecorder:
         if kind in TASK_RAN and self._announcement:
             self.record.say(self._announcement)
             self._announcement = ""
-        if kind == "playbook_on_play_start":
+        if kind == "playbook_on_play_start" and "_" not in data.get("play_uuid", ""):  # a further batch gets `_2`
             self._record_finished_step(time)
             self._play = str(data.get("play", ""))
         elif kind == "playbook_on_task_start":

@@ -2,10 +2,12 @@
 
 import json
 import re
+import sys
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
+import ansible_runner
 import pytest
 
 from lab.core.settings import ANSIBLE, PROJECT
@@ -69,6 +71,21 @@ def test_a_play_that_was_not_asked_for_is_no_step(watch: PlaybookStepRecorder) -
     watch(event("runner_on_ok"))
     watch.close()
     assert steps(watch) == {"3.1-one-H": "ok"}
+
+
+@pytest.mark.slow
+def test_the_batches_of_a_rolling_play_are_one_step(watch, tmp_path):
+    rolling = {"name": "3.1-one-G restart", "hosts": "all", "gather_facts": False, "tasks": [{"debug": None}]}
+    ansible_runner.run(
+        private_data_dir=str(tmp_path),
+        playbook=[rolling | {"serial": 1}, rolling | {"name": "3.1-one-H verify"}, rolling],
+        inventory="one\ntwo\nthree",
+        envvars={"PATH": str(Path(sys.executable).parent)},
+        event_handler=watch,
+        quiet=True,
+    )
+    clauses = [mark.clause for mark in select_entries(watch.record.folder.timeline, Kind.STEP)]
+    assert clauses == ["3.1-one-G", "3.1-one-H", "3.1-one-G"]
 
 
 def test_a_failed_task_makes_its_step_fail(watch: PlaybookStepRecorder) -> None:
