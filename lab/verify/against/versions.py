@@ -30,7 +30,7 @@ from lab.verify.checks.engine_differences import describe_engine_differences
 from lab.verify.checks.sequences import widen_sequences
 from lab.verify.checks.timeouts import describe_site_timeouts
 from lab.verify.comparison.measurement import ORACLE_ERROR
-from lab.verify.comparison.rule import CAUSE_AND_PLACE, SERIES_NAMES, Series
+from lab.verify.comparison.rule import CAUSE_AND_PLACE, SERIES_NAMES, Series, StepComparison
 from lab.verify.findings import Finding
 from lab.verify.replica.reboots import ServerStateTracker
 from lab.verify.replica.usage.tracker import UsageTracker
@@ -92,14 +92,15 @@ class _Comparison:
         yield from map(Finding.limit, describe_missing_fallbacks(change, site))
 
     def read_base(self, trial: Trial) -> Iterator[Finding]:
-        """Build the base, read it, and measure its response times."""
+        """Build the base, and read it. Its response times can wait, unless the commit may load the servers."""
         prepare_machine(self.report, trial.say)
         with self._running("before", trial) as (version, replica):
             self._old = read_whole_replica(replica)
             if replica.settings.site:
                 self._schemas.read_old(replica)
                 widen_sequences(replica, self._schemas.old_sequences)
-            yield from measure_steps(self.report, version, "before", [self.report.runs.latency], trial.say)
+            if self.report.change.can_break_fallbacks:
+                yield from measure_steps(self.report, version, "before", [self.report.runs.latency], trial.say)
 
     def try_commit(self, trial: Trial) -> Iterator[Finding]:
         """Build the commit, choose the rehearsals, and run them until one looks harmful."""
@@ -134,7 +135,7 @@ class _Comparison:
             with self._running(series, trial, is_further=True) as (version, replica):
                 if replica.settings.site and series != "after":
                     widen_sequences(replica, self._schemas.old_sequences)
-                for step in [step for step in self.report.runs.measured_steps if step.needs_run(series)]:
+                for step in self._list_steps_that_need(series):
                     if findings := list(measure_steps(self.report, version, series, [step], trial.say)):
                         yield from findings
                         return
@@ -145,8 +146,12 @@ class _Comparison:
         if self.report.needs_control:
             return "control"
         candidates: tuple[Series, ...] = () if self.report.must_stop else ("before", "after")
-        steps = self.report.runs.measured_steps
-        return next((series for series in candidates if any(step.needs_run(series) for step in steps)), None)
+        return next(filter(self._list_steps_that_need, candidates), None)
+
+    def _list_steps_that_need(self, series: Series) -> list[StepComparison]:
+        runs = self.report.runs
+        steps = (step for step in runs.measured_steps if not (step is runs.latency and runs.latency.is_skipped))
+        return [step for step in steps if step.needs_run(series)]
 
     def _choose_rehearsals(self, trial: Trial, difference: CommitDifference) -> Iterator[Finding]:
         """Plan what the settings call for, then what the edited procedures do, then what the text has predicted."""

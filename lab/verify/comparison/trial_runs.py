@@ -106,8 +106,8 @@ class TrialRuns:
         """List the steps that lack a run which a GO needs."""
         has_run = {
             **{step.name: step.after for step in self.fallbacks},
-            self.latency.name: self.latency.before and (self.latency.after or self.latency.is_skipped),
-            **{step.name: step.after and (step.before or not step.is_timed) for step in self.compared},
+            self.latency.name: self.latency.is_skipped or (self.latency.before and self.latency.after),
+            **{step.name: step.after and (step.without_change or not step.is_timed) for step in self.compared},
             **{name: modification.run.has_begun for name, modification in self.modifications.items()},
         }
         return [name for name, done in has_run.items() if not done]

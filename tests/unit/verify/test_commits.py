@@ -38,7 +38,7 @@ class Versions:
     def __init__(self, site, monkeypatch, capsys):
         self.site, self.capsys = site, capsys
         self.files, self.cluster, self.runs, self.events, self.unread = {}, {}, {}, [], []
-        self.mode, self.is_new, self.settings = "644", False, None
+        self.mode, self.is_new, self.settings, self.served = "644", False, None, []
         usage = MagicMock(find_untried=lambda: iter(self.unread))
         replace_everywhere(
             monkeypatch,
@@ -77,7 +77,11 @@ class Versions:
             texts = self.runs.get((side, rehearsal.name), ["3"])
             return make_run(texts.pop(0) if texts[1:] else texts[0])
 
-        return SimpleNamespace(running_replica=running_replica, rehearse=rehearse, serve_without_fault=lambda _: SERVED)
+        def serve(_scenario):
+            self.served.append(side)
+            return SERVED
+
+        return SimpleNamespace(running_replica=running_replica, rehearse=rehearse, serve_without_fault=serve)
 
     def _read(self, replica):
         hosts = replica.topology.hosts
@@ -113,6 +117,7 @@ def test_an_own_server_gets_the_sites_rehearsals_and_a_power_loss_on_both_sides(
     expected = [HOLDER, "balancers: stop:haproxy, client-address"]
     expected += [f"own-servers: power-loss, {name}" for name in ("lb1", "lb2", "app1")]
     assert versions.list_runs("new") == versions.list_runs("base") == expected
+    assert versions.served == ["new", "base"]
 
 
 def test_a_harm_ends_the_job_and_the_answer_leads_to_its_cause(versions):
@@ -122,6 +127,8 @@ def test_a_harm_ends_the_job_and_the_answer_leads_to_its_cause(versions):
     assert values == f"NO-GO  what differs: {KEEPALIVED}: from `advert_int 1` to `advert_int 5` (on lb1, lb2)"
     assert files == f"NO-GO  the commit's files: {TEMPLATE}"
     assert versions.list_runs("new") == versions.list_runs("base") == [HOLDER]
+    assert not versions.served
+    assert HOLDER not in next(line for line in _rest if line.startswith("not tried"))
 
 
 @pytest.mark.parametrize(
