@@ -32,6 +32,7 @@ class Traits(StrictYamlModel):
     waits_for_backlog: bool = Field(False, description="Simulated staff confirm it when the clients have caught up.")
     states_limit: StatedLimit = Field("", description="The limit whose default value is in the clause's text.")
     addressed_as: dict[str, str] = Field({}, description="The role under which its clauses also address a department.")
+    uses_folder: str = Field("", description="A folder that it depends on, although its playbook does not name it.")
     own_limits: tuple[str, ...] = Field((), description="The time limits that only its own checkers measure.")
 
 

@@ -10,9 +10,12 @@
 3.1.2-appservers:
   {starts_in_outage: 0, starts_in_planned_stop: 0, planned_stops: [], own_limits: [move_s, added_latency_s]}
 3.2.1-*: {engine_steps: [export, import], own_limits: [night_s, export_s, copy_s, import_s]}
-3.2.1-nightly-copy: {starts_in_outage: 0, starts_in_planned_stop: 0, planned_stops: []}
+3.2.1-nightly-copy:
+  {starts_in_outage: 0, starts_in_planned_stop: 0, planned_stops: [], uses_folder: ansible/roles/dump_source}
 3.2.1-emergency-server:
-  {starts_in_planned_stop: 0, own_limits: [opening_s, wait_s, night_s, export_s, copy_s, import_s]}
+  starts_in_planned_stop: 0
+  own_limits: [opening_s, wait_s, night_s, export_s, copy_s, import_s]
+  uses_folder: ansible/roles/emergency_server
 3.2.1-A-time: {states_limit: export_s}
 3.2.1-B-time: {states_limit: copy_s}
 3.2.1-C-time: {states_limit: import_s}
@@ -24,6 +27,7 @@
 3.3.1-desktop:
   starts_in_planned_stop: 0
   drill_needs: departments
+  uses_folder: forms
   addressed_as: {laboratory: departments, imaging: departments, function-examination: departments}
 4.2-departments: {drill_needs: departments}
 4.2.10-2: {inpatients_wait: offline}
@@ -33,5 +37,5 @@ dr-failover*: {engine_steps: [standby switchover, standby failover]}
 dr-failover-E: {site_script: counters}
 dr-reinstate*: {engine_steps: [standby switchover, standby reinstate]}
 dr-switchover: {needs_standby: true, drill_needs: standby, starts_in_outage: 2, starts_in_planned_stop: 2, planned_stops: [site-switchover]}
-dr-failover: {needs_standby: true, drill_needs: standby, starts_in_planned_stop: 2}
+dr-failover: {needs_standby: true, drill_needs: standby, starts_in_planned_stop: 2, uses_folder: standby}
 dr-reinstate: {needs_standby: true, drill_needs: standby}

@@ -40,13 +40,6 @@ SITE_OTHER = re.compile(rf"({CHANGES}|drills|runbooks)/.*|letterhead\.ya?ml", re
 SITE_GENERAL = re.compile(
     r"(application|checks|operations|production|schema|workload)/.*|site\.ya?ml|[^/]*\.(ora|py)", re.IGNORECASE
 )
-# A procedure uses these folders of a site or of the lab, although its playbook does not name them.
-PROCEDURE_FOLDERS = {
-    "dr-failover": "standby",
-    "3.3.1-desktop": "forms",
-    "3.2.1-nightly-copy": "ansible/roles/dump_source",
-    "3.2.1-emergency-server": "ansible/roles/emergency_server",
-}
 LAB_GENERAL = re.compile(r"lab/.*|pyproject\.toml|[^/]*\.lock")
 COMMENTED = (".j2", ".ini", ".cfg", ".conf")
 
@@ -165,7 +158,7 @@ class EditReader:
         return list(read_emergency_plan().procedures.values())
 
     def _uses(self, procedure: Procedure, path: Path, words: set[str]) -> bool:
-        if procedure.id in PROCEDURE_FOLDERS and path.is_relative_to(PROCEDURE_FOLDERS[procedure.id]):
+        if (folder := read_emergency_plan().traits(procedure.id).uses_folder) and path.is_relative_to(folder):
             return True
         is_of_plan = path.is_relative_to("plan" if self.site else "lab/plan") and path.suffix.lower() in YAML_SUFFIXES
         if is_of_plan and {path.stem, *words} & {procedure.id, *(clause.id for clause in procedure.clauses)}:
