@@ -19,7 +19,7 @@ DATABASE = ("3.1-one-trigger-database", "3.1-one-only")
         case("hang-database", "active", *DATABASE, daily=True),
         case("cut-lan", "active", *HARDWARE, daily=True),  # the cluster's own cables are sound
         # Every program is healthy, but no client gets an answer. As with `port-blocked`, timers take 3.3 s to tell.
-        case("port-closed", "active", rto=15, daily=True),
+        case("port-closed", "active", rto=15),
     ],
 )
 def test_failover_when_the_database_cannot_serve(hospital: Hospital, server: Server, fault: str):

@@ -20,6 +20,7 @@ from lab.verify.checks.coverage import NO_TRACE
 from lab.verify.selection.impact import select_rehearsals_for_change
 from lab.verify.selection.programme import RehearsalPlan
 from lab.verify.verification import verify_change
+from tests.bench import judged_commits
 from tests.conftest import say
 from tests.docs.examples import save_examples
 from tests.machine.test_migrations import copy_changes_with_tools
@@ -59,6 +60,13 @@ def refused(change: PlannedProductionChange, procedure: str, trigger: str, why: 
 def test_the_commands_first_line_begins_with_the_cause(name: str, capfd) -> None:
     main(["verify", str(find_change(name)), "--lab", NAME])
     assert re.match(FIRST_LINES[name], capfd.readouterr().out)
+
+
+def test_a_commit_that_keeps_the_database_without_a_lan_is_refused_with_its_file(tmp_path, monkeypatch):
+    monkeypatch.setattr(judged_commits, "ANSWERS", tmp_path / "answers.json")
+    assert main(["bench", "commits", "--only", "05"]) == 0
+    ((answer,),) = judged_commits.read_answers().values()
+    assert (answer.decision, answer.names_file) == ("NO-GO", True)
 
 
 def test_slow_checks_are_refused_with_users_who_stay_logged_in(tmp_path: Path, monkeypatch, capfd) -> None:
