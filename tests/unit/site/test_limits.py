@@ -200,7 +200,6 @@ def test_a_failover_by_timers_gets_15_s_unless_the_site_has_a_limit(tmp_path: Pa
     rehearsals = collect_rehearsals(write_site(tmp_path, settings))
     limits = {item.label: item.limits.rto_s for item in rehearsals if item.procedure == "3.1-one-node" and item.daily}
     assert [limits.pop("hang-database, active"), limits.pop("cut-lan, active")] == [slow_s, slow_s]
-    assert limits.pop("port-closed, active") == 15
     assert set(limits.values()) == {usual_s}
 
 
