@@ -140,7 +140,7 @@ def _fill_site_template(text: str, answers: Mapping[str, str]) -> str:
             # Without quotes, YAML would take a name such as `null` or `NO` for something else.
             value = f"{float(answer):.15g}" if key.strip() == "rto_s" else yaml.safe_dump(answer).splitlines()[0]
             line = f"{key}: {value}"
-        elif key.strip() == "rto_s":  # a limit that nobody chose must not count as the site's own
+        elif key.strip() == "rto_s":  # the example's limit must not count as the site's own
             line = f"  # {line.strip()}"
         lines.append(line)
     return "\n".join(lines) + "\n"

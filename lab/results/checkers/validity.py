@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from datetime import datetime
 from itertools import pairwise
 
+from lab.core.capabilities import CAPABILITIES
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import COMMA, Text, _, labelled
 from lab.results.analysis.windows import workload_end_time
@@ -130,10 +131,13 @@ def check_workload_ran(run_data: RunData) -> Finding:
 SCHEMA_WITH_MISSING_CALLS = 9  # run.json's `schema` since which a program with such a call loads
 
 
+def _counts_missing_calls(run_data: RunData) -> bool:
+    engine = CAPABILITIES.get(run_data.run.engine)
+    return run_data.run.schema >= SCHEMA_WITH_MISSING_CALLS and bool(engine and engine.own_grammar)
+
+
 @checker(
-    CheckerCategory.VALIDITY,
-    _("Did the stand-in have each built-in that was called?"),
-    when=lambda run: run.run.schema >= SCHEMA_WITH_MISSING_CALLS and run.run.engine == "standin",
+    CheckerCategory.VALIDITY, _("Did the stand-in have each built-in that was called?"), when=_counts_missing_calls
 )
 def check_missing_calls(run_data: RunData) -> Finding:
     """Check that no PL/SQL has called one of Oracle's built-ins which the stand-in lacks, such as `UTL_FILE.FOPEN`.
@@ -145,6 +149,8 @@ def check_missing_calls(run_data: RunData) -> Finding:
     if names := list_reached_calls(servers.before, servers.after):
         summary = _("a program called {}, which the stand-in lacks; `lab site check` lists such calls")
         return Finding("missing-calls", Outcome.UNKNOWN, summary.format(COMMA.join(names)))
+    if "instance" not in servers.before.keys() & servers.after.keys():
+        raise RunDataIncomplete(_("These parts did not report their state: {}").format("instance"))
     return Finding("missing-calls", Outcome.PASS, _("no missing built-in was called"))
 
 

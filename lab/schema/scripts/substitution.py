@@ -108,7 +108,7 @@ def has_definition(statements: Sequence[ExportedStatement]) -> bool:
 
 
 def _read_settings(path: Path, statements: Sequence[ExportedStatement]) -> list[ExportedStatement]:
-    """Return the SET and COLUMN commands between a script's statements, which the reader has passed over."""
+    """Return the SET and COLUMN commands between a script's statements, which the reader skips."""
     lines = read_sql_text(path).split("\n")
     for statement in statements:
         for number in range(statement.line - 1, min(len(lines), statement.line + statement.sql.count("\n"))):

@@ -15,7 +15,8 @@ from lab.verify.snapshots.leftovers import ROWS, ReplicaSnapshot, Setting, snaps
 MAX_TEXT_BYTES = 100_000
 # Large, and in an image only packages write there. The package manager's records show that they differ.
 LIBRARIES = ("/usr/share", "/usr/include", "/usr/lib/x86_64-linux-gnu", "/usr/lib/python3.11", "/var/lib/apt")
-SALTED = "/nssdb/"  # each build writes the same certificates into these folders with other random bytes
+# Each build writes the quorum device's certificates into these folders with other random bytes.
+SALTED = ("/etc/corosync/qnetd/nssdb/", "/etc/corosync/qdevice/net/nssdb/")
 
 
 @dataclass
@@ -48,7 +49,7 @@ def read_whole_replica(replica: SiteReplica) -> WholeReplica:
         for path, info in _walk(root, "", _list_mount_points(root)):
             identity = (path, info.st_ino, info.st_size, info.st_mtime_ns, info.st_ctime_ns)
             if path.startswith("/etc/") or identity not in hashes:
-                content = b"" if SALTED in path else _read_content(root + path, info)
+                content = b"" if path.startswith(SALTED) else _read_content(root + path, info)
                 hashes[identity] = hash_with_salt(content)
                 if path.startswith("/etc/"):
                     whole.texts[Setting(host.name, path)] = content

@@ -18,7 +18,7 @@ def data_of_another_run(run: RunData) -> RunData:
 @mutant("missing-calls", says=Outcome.UNKNOWN)
 def handler_hides_a_missing_call(run: RunData) -> RunData:
     """A program called a built-in that the stand-in lacks, and WHEN OTHERS hid the error."""
-    return with_state(run, ("servers", "after", "dbserver-a", "missing calls"), "12 UTL_FILE.FOPEN")
+    return with_state(run, ("servers", "after", "instance", "missing calls"), "12 UTL_FILE.FOPEN")
 
 
 @mutant("faults-proved", says=Outcome.UNKNOWN)

@@ -236,9 +236,9 @@ def owing(**steps: Any) -> Callable[[RunData], RunData]:
     return lambda run: with_metadata(run, owed={**run.required_steps.to_json(), **steps})
 
 
-def with_missing_calls(run, before=None, after=None):
+def with_missing_calls(run, before=None, after=None, part="instance"):
     """Add snapshots in which the database has these counts of missing built-ins, such as `2 UTL_FILE.FOPEN`."""
-    old, new = ({"dbserver-a": {MISSING_CALLS: calls} if calls else {}} for calls in (before, after))
+    old, new = ({"dbserver-a": {}, part: {MISSING_CALLS: calls} if calls else {}} for calls in (before, after))
     servers = ServerStates(before=old, after=new)
     return replace(
         run, state=RunState(run=run.run.key_prefix, time=run.end, unix=0, zone=0, tables={}, servers=servers)

@@ -270,6 +270,7 @@ CASES: list[tuple[str, Outcome, str, Spoil]] = [
     ("faults-hit-work", Outcome.NOT_CHECKED, "meant to be idle", fault(idle=True, used_by=[])),
     ("missing-calls", UNKNOWN, "the first", lambda run: with_missing_calls(run, None, "1 UTL_FILE.FOPEN")),
     ("missing-calls", UNKNOWN, "more", lambda run: with_missing_calls(run, "1 DBMS_JOB.RUN", "2 DBMS_JOB.RUN")),
+    ("missing-calls", UNKNOWN, "the count was not read", lambda run: with_missing_calls(run, part="cluster")),
     ("missing-calls", PASS, "earlier", lambda run: with_missing_calls(run, "1 DBMS_JOB.RUN", "1 DBMS_JOB.RUN")),
     ("faults-proved", UNKNOWN, "no fault", without("fault")),
     ("faults-proved", UNKNOWN, "no proof", fault(proof=None)),
