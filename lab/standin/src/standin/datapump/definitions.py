@@ -9,6 +9,7 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from itertools import zip_longest
 
 from standin.datapump.messages import JobFailed
+from standin.sql.writing.dictionary import call
 
 PG_DUMP = "/usr/lib/postgresql/15/bin/pg_dump"
 _HEADER = re.compile(r"^--\n-- Name: (.*?); Type: (.*?); Schema: (.*?); Owner: .*\n--\n", re.MULTILINE)
@@ -66,6 +67,8 @@ def _entries(text: str) -> Iterator[dict[str, str]]:
         body = text[head.end() : following.start() if following else len(text)]
         sql = body.partition("\n--\n-- PostgreSQL database dump complete")[0].strip()
         name, kind, schema = head.groups()
+        if kind == "FUNCTION" and (ordered := re.search(r'\.\$order"\((.+?), \1\) RETURNS', sql)):
+            sql += f"\n{call('order_type', ordered[1])};"  # its operators are in schema sys, which is not dumped
         if sql and not sql.startswith("\\") and name != f"SCHEMA {schema}":
             yield {"name": name, "type": kind, "schema": schema, "sql": sql}
 

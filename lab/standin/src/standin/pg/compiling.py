@@ -64,9 +64,8 @@ async def compile_source(
         if error.code in _PASSING or not (again or error.code in stored):
             raise
         why = error.text if node.kind == "VIEW" else _message(sql, error)
-        mark = call(
-            "make_invalid", *owned(node.path, session.schema), node.kind, *line_and_column(sql, error.offset), why
-        )
+        place = (*owned(node.path, session.schema), node.stored_kind)
+        mark = call("make_invalid", *place, *line_and_column(sql, error.offset), why)
     if defined is not None:  # with its routines, if they can be made: they take grants
         with contextlib.suppress(OraError):
             await apply(session, [*before, *defined.statements, mark])
@@ -81,7 +80,7 @@ async def compiles(session: PgSession, node: Definition, schema: str) -> bool:
         return True
     await session.database.revalidation.run(session.identity)
     owner, name = map(literal, owned(node.path, schema))
-    kind = literal(node.kind + "%" * (node.verb == "ALTER"))
+    kind = literal(node.stored_kind + "%" * (node.verb == "ALTER"))
     errors = f"SELECT FROM sys.error$ WHERE owner = {owner} AND name = {name} AND type LIKE {kind}"
     return not (await session.database.admin.text(errors)).ntuples
 

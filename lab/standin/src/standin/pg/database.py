@@ -168,7 +168,7 @@ class PgDatabase:
         except OraError:
             await connection.close()
             raise
-        self._notice(changed.get_value(0, 0))
+        self.notice(changed.get_value(0, 0))
         return connection
 
     async def open_session(self, identity: SessionIdentity) -> PgSession:
@@ -183,7 +183,7 @@ class PgDatabase:
         self._sessions.add(session)
         return session
 
-    def _notice(self, outside: bytes | None) -> None:
+    def notice(self, outside: bytes | None) -> None:
         """Another program changed the dictionary since the last look: what was learnt of it is stale."""
         if outside != self._outside:
             self._outside = outside

@@ -26,7 +26,8 @@ log = logging.getLogger(__name__)
 DECLARATIONS, EVERYTHING = 2, 3  # turns of sys.stale$: specifications and views, then all code
 _ROUNDS = 200  # more than any chain of dependencies needs
 _RETRY = 30.0  # seconds until what was locked is tried again
-_STALE = "SELECT json_agg(s ORDER BY turn, owner, name) FROM sys.stale$ s WHERE turn <= {}"
+_STALE = """SELECT json_agg(s ORDER BY turn, owner, name), (SELECT last_value FROM sys.outside$)
+FROM sys.stale$ s WHERE turn <= {}"""
 
 
 class Revalidation:
@@ -46,6 +47,7 @@ class Revalidation:
             for _ in range(_ROUNDS):
                 epoch = self._database.epoch
                 answer = await (await self._database.housekeeping()).text(_STALE.format(last_turn))
+                self._database.notice(answer.get_value(0, 1))  # what impdp has outdated needs what it has imported
                 stale = [row for row in json.loads(answer.get_value(0, 0) or b"[]") if row not in postponed]
                 if not stale:
                     break

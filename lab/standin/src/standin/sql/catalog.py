@@ -5,6 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
+from functools import cached_property
 from typing import Any
 
 from standin.sql.names import is_postgres, quote
@@ -94,6 +95,15 @@ class Catalog:
     invalid: frozenset[Name] = frozenset()  # views, routines and specifications that do not compile
     signatures: Mapping[str, tuple[ParameterShape, ...]] = field(default_factory=dict)  # see writing/arguments.py
     functions_of_sys: frozenset[str] = frozenset()  # those that SYS has created; all others there are internal
+
+    @cached_property
+    def methods(self) -> dict[str, tuple[PackageSpecification, ...]]:
+        """By a method's name, the object types that have it."""
+        found: dict[str, tuple[PackageSpecification, ...]] = {}
+        for place in sorted(self.types.keys() & self.packages.keys()):
+            for name in self.packages[place].routines:
+                found[name] = (*found.get(name, ()), self.packages[place])
+        return found
 
     def columns(self, table: Name) -> tuple[str, ...]:
         """The visible columns of a table or view, in order. Raises ColumnsWanted when they were never looked up."""

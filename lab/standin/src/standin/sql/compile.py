@@ -24,7 +24,7 @@ from standin.sql.writing.programs.probes import Prober
 from standin.sql.writing.programs.triggers import TRIGGER, trigger, trigger_steps
 from standin.sql.writing.programs.writer import ProgramWriter
 
-_KINDS = frozenset({"FUNCTION", "PROCEDURE", "PACKAGE", "TRIGGER"})
+_KINDS = frozenset({"FUNCTION", "PROCEDURE", "PACKAGE", "TRIGGER", "TYPE"})
 
 
 @dataclass(frozen=True)
@@ -81,8 +81,8 @@ def _read(sql: str, owner: str, catalog: Catalog) -> plsql.Unit:
 def create_program(
     sql: str, place: Name, catalog: Catalog, replaced: bool, fires_on: Path
 ) -> tuple[ProgramWriter, list[str], list[str]]:
-    """For CREATE FUNCTION, PROCEDURE, PACKAGE [BODY] or TRIGGER: its writer, the statements that make it, and those
-    that look its names up. fires_on: the table of a trigger that is in place."""
+    """For CREATE FUNCTION, PROCEDURE, PACKAGE [BODY], TYPE [BODY] or TRIGGER: its writer, the statements that make it,
+    and those that look its names up. fires_on: the table of a trigger that is in place."""
     owner, name = place
     unit = _read(sql, owner, catalog)
     w = ProgramWriter(unit, sql, owner, catalog, owner, name)

@@ -31,6 +31,11 @@ class TokenCursor:
     def peek(self, ahead: int = 1) -> Token:
         return self.tokens[min(self.at + ahead, len(self.tokens) - 1)]
 
+    def ahead(self, distance: int = 1) -> str:
+        """The keyword or operator there; "" for anything else, such as the text '+'."""
+        token = self.peek(distance)
+        return token.value if token.kind in (TokenKind.WORD, TokenKind.OP) else ""
+
     def next(self) -> Token:
         token = self.tokens[self.at]
         if token.kind is not TokenKind.END:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 
 from standin.interface import OraError
 from standin.sql import tree
-from standin.sql.catalog import EMPTY, Catalog
+from standin.sql.catalog import EMPTY, Catalog, Shape
 from standin.sql.checking.definitions import check_definition
 from standin.sql.compile import create_program
 from standin.sql.definitions import (
@@ -15,6 +15,7 @@ from standin.sql.definitions import (
     Action,
     Altered,
     ColumnDefinition,
+    CreatedType,
     CreateTable,
     Definition,
     Dropped,
@@ -22,6 +23,7 @@ from standin.sql.definitions import (
     Modified,
     Renamed,
     View,
+    has_source,
     is_program,
 )
 from standin.sql.depth import bounded
@@ -57,16 +59,31 @@ def define(
     earlier DDL. definer: of the program that runs it, to whom roles give nothing. Raises OraError."""
     check_definition(node)
     outdating = [call("outdate", *name) for name in _changed(node, schema)]
-    if is_program(node) or isinstance(node, View):
-        defined = _with_source(sql, node, schema, catalog, settled=settled)
-        bare = [call("drop_triggers_of", *owned(node.path, schema))] if node.kind == "VIEW" else []
-        return replace(defined, statements=[*bare, *defined.statements, *outdating])
+    _refuse_namesake(node, schema, catalog)
     writer = Writer(schema, catalog)
     writer.changes = True
+    if has_source(node):
+        place = owned(node.path, schema)
+        first = [call("drop_triggers_of", *place)] if node.kind == "VIEW" else []
+        if isinstance(node, CreatedType):
+            first, itself = statements(writer, node), Shape(".".join(map(quote, place)), "record")
+            catalog = replace(catalog, types={**catalog.types, place: itself})
+        defined = _with_source(sql, node, schema, catalog, settled=settled)
+        return replace(defined, statements=[*first, *defined.statements, *outdating])
     made = statements(writer, named(node, schema))
     direct = [call("require_direct", definer, sorted(writer.tables), "dynamic")] if definer else []
     attach = [call("attach_views")] if outdating and node.verb != "CREATE" else []
     return Defined([*direct, *_unused(node, schema, catalog), *made, *attach, *outdating], frozenset(writer.sequences))
+
+
+def _refuse_namesake(node: Definition, schema: str, catalog: Catalog) -> None:
+    """A type's methods and a package of that name would replace each other."""
+    if node.verb == "CREATE" and node.stored_kind.startswith("PACKAGE"):
+        place = owned(node.path, schema)
+        is_type = place in catalog.types
+        is_taken = is_type or place in catalog.packages or place in catalog.invalid
+        if is_taken and is_type != node.kind.startswith("TYPE"):
+            raise OraError(955, "name is already used by an existing object", node.start)
 
 
 def _unused(node: Definition, schema: str, catalog: Catalog) -> list[str]:
@@ -80,7 +97,7 @@ def _unused(node: Definition, schema: str, catalog: Catalog) -> list[str]:
 def define_in_program(sql: str, node: Definition, schema: str, catalog: Catalog, definer: str) -> list[str]:
     """The statements for EXECUTE IMMEDIATE. The catalog does not know what the same call has defined, so a program or
     view is compiled once more after the call. One that does not compile now is only stored."""
-    if not (is_program(node) or isinstance(node, View)):
+    if not has_source(node):
         return define(sql, node, schema, catalog, definer=definer).statements
     owner, name = owned(node.path, schema)
     made = [call("require_schema", owner), *stored_text(sql, node, schema)]
@@ -89,7 +106,7 @@ def define_in_program(sql: str, node: Definition, schema: str, catalog: Catalog,
     except OraError as error:
         if not is_program(node) or error.code == 3001:
             raise
-    return [*made, call("outdate_itself", owner, name, node.kind), _look_in(schema)]
+    return [*made, call("outdate_itself", owner, name, node.stored_kind), _look_in(schema)]
 
 
 @bounded
@@ -103,7 +120,7 @@ def _with_source(
 ) -> Defined:
     """A view or program, whose names are those of its owner."""
     owner, name = owned(node.path, schema)
-    last = call("make_valid", owner, name, node.kind)
+    last = call("make_valid", owner, name, node.stored_kind)
     if isinstance(node, View):
         writer = Writer(owner, catalog)
         made, probes, forced = statements(writer, node), list[str](), "FORCE" in node.options
@@ -118,7 +135,7 @@ def _with_source(
             sql.rstrip(), (owner, name), catalog, "OR REPLACE" in node.options, fires_on
         )
         stored = stored_text(sql.rstrip(), node, schema, {"signatures": published(writer)})
-        made.append(call("give_routines", owner, name, node.kind))
+        made.append(call("give_routines", owner, name, node.stored_kind))
         probes.append(call("require_direct", owner, sorted(writer.tables), "sql 0"))
         probes.append(call("require_executable", owner, sorted(writer.called)))
     every = [_look_in(owner), stored[0], *made, call("attach_views"), stored[1]]
@@ -132,7 +149,7 @@ def _look_in(schema: str) -> str:
 def stored_text(sql: str, node: Definition, schema: str, facts: object = None) -> list[str]:
     """The statements that keep the text of a view or program. facts: what compiling it has found out."""
     assert isinstance(node, Action | View)
-    place = (*owned(node.path, schema), node.kind)
+    place = (*owned(node.path, schema), node.stored_kind)
     names = [] if node.kind == "MATERIALIZED VIEW" else names_in(sql)
     store = call("store_source", *place, sql, names, json.dumps(facts) if facts else None)
     return [call("require_name", *place, "OR REPLACE" in node.options), store]

@@ -17,6 +17,11 @@ class Definition(Node):
     kind: str
     path: Path
 
+    @property
+    def stored_kind(self) -> str:
+        """As sys.source$ has it: an object type's methods are a package of its name."""
+        return self.kind.replace("TYPE", "PACKAGE")
+
 
 class Action(Definition):
     """What is done to an object as a whole. options: what else is said. argument: what is behind TO, FOR, AS or IS."""
@@ -25,12 +30,17 @@ class Action(Definition):
     argument: Path = ()
 
 
-PROGRAMS = ("FUNCTION", "PACKAGE BODY", "PACKAGE", "PROCEDURE", "TRIGGER")
+PROGRAMS = ("FUNCTION", "PACKAGE BODY", "PACKAGE", "PROCEDURE", "TRIGGER", "TYPE BODY")
 
 
 def is_program(node: Definition) -> TypeGuard[Action]:
     """Whether it makes a stored program, of which the tree has no more than the head."""
     return node.verb == "CREATE" and node.kind in PROGRAMS
+
+
+def has_source(node: Definition) -> bool:
+    """Whether its text is kept, and compiled again when what it uses changes."""
+    return is_program(node) or isinstance(node, View) or (isinstance(node, CreatedType) and node.has_methods)
 
 
 # ---- tables
@@ -130,14 +140,14 @@ class Sequence(Definition):
     options: Options
 
 
-class CreatedType(Definition):
+class CreatedType(Action):
     """An object type with its attributes, or a collection of elements. limit: of a VARRAY."""
 
-    replace: bool
     attributes: tuple[tuple[str, Type], ...] = ()
     element: Type | None = None
     limit: int | None = None
     forced: bool = False
+    has_methods: bool = False
 
 
 # ---- the database and its accounts

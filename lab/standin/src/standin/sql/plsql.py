@@ -243,15 +243,19 @@ class Stored(Node):
 
 
 class Package(Node):
-    """initial: what a body does first."""
+    """initial: what a body does first. of_type: it has the methods of the object type of its name. order: the ORDER
+    method among them."""
 
     path: Path
     is_body: bool
     declared: tuple[Node, ...]
     initial: Block | None = None
     invoker: bool = False
+    of_type: bool = False
+    order: str = ""
 
 
+SELF = "SELF"  # a method's first parameter
 TIMING_POINTS = ("BEFORE STATEMENT", "BEFORE EACH ROW", "AFTER EACH ROW", "AFTER STATEMENT")
 
 

@@ -94,7 +94,8 @@ END $$;
 CREATE FUNCTION may_use_type(owner text, package text, pg_type oid) RETURNS boolean LANGUAGE sql STABLE SECURITY DEFINER SET search_path = sys, pg_catalog, pg_temp AS $$
 SELECT owner = sys.ora_user() OR owner = 'SYS' OR sys.may(sys.ora_user(), 'EXECUTE ANY TYPE') OR EXISTS (SELECT 1 FROM sys.objauth$ g WHERE g.owner = may_use_type.owner AND g.privilege = 'EXECUTE'
     AND g.name = coalesce(may_use_type.package, (SELECT sys.ora_name(t.typname) FROM pg_type t WHERE t.oid = may_use_type.pg_type)) AND (g.grantee IN ('PUBLIC', sys.ora_user()) OR pg_has_role(session_user, sys.ora_name(g.grantee)::name, 'USAGE')))
-  OR EXISTS (SELECT 1 FROM sys.package$ p WHERE sys.ora_name(p.owner) = may_use_type.owner AND sys.ora_name(p.name) = may_use_type.package AND p.grantees && ARRAY['PUBLIC', session_user::text])$$;
+  OR EXISTS (SELECT 1 FROM sys.package$ p WHERE sys.ora_name(p.owner) = may_use_type.owner AND sys.ora_name(p.name) = coalesce(may_use_type.package, (SELECT sys.ora_name(t.typname) FROM pg_type t WHERE t.oid = may_use_type.pg_type))
+    AND p.grantees && ARRAY['PUBLIC', session_user::text])$$;
 -- the words of a name: quoted ones as they are, others in capitals
 CREATE FUNCTION name_words(text) RETURNS text[] LANGUAGE sql IMMUTABLE STRICT AS $$
 SELECT array_agg(CASE WHEN left(m[1], 1) = '"' THEN btrim(m[1], '"') ELSE pg_catalog.upper(m[1]) END) FROM regexp_matches($1, '"[^"]+"|[^".]+', 'g') AS m$$;

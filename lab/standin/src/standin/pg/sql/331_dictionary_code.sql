@@ -3,6 +3,9 @@ SET search_path TO sys, pg_catalog;
 -- names: every name in the text. stale: to be compiled again; NULL in rows of earlier versions. facts: what compiling has found out
 ALTER TABLE source$ ADD names text[], ADD stale boolean, ADD facts jsonb;
 CREATE INDEX ON source$ USING gin (names);
+-- The methods of an object type are stored as a package of its name, and shown as the type.
+CREATE FUNCTION shown_kind(kind text, source text) RETURNS text LANGUAGE sql IMMUTABLE AS $$
+SELECT CASE WHEN $1 LIKE 'PACKAGE%' AND substring($2 FROM '(?i)\mcreate\s+(?:or\s+replace\s+)?(?:(?:non)?editionable\s+)?(\w+)') ILIKE 'type' THEN pg_catalog.replace($1, 'PACKAGE', 'TYPE') ELSE $1 END$$;
 CREATE VIEW view_texts$ AS SELECT r.*, coalesce(pg_catalog.substr(k.text, (k.facts ->> 'query_at')::int + 1), pg_catalog.rtrim(pg_get_viewdef(r.oid), ';')) AS text
   FROM sys.relations$ r LEFT JOIN sys.source$ k ON k.owner = r.nspname AND k.name = r.relname AND k.type LIKE '%VIEW';
 SELECT define_family('views', 'owner', 'owner:v128 view_name:v128 text_length:n text:l text_vc:v4000 type_text_length:n? type_text:v4000? oid_text_length:n? oid_text:v4000? view_type_owner:v128? view_type:v128? superview_name:v128? editioning_view:v1=N read_only:v1 container_data:v1=N
@@ -19,10 +22,10 @@ SELECT define_family('synonyms', 'owner', 'owner:v128 synonym_name:v128 table_ow
   FROM (SELECT CASE owner WHEN 'PUBLIC' THEN 'public' ELSE owner END AS owner, name, target_owner, target FROM sys.synonym$) AS y$$);
 -- stored programs: those of packages, triggers' own functions and blocks are not objects
 CREATE OR REPLACE VIEW routines$ AS SELECT p.oid, s.owner, sys.ora_name(split_part(p.proname, '.', 1)) AS object_name, CASE WHEN strpos(p.proname, '.') > 0 THEN sys.ora_name(split_part(p.proname, '.', 2)) END AS member, p.proname, p.prokind, has_function_privilege(p.oid, 'EXECUTE') AS seen$,
-  p.prorettype, p.proallargtypes, p.proargtypes, p.proargmodes, p.proargnames, p.pronargdefaults, p.pronargs FROM pg_proc p JOIN user_schemas$ s ON s.oid = p.pronamespace WHERE s.nspname <> 'sys' AND p.proname NOT LIKE 'trg$%' AND p.proname NOT LIKE '%.$init' AND p.prokind IN ('f', 'p');
+  p.prorettype, p.proallargtypes, p.proargtypes, p.proargmodes, p.proargnames, p.pronargdefaults, p.pronargs FROM pg_proc p JOIN user_schemas$ s ON s.oid = p.pronamespace WHERE s.nspname <> 'sys' AND p.proname NOT LIKE 'trg$%' AND p.proname NOT LIKE '%.$init' AND p.proname NOT LIKE '%.$order' AND p.prokind IN ('f', 'p');
 CREATE OR REPLACE VIEW packages$ AS SELECT sys.ora_name(owner) AS owner, sys.ora_name(name) AS name, grantees && ARRAY['PUBLIC', sys.ora_name(sys.ora_user())::text]::text[] AS seen$ FROM sys.package$;
 SELECT define_family('source', 'owner', 'owner:v128 name:v128 type:v12 line:n text:v4000 origin_con_id:n=3', $$
-  SELECT sys.ora_name(k.owner) AS owner, sys.ora_name(k.name) AS name, k.type, l.line, l.text || CASE WHEN l.line < cardinality(t.lines) THEN chr(10) ELSE '' END AS text, EXISTS (SELECT 1 FROM sys.routines$ r WHERE r.owner = sys.ora_name(k.owner) AND r.object_name = sys.ora_name(k.name) AND r.member IS NULL AND r.seen$)
+  SELECT sys.ora_name(k.owner) AS owner, sys.ora_name(k.name) AS name, sys.shown_kind(k.type, k.text) AS type, l.line, l.text || CASE WHEN l.line < cardinality(t.lines) THEN chr(10) ELSE '' END AS text, EXISTS (SELECT 1 FROM sys.routines$ r WHERE r.owner = sys.ora_name(k.owner) AND r.object_name = sys.ora_name(k.name) AND r.member IS NULL AND r.seen$)
     OR EXISTS (SELECT 1 FROM sys.packages$ p WHERE p.owner = sys.ora_name(k.owner) AND p.name = sys.ora_name(k.name) AND k.type = 'PACKAGE' AND p.seen$) AS seen$
   FROM sys.source$ k, LATERAL string_to_array(regexp_replace(k.text, '^\s*create\s+(or\s+replace\s+)?((non)?editionable\s+)?', '', 'i'), chr(10)) AS t(lines), unnest(t.lines) WITH ORDINALITY AS l(text, line) WHERE k.type NOT LIKE '%VIEW'$$);
 SELECT define_family('triggers', 'owner', 'owner:v128 trigger_name:v128 trigger_type:v16 triggering_event:v246 table_owner:v128 base_object_type:v18 table_name:v128 column_name:v4000? referencing_names:v422=REFERENCING~NEW~AS~NEW~OLD~AS~OLD when_clause:v4000? status:v8 description:v4000 action_type:v11=PL/SQL trigger_body:l
@@ -35,7 +38,8 @@ SELECT define_family('triggers', 'owner', 'owner:v128 trigger_name:v128 trigger_
         substring(k.text FROM '(?i)^\s*(?:create\s+(?:or\s+replace\s+)?(?:editionable\s+)?)?trigger\s+(.*?)(?=\m(?:declare|begin)\M)') AS description, substring(k.text FROM '(?i)\m(?:declare|begin)\M.*$') AS trigger_body, false AS seen$
       FROM pg_trigger g JOIN sys.relations$ r ON r.oid = g.tgrelid LEFT JOIN sys.source$ k ON k.owner = r.nspname AND k.name = g.tgname AND k.type = 'TRIGGER' WHERE NOT g.tgisinternal AND g.tgname <> 'quota$' AND left(g.tgname, 1) <> '$') AS t$$);
 SELECT define_family('procedures', 'owner', 'owner:v128 object_name:v128 procedure_name:v128 object_id:n subprogram_id:n overload:v40? object_type:v13 aggregate:v3=NO pipelined:v3=NO impltypeowner:v128? impltypename:v128? parallel:v3=NO interface:v3=NO deterministic:v3=NO authid:v12=DEFINER result_cache:v3=NO origin_con_id:n=3 polymorphic:v5?', $$
-  SELECT owner, object_name, member AS procedure_name, oid::int8 AS object_id, CASE WHEN member IS NULL THEN 1 ELSE dense_rank() OVER (PARTITION BY owner, object_name ORDER BY oid) END AS subprogram_id, CASE WHEN member IS NOT NULL THEN 'PACKAGE' WHEN prokind = 'p' THEN 'PROCEDURE' ELSE 'FUNCTION' END AS object_type, seen$ FROM sys.routines$
+  SELECT owner, object_name, member AS procedure_name, oid::int8 AS object_id, CASE WHEN member IS NULL THEN 1 ELSE dense_rank() OVER (PARTITION BY owner, object_name ORDER BY oid) END AS subprogram_id, CASE WHEN member IS NOT NULL THEN
+    coalesce((SELECT sys.shown_kind(k.type, k.text) FROM sys.source$ k WHERE (k.owner, k.name, k.type) = (sys.ora_name(r.owner), sys.ora_name(r.object_name), 'PACKAGE')), 'PACKAGE') WHEN prokind = 'p' THEN 'PROCEDURE' ELSE 'FUNCTION' END AS object_type, seen$ FROM sys.routines$ r
   UNION ALL SELECT owner, trigger_name, NULL, NULL, 1, 'TRIGGER', seen$ FROM sys.all$triggers$$);
 SELECT define_family('arguments', 'owner', 'owner:v128 object_name:v128 package_name:v128 object_id:n overload:v40? subprogram_id:n argument_name:v128 position:n sequence:n data_level:n=0 data_type:v30 defaulted:v1 default_value:l? default_length:n? in_out:v9 data_length:n? data_precision:n? data_scale:n? radix:n? character_set_name:v44?
   type_owner:v128 type_name:v128 type_subname:v128? type_link:v128? type_object_type:v7? pls_type:v128 char_length:n? char_used:v1? origin_con_id:n=3', $$
@@ -51,7 +55,7 @@ SELECT define_family('db_links', 'owner', 'owner:v128? db_link:v128? username:v1
 -- programs and views that do not compile (550_dependents.sql)
 CREATE TABLE IF NOT EXISTS error$ (owner text, name text, type text, line int NOT NULL, "position" int NOT NULL, message text NOT NULL, PRIMARY KEY (owner, name, type), FOREIGN KEY (owner, name, type) REFERENCES source$ ON DELETE CASCADE);
 SELECT define_family('errors', 'owner', 'owner:v128 name:v128 type:v12 sequence:n line:n position:n text:v4000 attribute:v9 message_number:n', $$
-  SELECT sys.ora_name(owner) AS owner, sys.ora_name(name) AS name, type, 1 AS sequence, line, "position", message AS text, 'ERROR' AS attribute, 0 AS message_number FROM sys.error$ $$);
+  SELECT sys.ora_name(owner) AS owner, sys.ora_name(name) AS name, sys.shown_kind(type, k.text) AS type, 1 AS sequence, line, "position", message AS text, 'ERROR' AS attribute, 0 AS message_number FROM sys.error$ JOIN sys.source$ k USING (owner, name, type)$$);
 -- every object, with an object_id that stays
 SELECT define_family('objects', 'owner', 'owner:v128 object_name:v128 subobject_name:v128? object_id:n data_object_id:n object_type:v23 created:d last_ddl_time:d timestamp:v19 status:v7 temporary:v1 generated:v1=N secondary:v1=N namespace:n=1 edition_name:v128? sharing:v18=NONE editionable:v1? oracle_maintained:v1
   application:v1=N default_collation:v100? duplicated:v1=N sharded:v1=N created_appid:n? created_vsnid:n? modified_appid:n? modified_vsnid:n?', $$
@@ -62,9 +66,9 @@ SELECT define_family('objects', 'owner', 'owner:v128 object_name:v128 subobject_
     UNION ALL SELECT r.owner, sys.ora_name(g.tgname), g.oid::int8, 'TRIGGER', 'N', false FROM pg_trigger g JOIN sys.relations$ r ON r.oid = g.tgrelid WHERE NOT g.tgisinternal AND g.tgname <> 'quota$' AND left(g.tgname, 1) <> '$'
     UNION ALL SELECT owner, name, pg_type::int8, 'TYPE', 'N', sys.may_use_type(owner, NULL, pg_type) FROM sys.named_types() AS t WHERE package IS NULL AND owner <> 'SYS'
     UNION ALL SELECT owner, synonym_name, 1000000000 + abs(hashtext(owner || '.' || synonym_name)::int8), 'SYNONYM', 'N', seen$ FROM sys.all$synonyms
-    UNION ALL SELECT sys.ora_name(k.owner), sys.ora_name(k.name), 1000000000 + abs(hashtext(k.owner || '.' || k.name || k.type)::int8), k.type, 'N', EXISTS (SELECT 1 FROM sys.packages$ p WHERE p.owner = sys.ora_name(k.owner) AND p.name = sys.ora_name(k.name) AND k.type = 'PACKAGE' AND p.seen$) FROM sys.source$ k WHERE k.type IN ('PACKAGE', 'PACKAGE BODY')
+    UNION ALL SELECT sys.ora_name(k.owner), sys.ora_name(k.name), 1000000000 + abs(hashtext(k.owner || '.' || k.name || k.type)::int8), sys.shown_kind(k.type, k.text), 'N', EXISTS (SELECT 1 FROM sys.packages$ p WHERE p.owner = sys.ora_name(k.owner) AND p.name = sys.ora_name(k.name) AND k.type = 'PACKAGE' AND p.seen$) FROM sys.source$ k WHERE sys.shown_kind(k.type, k.text) IN ('PACKAGE', 'PACKAGE BODY', 'TYPE BODY')
     UNION ALL SELECT 'SYS', name, 1000000000 + abs(hashtext('DIRECTORY.' || name)::int8), 'DIRECTORY', 'N', EXISTS (SELECT 1 FROM sys.objauth$ a WHERE a.owner = 'SYS' AND a.name = d.name AND a.grantee IN ('PUBLIC', sys.ora_user())) FROM sys.directory$ d
     UNION ALL SELECT sys.ora_name(owner), sys.ora_name(name), 1000000000 + abs(hashtext(owner || '.' || name || type)::int8), type, 'N', false FROM sys.error$ e WHERE type IN ('FUNCTION', 'PROCEDURE', 'TRIGGER')
       AND NOT EXISTS (SELECT FROM pg_proc p WHERE p.pronamespace = to_regnamespace(quote_ident(e.owner)) AND p.proname = e.name AND e.type <> 'TRIGGER'
         UNION ALL SELECT FROM pg_trigger g JOIN pg_class c ON c.oid = g.tgrelid WHERE c.relnamespace = to_regnamespace(quote_ident(e.owner)) AND g.tgname = e.name AND e.type = 'TRIGGER')) AS o
-  LEFT JOIN sys.user$ u ON u.name = o.owner LEFT JOIN sys.error$ e ON sys.ora_name(e.owner) = o.owner AND sys.ora_name(e.name) = o.object_name AND e.type = o.object_type /* seen$ */$$);
+  LEFT JOIN sys.user$ u ON u.name = o.owner LEFT JOIN sys.error$ e ON sys.ora_name(e.owner) = o.owner AND sys.ora_name(e.name) = o.object_name AND e.type = pg_catalog.replace(o.object_type, 'TYPE', 'PACKAGE') /* seen$ */$$);

@@ -12,6 +12,7 @@ _KINDS = {
     **{kind: kind for kind in ("INDEX", "MATERIALIZED VIEW", "SEQUENCE", "SYNONYM")},
     **{kind: kind for kind in ("TABLE", "TRIGGER", "TYPE", "VIEW")},
     **dict.fromkeys(("FUNCTION", "PACKAGE", "PACKAGE BODY", "PROCEDURE"), "PROCEDURE"),
+    "TYPE BODY": "TYPE",
     **dict.fromkeys(("ON COLUMN", "ON TABLE"), "TABLE"),
 }
 _ANY = {"TRUNCATE": "DROP ANY TABLE", "COMMENT": "COMMENT ANY TABLE", "ANALYZE": "ANALYZE ANY"}

@@ -71,7 +71,7 @@ def _convertible(reader: Expressions, start: int) -> Node:
 
 def _extract(reader: Expressions, start: int) -> Node:
     """(unit FROM value), or of an XMLTYPE (value, path)"""
-    if reader.peek(2).value != "FROM":
+    if reader.ahead(2) != "FROM":
         return tree.Call(("EXTRACT",), reader.arguments(), start=start)
     reader.expect_op("(")
     unit = reader.next().value

@@ -143,7 +143,7 @@ def _assignments(reader: QueryReader) -> tuple[tree.Assignment, ...]:
 def _assignment(reader: QueryReader) -> tree.Assignment:
     """column = value, (column, …) = (query) or ROW = record"""
     start = reader.token.start
-    if reader.at_word("ROW") and reader.peek().value == "=":
+    if reader.at_word("ROW") and reader.ahead() == "=":
         reader.next()
         columns: Path = ()
     else:

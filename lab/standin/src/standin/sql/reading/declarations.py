@@ -15,7 +15,7 @@ from standin.sql.tree import Node
 def data_type(reader: QueryReader) -> DataType:
     """A built-in type, name%TYPE, table%ROWTYPE, or a type that was declared or created."""
     token = reader.token
-    if token.kind is TokenKind.WORD and token.value in TYPE_WORDS and reader.peek().value not in (".", "%"):
+    if token.kind is TokenKind.WORD and token.value in TYPE_WORDS and reader.ahead() not in (".", "%"):
         return read_type(reader, in_program=True)
     path = reader.path()
     if reader.accept_op("%"):
@@ -33,7 +33,7 @@ def read_declaration(reader: QueryReader) -> Node:
         return _subtype(reader)
     if reader.accept("TYPE"):
         return _new_type(reader)
-    if reader.peek().value == "EXCEPTION":
+    if reader.ahead() == "EXCEPTION":
         name = reader.word()
         reader.next()
         return plsql.UserException(name)

@@ -47,7 +47,6 @@ _KINDS: dict[str, dict[str, Callable[[QueryReader, Action], Definition] | tuple[
         "PROFILE": accounts.read_profile,
         "ROLE": ("NOT IDENTIFIED",),
         "SEQUENCE": objects.read_sequence,
-        "TYPE BODY": lambda reader, head: refuse("CREATE TYPE BODY", head.start),
         "TYPE": objects.read_created_type,
         "USER": accounts.read_user,
         "VIEW": objects.read_view,
@@ -55,6 +54,7 @@ _KINDS: dict[str, dict[str, Callable[[QueryReader, Action], Definition] | tuple[
     "DROP": {
         **dict.fromkeys(("DIRECTORY", "FUNCTION", "INDEX", "MATERIALIZED VIEW", "PACKAGE BODY", "PACKAGE"), ()),
         **dict.fromkeys(("PROCEDURE", "ROLE", "SEQUENCE", "TRIGGER"), ()),
+        "TYPE BODY": lambda reader, head: refuse("DROP TYPE BODY", head.start),
         **dict.fromkeys(("PUBLIC SYNONYM", "SYNONYM", "TYPE"), ("FORCE",)),
         **dict.fromkeys(("PROFILE", "USER"), ("CASCADE",)),
         **dict.fromkeys(("TABLE", "VIEW"), ("CASCADE CONSTRAINTS", "PURGE")),

@@ -71,7 +71,7 @@ class Expressions(TokenCursor):
             return None
         if self.accept("IS"):
             return self._is(left)
-        negated = token.value == "NOT" and self.peek().value in _NEGATED and self.accept("NOT")
+        negated = token.value == "NOT" and self.ahead() in _NEGATED and self.accept("NOT")
         if self.accept("IN"):
             return tree.In(left, self._choices(), negated, start=token.start)
         if self.at_any(_LIKE):
@@ -90,7 +90,7 @@ class Expressions(TokenCursor):
 
     def _compared(self, left: Node, operator: str) -> Node:
         quantifier = ""
-        if self.at_any({"ANY", "SOME", "ALL"}) and self.peek().value == "(":
+        if self.at_any({"ANY", "SOME", "ALL"}) and self.ahead() == "(":
             quantifier = "ALL" if self.next().value == "ALL" else "ANY"
         return tree.Compare(operator, left, self.value(), quantifier, start=left.start)
 
@@ -157,7 +157,7 @@ class Expressions(TokenCursor):
             self.next()
             return tree.Unary(token.value, self.unary(), start=token.start)
         base = self._primary(token)
-        if self.at_word("AT") and self.peek().value in ("TIME", "LOCAL"):
+        if self.at_word("AT") and self.ahead() in ("TIME", "LOCAL"):
             base = self._at_zone(base)
         return tree.Chain(base, (("**", self.unary()),), start=token.start) if self.accept_op("**") else base
 
@@ -237,7 +237,7 @@ class Expressions(TokenCursor):
         path = self.member_path()
         if not self.at_op("("):
             return self.trailing(tree.Name(path, start=token.start))
-        if self.peek().value == "+" and self.peek(2).value == ")":
+        if self.ahead() == "+" and self.ahead(2) == ")":
             self.at += 3
             return tree.Name(path, True, start=token.start)
         return self.trailing(self._call(path, token.start))
@@ -254,7 +254,7 @@ class Expressions(TokenCursor):
             if self.token.value == "." and self.peek().kind in _NAMES:
                 self.next()
                 left = tree.Field(left, self.next().value, start=start)
-            elif self.token.value == "(" and not isinstance(left, tree.Bind):
+            elif self.at_op("(") and not isinstance(left, tree.Bind):
                 left = tree.Element(left, self.arguments(), start=start)
             elif self.in_program and self.token.value == "%" and self.peek().kind is TokenKind.WORD:
                 self.next()
@@ -286,7 +286,7 @@ class Expressions(TokenCursor):
 
     def _argument(self) -> Node:
         token = self.token
-        if token.kind is TokenKind.WORD and self.peek().value == "=>":
+        if token.kind is TokenKind.WORD and self.ahead() == "=>":
             self.at += 2
             return tree.Named(token.value, self.operand(), start=token.start)
         return self.operand()

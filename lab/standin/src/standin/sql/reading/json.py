@@ -143,7 +143,7 @@ def _item(reader: Expressions, key: Node | None = None) -> tree.JsonItem:
 
 def _pair(reader: Expressions) -> tree.JsonItem:
     """[KEY] key VALUE item, key IS item, key : item, or a column, which is its own key"""
-    if reader.at_word("KEY") and reader.peek().value not in (",", ")", "VALUE", "IS", "."):
+    if reader.at_word("KEY") and reader.ahead() not in (",", ")", "VALUE", "IS", "."):
         reader.next()
     key = reader.value()
     if reader.accept("VALUE") or reader.accept("IS") or reader.accept_op(":"):

@@ -19,10 +19,10 @@ _PLAIN = (
 )
 _REFRESHED = (
     *("BUILD IMMEDIATE", "BUILD DEFERRED", "REFRESH COMPLETE", "REFRESH FORCE", "REFRESH ON DEMAND", "ON DEMAND"),
-    "DISABLE QUERY REWRITE",
+    *("DISABLE QUERY REWRITE", "USING DEFAULT LOCAL ROLLBACK SEGMENT", "USING ENFORCED CONSTRAINTS"),
 )
 _REFRESHED_OTHERWISE = ("REFRESH FAST", "REFRESH ON COMMIT", "ON COMMIT")
-_METHODS = {"MEMBER", "STATIC", "CONSTRUCTOR", "MAP", "ORDER", "FINAL", "INSTANTIABLE", "OVERRIDING"}
+METHOD_WORDS = {"MEMBER", "STATIC", "CONSTRUCTOR", "MAP", "ORDER", "FINAL", "INSTANTIABLE", "OVERRIDING"}
 
 
 def read_view(reader: QueryReader, head: Action) -> View:
@@ -40,7 +40,8 @@ def read_view(reader: QueryReader, head: Action) -> View:
 
 
 def read_materialized(reader: QueryReader, head: Action) -> View:
-    """{option} AS query"""
+    """[(column, …)] {option} AS query"""
+    columns = reader.words() if reader.at_op("(") else ()
     said: list[str] = []
     while not reader.accept("AS"):
         option = reader.one_of((*_REFRESHED, *_REFRESHED_OTHERWISE))
@@ -48,7 +49,7 @@ def read_materialized(reader: QueryReader, head: Action) -> View:
             refuse(f"{option or reader.token.value} of a materialized view", reader.token.start)
         said += [option] if option else []
     at = reader.token.start
-    return View(head.verb, head.kind, head.path, (), reader.query(), "", tuple(said), at, start=head.start)
+    return View(head.verb, head.kind, head.path, columns, reader.query(), "", tuple(said), at, start=head.start)
 
 
 def read_index(reader: QueryReader, head: Action) -> Index:
@@ -84,7 +85,7 @@ def sequence_options(reader: QueryReader) -> Options:
 
 
 def read_created_type(reader: QueryReader, head: Action) -> CreatedType:
-    """{AS | IS} {OBJECT (name type, …) | {VARRAY (n) | TABLE} OF type}"""
+    """{AS | IS} {OBJECT (name type, … method, …) | {VARRAY (n) | TABLE} OF type}"""
     said: dict[str, Any] = {"forced": reader.accept("FORCE")}
     if not reader.accept("AS"):
         reader.expect("IS")
@@ -92,7 +93,8 @@ def read_created_type(reader: QueryReader, head: Action) -> CreatedType:
     if not kind:
         refuse(f"CREATE TYPE … {reader.token.value}", reader.token.start)
     if kind == "OBJECT":
-        said["attributes"] = reader.enclosed(lambda: reader.listed(lambda: _attribute(reader)))
+        elements = reader.enclosed(lambda: reader.listed(lambda: _attribute(reader)))
+        said["attributes"], said["has_methods"] = tuple(filter(None, elements)), None in elements
         reader.accept("FINAL")
     else:
         said["limit"] = None if kind == "TABLE" else reader.enclosed(reader.integer)
@@ -100,10 +102,16 @@ def read_created_type(reader: QueryReader, head: Action) -> CreatedType:
         said["element"] = any_type(reader)
     if reader.at_any({"NOT", "UNDER"}):
         refuse(f"CREATE TYPE … {reader.token.value}", reader.token.start)
-    return CreatedType(head.verb, head.kind, head.path, "OR REPLACE" in head.options, **said, start=head.start)
+    return CreatedType(head.verb, head.kind, head.path, head.options, **said, start=head.start)
 
 
-def _attribute(reader: QueryReader) -> tuple[str, Type]:
-    if reader.at_any(_METHODS):
-        refuse("methods of an object type", reader.token.start)
-    return reader.word(), any_type(reader)
+def _attribute(reader: QueryReader) -> tuple[str, Type] | None:
+    """None for a method, which is read with PL/SQL's grammar (methods.py)."""
+    if not reader.at_any(METHOD_WORDS) and reader.ahead() != "RESTRICT_REFERENCES":
+        return reader.word(), any_type(reader)
+    while not (reader.at_op(",") or reader.at_op(")") or reader.token.kind is TokenKind.END):
+        if reader.at_op("("):
+            reader.skip_parens()
+        else:
+            reader.next()
+    return None

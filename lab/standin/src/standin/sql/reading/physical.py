@@ -26,7 +26,7 @@ _BY_FIRST_WORD = {word: [phrase for phrase in _PHRASES if phrase[0] == word] for
 def skip_physical(cursor: TokenCursor) -> bool:
     """Step over all that are next; whether there was one."""
     begin = cursor.at
-    while any(_skip(cursor, phrase) for phrase in _BY_FIRST_WORD.get(cursor.peek(0).value, ())):
+    while any(_skip(cursor, phrase) for phrase in _BY_FIRST_WORD.get(cursor.ahead(0), ())):
         pass
     return cursor.at > begin
 

@@ -91,7 +91,7 @@ class Programs(QueryReader):
     def statement(self) -> Statement:
         labels, start = self.labels(), self.token.start
         self._refuse_conditional()
-        word = self.token.value if self.token.kind is TokenKind.WORD and self.peek().value not in (":=", ".") else ""
+        word = self.token.value if self.token.kind is TokenKind.WORD and self.ahead() not in (":=", ".") else ""
         if word in ("DECLARE", "BEGIN"):
             found: Statement = self.block()
         elif word in ("SELECT", "WITH", *CHANGES):

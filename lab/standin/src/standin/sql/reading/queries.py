@@ -70,8 +70,8 @@ class QueryReader(Sources):
         begin, start = self.at, self.token.start
         if self.accept_op("*"):
             return tree.Star(start=start)
-        value = self._cursor_query(start) if self.at_word("CURSOR") and self.peek().value == "(" else self.selected()
-        if isinstance(value, tree.Name) and self.at_op(".") and self.peek().value == "*":
+        value = self._cursor_query(start) if self.at_word("CURSOR") and self.ahead() == "(" else self.selected()
+        if isinstance(value, tree.Name) and self.at_op(".") and self.ahead() == "*":
             self.at += 2
             return tree.Star(value.path, start=start)
         end = self.at
@@ -128,7 +128,7 @@ class QueryReader(Sources):
         word = "GROUPING SETS" if self.accept("GROUPING", "SETS") else ""
         if word or self.at_any({"ROLLUP", "CUBE"}):
             return tree.Grouping(word or self.next().value, self._grouped(), start=start)
-        empty = self.at_op("(") and self.peek().value == ")"
+        empty = self.at_op("(") and self.ahead() == ")"
         return tree.Grouping("", self._grouped(), start=start) if empty else self.value()
 
     def _grouped(self) -> tuple[Node, ...]:

@@ -44,7 +44,7 @@ class Sources(Expressions):
             if self.accept(word, "APPLY"):
                 return f"{word} APPLY"
         natural = "NATURAL " if self.accept("NATURAL") else ""
-        if self.at_any({"CROSS", "INNER", "LEFT", "RIGHT", "FULL"}) and self.peek().value in ("JOIN", "OUTER"):
+        if self.at_any({"CROSS", "INNER", "LEFT", "RIGHT", "FULL"}) and self.ahead() in ("JOIN", "OUTER"):
             word = self.next().value
             self.accept("OUTER")
             self.expect("JOIN")
@@ -57,13 +57,13 @@ class Sources(Expressions):
         lateral = self.accept("LATERAL")
         if self.at_op("("):
             return self._in_parentheses(start, lateral)
-        if self.peek().value == "(" and self.accept("TABLE"):
-            if self.peek().value == "SELECT":
+        if self.ahead() == "(" and self.accept("TABLE"):
+            if self.ahead() == "SELECT":
                 refuse("TABLE of a subquery", start)
             return tree.Collection(self.enclosed(self.value), self.alias(), start=start)
-        if self.peek().value == "(" and self.accept("JSON_TABLE"):
+        if self.ahead() == "(" and self.accept("JSON_TABLE"):
             return self._pivoted(tree.JsonTable(*json_table(self), self._alias_before_pivot(), start=start))
-        if self.peek().value == "(" and self.accept("XMLTABLE"):
+        if self.ahead() == "(" and self.accept("XMLTABLE"):
             return self._pivoted(tree.XmlTable(*xml_table(self), self._alias_before_pivot(), start=start))
         return self._table(start)
 
@@ -89,7 +89,7 @@ class Sources(Expressions):
             refuse("flashback query (AS OF)", self.token.start)
         if self.at_any({"SAMPLE", "MODEL", "MATCH_RECOGNIZE"}):
             refuse(self.token.value, self.token.start)
-        if self.at_any({"PARTITION", "SUBPARTITION"}) and self.peek().value in ("(", "FOR"):
+        if self.at_any({"PARTITION", "SUBPARTITION"}) and self.ahead() in ("(", "FOR"):
             refuse("PARTITION of a table", self.token.start)
         return self._pivoted(tree.Table(path, self._alias_before_pivot(), start=start))
 

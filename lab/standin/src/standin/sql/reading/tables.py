@@ -42,7 +42,7 @@ def read_table(reader: QueryReader, head: Action) -> CreateTable:
 
 def read_element(reader: QueryReader) -> ColumnDefinition | Constraint:
     """A column or a constraint of a table."""
-    if reader.at_any(_OF_TABLE) and reader.peek().value != ",":
+    if reader.at_any(_OF_TABLE) and reader.ahead() != ",":
         return read_constraint(reader)
     return read_column(reader)
 

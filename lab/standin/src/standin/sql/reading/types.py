@@ -20,7 +20,7 @@ _SIZED = word_set("CHAR CHARACTER DEC DECIMAL FLOAT NCHAR NUMBER NUMERIC NVARCHA
 def any_type(cursor: TokenCursor) -> Type:
     """A built-in type, or one that was created."""
     token = cursor.token
-    built_in = token.kind is TokenKind.WORD and token.value in TYPE_WORDS and cursor.peek().value != "."
+    built_in = token.kind is TokenKind.WORD and token.value in TYPE_WORDS and cursor.ahead() != "."
     if built_in or not is_name(token):
         return read_type(cursor)
     if token.value == "BFILE":

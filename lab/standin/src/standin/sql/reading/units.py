@@ -6,19 +6,22 @@ from collections.abc import Callable, Iterable
 
 from standin.interface import OraError
 from standin.sql import plsql
+from standin.sql.reading.methods import read_methods
 from standin.sql.reading.programs import Programs
 from standin.sql.refusal import refuse
 from standin.sql.tree import Name, Node, Path
 
 
 def read_unit(reader: Programs, specified: Callable[[Path], Iterable[str]]) -> plsql.Unit:
-    """What CREATE makes; the cursor is at FUNCTION, PROCEDURE, PACKAGE or TRIGGER. specified: the variables and
-    routines of a package's specification."""
+    """What CREATE makes; the cursor is at FUNCTION, PROCEDURE, PACKAGE, TYPE or TRIGGER. specified: the variables
+    and routines of a package's specification."""
     kind = reader.next()
     if kind.value == "TRIGGER":
         unit: plsql.Unit = _trigger(reader, kind.start)
     elif kind.value == "PACKAGE":
         unit = _package(reader, specified, kind.start)
+    elif kind.value == "TYPE":
+        unit = read_methods(reader, kind.start)
     else:
         path = reader.path()
         unit = plsql.Stored(path, reader.routine_after(kind.value, path[-1], kind.start), start=kind.start)

@@ -60,7 +60,7 @@ def _name(reader: Expressions) -> str:
 
 def xml_rows(reader: Expressions, start: int) -> Node:
     """(query). A text that the statement has is read with it; any other when it runs."""
-    if reader.peek().kind is not TokenKind.STRING or reader.peek(2).value != ")":
+    if reader.peek().kind is not TokenKind.STRING or reader.ahead(2) != ")":
         return tree.Call(("DBMS_XMLGEN", "GETXMLTYPE"), reader.arguments(), start=start)
     text = reader.enclosed(reader.next)
     inner = type(reader)(text.value)

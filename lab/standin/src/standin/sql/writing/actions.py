@@ -10,6 +10,7 @@ from standin.sql.names import copy_name, literal, owned, quote
 from standin.sql.refusal import refuse
 from standin.sql.writing.alterations import renamed_relation
 from standin.sql.writing.dictionary import call, dotted, is_there, quoted
+from standin.sql.writing.objects import dropped_type
 
 if TYPE_CHECKING:
     from standin.sql.writing.writer import Writer
@@ -74,7 +75,7 @@ def _altered(w: Writer, node: Action) -> list[str]:
     if {"ENABLE", "DISABLE"} & {*node.options}:
         owner, plain = owned(node.path, w.schema)
         return [call("switch_trigger", plain, owner, "ENABLE" in node.options)]
-    return [there, call("outdate_itself", *owned(node.path, w.schema), node.kind)]
+    return [there, call("outdate_itself", *owned(node.path, w.schema), node.stored_kind)]
 
 
 def _dropped(w: Writer, node: Action) -> list[str]:
@@ -90,7 +91,7 @@ def _dropped(w: Writer, node: Action) -> list[str]:
         case kind if kind in PROGRAMS:
             return [there, call("drop_program", owner, name, kind)]
         case "TYPE":
-            return [there, call("drop_type", real, bool(node.options))]
+            return [there, *dropped_type(w, node, bool(node.options))]
         case "TABLE" | "VIEW" | "MATERIALIZED VIEW":
             temporary = (owner, name) in w.catalog.temporary
             forget = (

@@ -38,6 +38,24 @@ def late(parameters: Sequence[ParameterShape]) -> list[ParameterShape]:
     return [item for item in dropwhile(lambda item: not item.default, parameters) if not item.default]
 
 
+def must_be_known(parameters: Sequence[ParameterShape]) -> bool:
+    """Whether a call cannot be written without them."""
+    return bool(late(parameters) or surplus(parameters)) or any(map(_takes_timestamp, parameters))
+
+
+def _takes_timestamp(parameter: ParameterShape) -> bool:
+    return parameter.mode == "IN" and parameter.pg.startswith(("timestamp", "sys.timestamp"))
+
+
+def _converted(parameters: Sequence[ParameterShape], place: int, node: Node) -> Node:
+    """Oracle converts among its kinds of timestamps in a call; PostgreSQL only in an assignment."""
+    if isinstance(node, tree.Named):
+        named = [item for item in parameters if item.name == fold(node.name)]
+        return tree.Named(node.name, _converted(named, 0, node.value))
+    is_wanted = place < len(parameters) and _takes_timestamp(parameters[place])
+    return Wrapped("CAST(", node, f" AS {parameters[place].pg})") if is_wanted else node
+
+
 def whole(w: Writer, node: Node) -> Node:
     """A loop's record as a row that PostgreSQL converts to a declared type; anything else as it is."""
     if isinstance(node, tree.Named):
@@ -50,11 +68,12 @@ def whole(w: Writer, node: Node) -> Node:
 def arranged(w: Writer, routine: str, call: tree.Call | tree.Name) -> tuple[Node, ...]:
     """The arguments of a call as PostgreSQL's routine takes them. Raises PLS-00306."""
     parameters = w.signatures.get(routine, w.catalog.signatures.get(routine, ()))
+    arguments = tuple(_converted(parameters, place, item) for place, item in enumerate(call.arguments))
     if not (late(parameters) or surplus(parameters)):
-        return call.arguments
+        return arguments
     given = dict(
         (fold(item.name), item.value) if isinstance(item, tree.Named) else (parameter.name, item)
-        for parameter, item in zip(parameters, call.arguments, strict=False)
+        for parameter, item in zip(parameters, arguments, strict=False)
     )
     if len(given) < len(call.arguments) or any(not item.default and item.name not in given for item in parameters):
         text = f"PLS-00306: wrong number or types of arguments in call to '{call.path[-1]}'"

@@ -5,8 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from standin.sql import tree
-from standin.sql.definitions import CreatedType, Index, Sequence
-from standin.sql.names import fold, quote
+from standin.sql.definitions import Action, CreatedType, Index, Sequence
+from standin.sql.names import fold, owned, quote
 from standin.sql.writing.dictionary import call, dotted, is_there
 
 if TYPE_CHECKING:
@@ -52,10 +52,17 @@ def sequence(w: Writer, node: Sequence) -> list[str]:
     return [*made, *([call("restart_sequence", name)] if "RESTART" in options else []), note]
 
 
+def dropped_type(w: Writer, node: Action, forced: bool, keeps_body: bool = False) -> list[str]:
+    """keeps_body: the text of its methods and their grants stay, for the type that replaces it."""
+    place = owned(node.path, w.schema)
+    methods = [call("drop_program", *place, node.stored_kind)] if place in w.catalog.types and not keeps_body else []
+    return [call("drop_type", ".".join(map(quote, place)), forced), *methods]
+
+
 def created_type(w: Writer, node: CreatedType) -> list[str]:
-    """Objects without methods are composite types, VARRAY and TABLE OF are domains over arrays."""
+    """Objects are composite types, VARRAY and TABLE OF are domains over arrays."""
     name = dotted(node.path)
-    before = [call("drop_type", name, node.forced)] if node.replace else []
+    before = dropped_type(w, node, node.forced, node.has_methods) if "OR REPLACE" in node.options else []
     if node.element is None:
         attributes = ", ".join(f"{quote(fold(attribute))} {w.type_text(kind)}" for attribute, kind in node.attributes)
         return [*before, f"CREATE TYPE {name} AS ({attributes})"]

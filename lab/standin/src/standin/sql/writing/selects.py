@@ -46,8 +46,25 @@ def select(w: Writer, node: tree.Select, order: Keys = (), combined: bool = Fals
     listed = [part for item in items for part in ([item] if isinstance(item, str) else _star(w, node, item, stars))]
     if scope.inner:
         text, groups = f' FROM (SELECT {", ".join(scope.inner)}{text}{groups}) AS "inner$"', ""
-    text = f"SELECT {'DISTINCT ' if node.distinct else ''}{', '.join(listed)}{into}{text}{groups}{sorting}{limit}"
+    text = f"SELECT {_distinct(w, node, order)}{', '.join(listed)}{into}{text}{groups}{sorting}{limit}"
     return f"({text})" if combined and limit else text
+
+
+def _distinct(w: Writer, node: tree.Select, order: Keys) -> str:
+    """Oracle also sorts by an expression of selected columns. PostgreSQL must have it among what is distinct."""
+    if not node.distinct:
+        return ""
+    items = [item for item in node.items if isinstance(item, tree.Item)]
+    columns = {item.name for item in items if isinstance(item.value, tree.Name)}
+    values = [one.value for one in order if not isinstance(one.value, tree.Name | tree.Number)]
+    made = [value for value in values if all(value != item.value for item in items)]
+    parts = [part for value in made for part in tree.walk(value, into_queries=True)]
+    is_selected = all(part.path[-1] in columns for part in parts if isinstance(part, tree.Name))
+    is_plain = not any(isinstance(part, tree.Aggregate | tree.Query | tree.Word) for part in parts)
+    if not (made and is_selected and is_plain and len(items) == len(node.items)):
+        return "DISTINCT "
+    keys = [_sort_key(w, node, tree.Key(one.value, False)) for one in order]
+    return f"DISTINCT ON ({', '.join([*keys, *map(str, range(1, len(items) + 1))])}) "
 
 
 def _item(w: Writer, item: tree.Item, combined: bool, untyped: bool) -> str:

@@ -24,6 +24,7 @@ def view(w: Writer, node: View) -> list[str]:
     w.in_view = True
     if node.kind == "MATERIALIZED VIEW":
         query = _query(w, node)
+        query = f'SELECT * FROM ({query}) AS "rows$" ({quoted(node.columns)})' if node.columns else query
         return [*w.lending.values(), call("materialize", name, query, "BUILD DEFERRED" not in node.options)]
     try:
         definition = f"{name}{f' ({quoted(node.columns)})' if node.columns else ''} AS {_query(w, node)}"

@@ -27,6 +27,7 @@ from standin.sql.writing import (
     xml,
 )
 from standin.sql.writing.columns import columns_of, expanded
+from standin.sql.writing.methods import method_call
 from standin.sql.writing.scope import Scope
 
 Writers = dict[type[Node], Callable[["Writer", Any], str]]
@@ -95,11 +96,15 @@ class Writer:
         return f"${node.number}"
 
     def call_text(self, node: tree.Call) -> str:
-        return calls.call(self, node)
+        return method_call(self, node) or calls.call(self, node)
 
     def part_text(self, node: tree.Field | tree.Element | tree.Attribute) -> str:
         """What stands behind more than a name."""
-        return xml.method(self, node)
+        return method_call(self, node) or xml.method(self, node)
+
+    def may_be_object(self, node: Node) -> bool:
+        """Whether it is a value. A column is one only with its table's alias before it."""
+        return not isinstance(node, tree.Name) or (len(node.path) > 1 and self.scope.is_alias(fold(node.path[0])))
 
     def aggregate_text(self, node: tree.Aggregate) -> str:
         return aggregates.aggregate(self, node)

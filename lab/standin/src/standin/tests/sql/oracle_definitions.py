@@ -100,14 +100,14 @@ def _keys(node: nodes.Index) -> str:
 def _view(node: nodes.View) -> str:
     behind = " ".join(option for option in node.options if option not in _BEFORE)
     restriction = f" WITH {node.restriction}" if node.restriction else ""
-    return f"{_head(node, node.options)}{behind} {_columns(node.columns)} AS {query(node.query)}{restriction}"
+    return f"{_head(node, node.options)}{_columns(node.columns)} {behind} AS {query(node.query)}{restriction}"
 
 
 def _type(node: nodes.CreatedType) -> str:
     kind = f"VARRAY ({node.limit})" if node.limit is not None else "TABLE"
     attributes = ", ".join(f"{quoted(name)} {expression(kind)}" for name, kind in node.attributes)
     what = f"OBJECT ({attributes})" if node.element is None else f"{kind} OF {expression(node.element)}"
-    return f"{_head(node, ('OR REPLACE',) * node.replace)}AS {what}"
+    return f"{_head(node, node.options)}AS {what}"
 
 
 def _tablespace(node: nodes.Tablespace) -> str:

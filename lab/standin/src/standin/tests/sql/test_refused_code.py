@@ -21,7 +21,11 @@ BLOCKS = [
     ("declare b number; begin select a bulk collect into b from t; end;", "BULK COLLECT into what is no collection"),
 ]
 DEFINITIONS = [
-    ("create type t as object (a number, member procedure p)", "methods of an object type"),
+    ("create type t as object (a number, member procedure p)", "MEMBER PROCEDURE of an object type"),
+    ("create type t as object (a number, map member function m return number)", "MAP methods of an object type"),
+    ("create type t as object (a number, static function s return t)", "STATIC methods of an object type"),
+    ("create type t as object (a number, member function f(b out number) return t)", "a method with OUT parameters"),
+    ("drop type body t", "DROP TYPE BODY"),
     ("create table t (a bfile)", "type BFILE"),
     ("create synonym s for t@link", "database links"),
     ("create materialized view m refresh fast as select 1 a from dual", "REFRESH FAST"),

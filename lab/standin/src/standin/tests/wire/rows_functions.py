@@ -20,6 +20,11 @@ FUNCTIONS: list[tuple[str, list[Any], Any]] = [
         [],
         [("x", "y", "z", None, "Ada", 7)],
     ),
+    (  # a text is never syntax, such as the (+) of an outer join
+        "select upper('+'), ascii('+'), length('FROM'), concat('(', ')'), length('=>') from dual",
+        [],
+        [("+", 43, 4, "()", 2)],
+    ),
     (
         "select length(''), upper(''), replace('a', 'a', ''), trim(' '), substr('abc', 4), ltrim('xx', 'x'), "
         "rpad('a', 0), '' || '' from dual",

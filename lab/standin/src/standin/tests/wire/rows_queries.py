@@ -14,6 +14,12 @@ QUERIES: list[tuple[str, list[Any], Any]] = [
         [],
         [("ER", 3), ("ICU", 3)],
     ),
+    (
+        "select distinct n from (select '10' n from dual union all select '9' from dual union all select '9' from dual)"
+        " order by to_number(n)",
+        [],
+        [("9",), ("10",)],
+    ),
     ("select name from staff where rownum > 1", [], []),
     ("select name from staff where rownum between 1 and 2", [], [("Ada",), ("Bo",)]),
     ("select name from staff where 3 > rownum", [], [("Ada",), ("Bo",)]),

@@ -125,6 +125,18 @@ def test_a_materialised_view_is_as_old_as_its_last_refresh(session: oracledb.Con
         cursor.execute("drop materialized view zz_count")
 
 
+def test_a_materialised_view_loads_as_dbms_metadata_writes_it(session):
+    session.cursor().execute(
+        'create materialized view zz_heads ("WHO") organization heap pctfree 10 build immediate using index '
+        "refresh force on demand using default local rollback segment using enforced constraints "
+        "disable query rewrite as select name from zz_staff where boss is null"
+    )
+    try:
+        assert rows(session, "select who from zz_heads") == [("head",)]
+    finally:
+        session.cursor().execute("drop materialized view zz_heads")
+
+
 def test_materialised_views_are_refreshed_together(session: oracledb.Connection) -> None:
     cursor = session.cursor()
     cursor.execute("create materialized view zz_first build deferred as select count(*) n from zz_staff")

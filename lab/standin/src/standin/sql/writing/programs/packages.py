@@ -23,6 +23,7 @@ from standin.sql.writing.programs.declarations import (
     shape_of,
 )
 from standin.sql.writing.programs.layout import block, function, sequence
+from standin.sql.writing.programs.members import ordering
 from standin.sql.writing.programs.places import note_state_lobs
 from standin.sql.writing.types import assigned
 
@@ -51,6 +52,7 @@ def create_package(w: ProgramWriter, node: plsql.Package, replaced: bool) -> lis
         *begin,
         f"SELECT sys.clear_package({names}, ARRAY[{kept}]::text[])",
         *w.made,
+        *ordering(w, node),
         *_openers(w, package),
         *_initialiser(w, package, last),
         f"SELECT sys.settle_package({names})",

@@ -13,12 +13,13 @@ from standin.sql.names import dollar_quoted, fold, literal, quote, unfold
 from standin.sql.plsql import Routine
 from standin.sql.refusal import refuse
 from standin.sql.shapes import RECORD, Declared, ParameterShape, Shape
-from standin.sql.writing.arguments import MORE, late, surplus, unsized
+from standin.sql.writing.arguments import MORE, late, must_be_known, surplus, unsized
 from standin.sql.writing.programs import stepping
 from standin.sql.writing.programs.calls import RESULT
 from standin.sql.writing.programs.cursors import attributes
 from standin.sql.writing.programs.declarations import parameters_of, shape_of
 from standin.sql.writing.programs.layout import block, function, sequence
+from standin.sql.writing.programs.members import require_self
 from standin.sql.writing.types import from_stored
 
 if TYPE_CHECKING:
@@ -106,7 +107,7 @@ def published(w: ProgramWriter) -> dict[str, list[tuple[str, ...]]]:
     """The parameters that a unit's callers must know, by routine."""
     names = [f"{w.inside}.{name}" for name in w.routines] if w.specifies else [w.inside]
     lists = {name: w.signatures.get(f"{quote(w.owner)}.{quote(name)}", ()) for name in names}
-    return {name: list(map(astuple, items)) for name, items in lists.items() if late(items) or surplus(items)}
+    return {name: list(map(astuple, items)) for name, items in lists.items() if must_be_known(items)}
 
 
 def _pragma(node: Routine) -> tuple[Routine, bool]:
@@ -160,7 +161,7 @@ def _text(w: ProgramWriter, node: Routine, head: Head, first: list[str]) -> str:
     if head.element:
         w.lines.append(Declared("pipe$", Shape(f"{head.element.pg}[]"), "'{}'"))
     last = [f"RETURN {head.piped}"] if head.element else []
-    statements = [*first, *w.callers_names(), *w.prologue, *w.program(body_of(node)), *last]
+    statements = [*require_self(w, node), *first, *w.callers_names(), *w.prologue, *w.program(body_of(node)), *last]
     beside = [line for item in head.parameters if item.pg == "refcursor" for line in attributes(item.name)]
     return function(_entered(w, node, head, statements), [*beside, *w.lines])
 

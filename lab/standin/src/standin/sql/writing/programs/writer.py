@@ -6,6 +6,7 @@ import zlib
 from bisect import bisect
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from functools import cached_property
 
 from standin.sql import plsql, tree
@@ -20,10 +21,12 @@ from standin.sql.tree import Node, Path
 from standin.sql.writing.calls import arguments
 from standin.sql.writing.columns import titles
 from standin.sql.writing.locators import query_with_addresses
+from standin.sql.writing.methods import method_call
 from standin.sql.writing.programs import cursors, locators, names, routines, stepping, triggers
 from standin.sql.writing.programs.bulk import gathered, target_text
 from standin.sql.writing.programs.handlers import guarded, handling, noted_change
 from standin.sql.writing.programs.layout import AT_MOMENT, NEW_MOMENT, OWN_MOMENT, USER
+from standin.sql.writing.programs.members import of_self
 from standin.sql.writing.programs.places import Place
 from standin.sql.writing.programs.statements import CAREFUL, SIMPLE
 from standin.sql.writing.scope import Scope
@@ -291,18 +294,27 @@ class ProgramWriter(Writer):
         return self.own("b$" + node.name.lower())
 
     def name_text(self, node: tree.Name) -> str:
-        text = names.special(self, node) or names.value(self, node) or super().name_text(node)
+        node = replace(node, path=of_self(self, node))
+        text = names.special(self, node) or method_call(self, node) or names.value(self, node)
+        text = text or super().name_text(node)
         drawn = self.stepping and text.startswith("nextval(") and not (self.asks or self.changes)
         return text.replace("nextval", "sys.drawn", 1) if drawn else text
 
     def call_text(self, node: tree.Call) -> str:
         if node.path == ("SQLERRM",):
             return f"sys.sqlerrm{arguments(self, node)}"
-        return triggers.updating(self, node) or names.value(self, node) or super().call_text(node)
+        node = replace(node, path=of_self(self, node))
+        own = triggers.updating(self, node) or method_call(self, node) or names.value(self, node)
+        return own or super().call_text(node)
 
     def part_text(self, node: tree.Field | tree.Element | tree.Attribute) -> str:
-        own = triggers.column(self, node) or cursors.attribute(self, node) or names.value(self, node)
-        return own or super().part_text(node)
+        own = method_call(self, node) or triggers.column(self, node) or cursors.attribute(self, node)
+        return own or names.value(self, node) or super().part_text(node)
+
+    def may_be_object(self, node: Node) -> bool:
+        if isinstance(node, tree.Bind):  # a trigger's row
+            return False
+        return isinstance(names.meant(self, node), Place) or super().may_be_object(node)
 
     def into_text(self, node: tree.Into) -> str:
         return self.returned_text(node, " STRICT")

@@ -35,6 +35,16 @@ def _value(expression: str, expected: str) -> Case:
 
 
 CASES = [
+    Case(
+        "an argument is converted to its parameter's kind of timestamp",
+        "begin :out := zz_years(systimestamp, b => current_timestamp, c => sysdate) + zz_years(null, null, null); end;",
+        "3",
+        (
+            "create function zz_years(a timestamp, b timestamp with time zone, c timestamp with local time zone) "
+            "return number is begin return case when a is not null and b is not null and c is not null then 3 "
+            "else 0 end; end;",
+        ),
+    ),
     # ---- a missing built-in costs one call
     Case("the rest of its package works", "begin :out := zz_bills.rounded(1.26); end;", "1.3", _BILLS),
     Case("the call raises", "begin zz_bills.plan_night; :out := 1; end;", f"{_LACKS}DBMS_JOB.SUBMIT", _BILLS),
