@@ -54,5 +54,18 @@ def register_chinese_pdf_font(font: str = "", fallback_paths: Sequence[str] = FO
     return NOT_EMBEDDED
 
 
+def spell_missing_characters(text: str, font_name: str) -> str:
+    """Replace each character that a registered font lacks with its number, such as [U+4DAE]. A PDF would drop it."""
+    glyphs = pdfmetrics.getFont(font_name).face.charToGlyph if font_name == EMBEDDED else range(0x10000)
+    return "".join(sign if sign.isspace() or ord(sign) in glyphs else _spell(sign) for sign in text)
+
+
+@cache
+def _spell(sign: str) -> str:
+    number = f"[U+{ord(sign):04X}]"
+    log.warning(local(_("warning: the PDF's font lacks {}, so it has {} in its place").format(sign, number)))
+    return number
+
+
 if __name__ == "__main__":
     sys.exit(register_chinese_pdf_font() != EMBEDDED)

@@ -130,7 +130,7 @@ class SimulatedCashierPc:
     def close_shift_and_batch(self) -> None:
         """End the cashier's shift and the offline charging, and keep the code of the shift's report."""
         report = self._fetch_shift_report()
-        closed = self._post_to_program("shift/close", {"counted": report["cash"]})
+        closed = self._post_to_program("shift/close", {"counted": report["cash"], "confirmed": True})
         self.reports.append(closed["trail"])
         self._post_to_program("batch/close")
 

@@ -13,7 +13,7 @@ from reportlab.lib.units import mm
 from reportlab.pdfgen.canvas import Canvas
 from reportlab.platypus import Flowable, Paragraph, SimpleDocTemplate, Table, TableStyle
 
-from lab.core.fonts import register_chinese_pdf_font
+from lab.core.fonts import register_chinese_pdf_font, spell_missing_characters
 from lab.core.text import Language, local
 
 GREY = "#eeeeee"
@@ -110,8 +110,8 @@ class PdfBuilder:
         title = local(self.title, self.language)
 
         def decorate(canvas: Canvas, _: object) -> None:
-            canvas.setFont(register_chinese_pdf_font(), self.footer_size)
-            canvas.drawCentredString(size[0] / 2, size[1] - 12 * mm, self.header)
+            canvas.setFont(font := register_chinese_pdf_font(), self.footer_size)
+            canvas.drawCentredString(size[0] / 2, size[1] - 12 * mm, spell_missing_characters(self.header, font))
             canvas.drawCentredString(size[0] / 2, 9 * mm, f"{title}    {self.footer}    {canvas.getPageNumber()}")
 
         document = SimpleDocTemplate(
@@ -144,6 +144,7 @@ class PdfBuilder:
         chinese = max(content, default="") > "\u3000"
         latin = "Courier" if content.startswith("SHA256:") else "Helvetica"  # in which I and l would look alike
         font = latin if len(content.encode("cp1252", "ignore")) == len(content) else register_chinese_pdf_font()
+        content = content if font == latin else spell_missing_characters(content, font)
         style = ParagraphStyle("", fontName=font, fontSize=size, leading=size * 1.25)
         vars(style).update(overrides, wordWrap="CJK" if chinese else None, rightIndent=2 * chinese)
         return Paragraph(escape(content).replace("\n", "<br/>"), style)

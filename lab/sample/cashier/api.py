@@ -127,7 +127,7 @@ def set_next_invoice_number(
 def close_shift(services: OpenParts, user: CurrentUser, body: request_bodies.CloseShiftRequest) -> dict[str, Any]:
     """Close the shift, and print and return its report."""
     shift = require_shift(services.store, user)
-    services.shifts.close(user, body.counted)
+    services.shifts.close(user, body.counted, ask=not body.confirmed)
     try:
         problem = services.print_shift_report(user.name, shift.id)
     except BusinessRuleError as error:  # the disk is full; a refusal would say that the shift is still open
@@ -190,7 +190,9 @@ def void_or_refund_invoice(
     services: OpenParts, user: CurrentUser, invoice_no: Number, body: request_bodies.VoidOrRefundRequest
 ) -> dict[str, Any]:
     """Void or refund an invoice."""
-    return services.reversals.void_or_refund(user, body.kind, invoice_no, body.reason, body.witness)
+    return services.reversals.void_or_refund(
+        user, body.kind, invoice_no, body.reason, body.witness, ask=not body.confirmed
+    )
 
 
 @router.post("/invoices/{invoice_no:path}/reprint")

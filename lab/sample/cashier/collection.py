@@ -14,7 +14,7 @@ from typing import Any
 from lab.core.text import _
 from lab.sample.cashier.audit import AuditTrail, AuditTrailEntry, utc_now
 from lab.sample.cashier.identity import PcIdentity
-from lab.sample.cashier.keys import find_pc_public_key, parse_private_key, parse_public_key
+from lab.sample.cashier.keys import find_pc_public_key, parse_private_key, parse_public_key, public_key_to_text
 from lab.sample.cashier.localstore import EncryptedSqliteStore
 from lab.sample.cashier.records import require_trail_names_records, validate_and_split_file_rows
 from lab.sample.cashier.shiftreport import shift_report
@@ -32,12 +32,14 @@ class TransactionFile:
         head: The file header. Its keys are pc, pc_no, source, made_at, batches, audit_entries,
             audit_head and audit_problems.
         records: The charges, voids, refunds and shift reports.
+        installation: The start of the PC's public key. It differs after the PC was set up again under its number.
     """
 
     head: dict[str, Any]
     records: list[dict[str, Any]]
     trail: list[AuditTrailEntry]
     digest: str
+    installation: str
 
     @property
     def pc(self) -> PcIdentity:
@@ -102,7 +104,7 @@ def verify_and_parse_transaction_file(
         _require_cash_matches_shift_reports(records)
     except (KeyError, TypeError, ValueError, ArithmeticError) as error:
         raise BadSignature(f"A PC's file is invalid: {error}", where=source_name, todo="Collect it again") from None
-    return TransactionFile(signed.head, records, trail, signed.digest)
+    return TransactionFile(signed.head, records, trail, signed.digest, public_key_to_text(key)[:16])
 
 
 def _read_unverified_kind_and_pc(content: bytes, source_name: str) -> tuple[str, str]:

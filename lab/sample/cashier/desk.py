@@ -29,6 +29,7 @@ from lab.sample.cashier.users import (
     add_or_update_user,
     deactivate_user,
     find_user,
+    require_known_employee,
     require_replaceable_account,
     require_role,
 )
@@ -187,6 +188,7 @@ class CashierApplication:
         require_role(acting_user, "centre")
         parts = self.get_services_or_raise_if_locked()
         with parts.store.transaction():
+            require_known_employee(parts.store, account, parts.base.employees if parts.base else ())
             require_replaceable_account(parts.store, account, replace)
             add_or_update_user(parts.store, account)
             parts.audit.write(

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import json
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 
@@ -17,12 +17,12 @@ from lab.core.errors import BadInput
 from lab.sample.cashier.audit import hash_transaction_record, invoice_check_code
 from lab.sample.cashier.collection import TransactionFile
 from lab.sample.cashier.inspection import RecordValidator
+from lab.sample.cashier.invoice_numbers import find_corrected_numbers, find_number_gaps
 from lab.sample.cashier.matching import Record
 from lab.sample.cashier.posting import insert_invoice, insert_refund
 from lab.sample.cashier.records import TRANSACTION_KINDS
 from lab.sample.cashier.reference_data import OfflineReferenceData
 from lab.sample.cashier.settling import Decisions, ImportConflict
-from lab.sample.cashier.shiftreport import group_consecutive_numbers
 from lab.sample.cashier.trail import find_audit_trail_problems, find_printed_shift_report_mismatches
 from lab.sample.cashier.typed_numbers import clean_check_code
 
@@ -30,17 +30,14 @@ PROGRAM = "IMPORT"  # the INSTANCE of its rows in OPERATIONS
 SPOT_CHECKS = 3  # invoice copies to spot-check per batch, for insured and for uninsured patients each
 IMPORTED_AT = "SELECT op_key, created_at FROM operations WHERE source = :source"
 IMPORTED_DIGESTS = "SELECT op_key, request_hash FROM operations WHERE source = :source"
-ANSWERS = "SELECT op_key, answer FROM operations WHERE source = :source AND answer LIKE '%\"settled\"%'"
+ANSWERS = "SELECT op_key, answer FROM operations WHERE source = :source"
 OPERATION = """
 INSERT INTO operations (op_key, kind, request_hash, answer, instance, source)
 VALUES (:op_key, :kind, :hash, :answer, :instance, :source)"""
-NUMBERS = "SELECT invoice_no FROM invoices WHERE roll_id = :roll AND invoice_no BETWEEN :first_no AND :last_no"
 TAKINGS = """
-SELECT cashier_id, SUM(taken) FROM (
-  SELECT cashier_id, patient_share AS taken FROM invoices WHERE source = :source
-  UNION ALL
-  SELECT cashier_id, -patient_share FROM refunds WHERE source = :source)
-GROUP BY cashier_id"""
+SELECT op_key, cashier_id, patient_share FROM invoices WHERE source = :source
+UNION ALL
+SELECT op_key, cashier_id, -patient_share FROM refunds WHERE source = :source"""
 
 
 @dataclass(frozen=True)
@@ -125,22 +122,20 @@ def import_transactions(
         digests = dict(cursor.fetchall())
     valid, conflicts = _split_valid_and_conflicts(transaction_file, reference_by_version, digests, printouts)
     fresh = [record for record in valid if record["op_key"] not in digests]
-    rejected = _insert_records(connection, fresh, printouts.decisions)
-    with connection.cursor() as cursor:
-        cursor.execute(ANSWERS, source=transaction_file.pc.source_column_value)
-        settled = {key: json.loads(answer) for key, answer in cursor}
+    rejected = _insert_records(connection, transaction_file, fresh, printouts.decisions)
+    answers = _read_answers(connection, transaction_file)
     accounted_for = {*printouts.spoiled, *numbers}
     problems = [
         *find_audit_trail_problems(transaction_file),
         *find_printed_shift_report_mismatches(transaction_file, printouts.reports),
     ]
-    problems += _find_invoice_number_gaps(connection, valid, reference_by_version, accounted_for)
+    problems += find_number_gaps(connection, transaction_file, valid, answers, reference_by_version, accounted_for)
     unknown = sorted(printouts.invoices.keys() - numbers)
     problems += [
         f"invoice {number}: you gave its check code, but the PC has recorded no such number" for number in unknown
     ]
     imported = [record for record in valid if record["op_key"] in digests]
-    problems += _find_late_decisions(printouts.decisions, imported, fresh, settled)
+    problems += _find_late_decisions(printouts.decisions, imported, fresh, answers)
     if not rejected:  # each further invoice could change the sample
         problems += _list_unverified_sampled_invoices(connection, transaction_file, printouts)
     conflicts += [*rejected, *(UnresolvedImportConflict("", problem) for problem in problems)]
@@ -150,8 +145,18 @@ def import_transactions(
         transaction_file.digest,
         *counts,
         tuple(conflicts),
-        _sum_reported_and_imported_cash(connection, transaction_file, settled.values()),
+        _sum_reported_and_imported_cash(connection, transaction_file, answers),
     )
+
+
+def _read_answers(connection: oracledb.Connection, transaction_file: TransactionFile) -> dict[str, Record]:
+    """Return what was noted at the import of each record, by its key; none of another installation of the PC."""
+    keys = {record.get("op_key") for record in transaction_file.records}
+    with connection.cursor() as cursor:
+        cursor.execute(ANSWERS, source=transaction_file.pc.source_column_value)
+        answers = {key: json.loads(answer) for key, answer in cursor}
+    own = transaction_file.installation
+    return {key: answer for key, answer in answers.items() if key in keys or answer.get("installation") == own}
 
 
 def _split_valid_and_conflicts(
@@ -222,17 +227,25 @@ def _find_late_decisions(
 
 
 def _insert_records(
-    connection: oracledb.Connection, records: Sequence[Record], decisions: Mapping[int, Decisions]
+    connection: oracledb.Connection,
+    transaction_file: TransactionFile,
+    records: Sequence[Record],
+    decisions: Mapping[int, Decisions],
 ) -> list[UnresolvedImportConflict]:
     """Insert a cashier PC's records into the main database, with one commit for each record.
 
     Returns a conflict for each record that was rejected.
     """
     void = {reversal["of"] for reversal in records if reversal["record"] != "charge"}
+    corrections = find_corrected_numbers(transaction_file)
     conflicts = []
     for record in records:
+        decided = decisions.get(record["invoice_no"], {})
         try:
-            _insert_record(connection, record, decisions.get(record["invoice_no"], {}), record["op_key"] in void)
+            if record["op_key"] in corrections and "number" not in decided:
+                why = f"the cashier then went back to {corrections[record['op_key']]}: read the number from its copy"
+                raise ImportConflict(why, "number=NUMBER")
+            _insert_record(connection, record, decided, record["op_key"] in void, transaction_file.installation)
             connection.commit()
         except (ImportConflict, oracledb.IntegrityError) as conflict:
             connection.rollback()
@@ -249,12 +262,15 @@ def _make_import_conflict(record: Record, reason: str) -> UnresolvedImportConfli
     return UnresolvedImportConflict(record["op_key"], f"{record['record']} of invoice {record['invoice_no']}: {reason}")
 
 
-def _insert_record(connection: oracledb.Connection, record: Record, decisions: Decisions, is_voided: bool) -> None:
+def _insert_record(
+    connection: oracledb.Connection, record: Record, decisions: Decisions, is_voided: bool, installation: str
+) -> None:
     with connection.cursor() as cursor:
         charge = record["record"] == "charge"
         answer = (
             insert_invoice(cursor, record, decisions, is_voided) if charge else insert_refund(cursor, record, decisions)
         )
+        answer["installation"] = installation
         answer |= {"settled": dict(decisions)} if decisions else {}
         operation = {
             "op_key": record["op_key"],
@@ -266,47 +282,20 @@ def _insert_record(connection: oracledb.Connection, record: Record, decisions: D
         cursor.execute(OPERATION, {**operation, "kind": kind, "answer": json.dumps(answer)})
 
 
-def _find_invoice_number_gaps(
-    connection: oracledb.Connection,
-    valid_records: Sequence[Record],
-    reference_by_version: Mapping[int, OfflineReferenceData],
-    explained_numbers: set[int],
-) -> Iterator[str]:
-    """Yield a message for each range of invoice numbers that was skipped without an explanation.
-
-    `explained_numbers` has the explained numbers: the PC's transactions and the discarded paper forms.
-    """
-    first = {
-        roll.id: roll.next_no for _, data in sorted(reference_by_version.items(), reverse=True) for roll in data.rolls
-    }
-    last: dict[int, int] = defaultdict(int)
-    for record in valid_records:
-        if record["record"] == "charge" and record["roll_id"] in first:
-            last[record["roll_id"]] = max(last[record["roll_id"]], record["invoice_no"])
-    with connection.cursor() as cursor:
-        for roll, last_no in last.items():
-            cursor.execute(NUMBERS, roll=roll, first_no=first[roll], last_no=last_no)
-            used = explained_numbers.union(int(number) for (number,) in cursor)
-            for begin, end in group_consecutive_numbers(
-                [form_no for form_no in range(first[roll], last_no) if form_no not in used]
-            ):
-                yield f"invoice {begin if begin == end else f'{begin} to {end}'}: no sale has it; ask for the form"
-
-
 def _sum_reported_and_imported_cash(
-    connection: oracledb.Connection, transaction_file: TransactionFile, settled: Iterable[Record]
+    connection: oracledb.Connection, transaction_file: TransactionFile, answers: Mapping[str, Record]
 ) -> tuple[CashierPaymentTotals, ...]:
     reported: dict[int, Decimal] = defaultdict(Decimal)
+    stored: dict[int, Decimal] = defaultdict(Decimal)
     for record in transaction_file.records:
         if record["record"] == "shift":
             reported[record["cashier_id"]] += Decimal(record["cash"])
     with connection.cursor() as cursor:
-        cursor.execute(TAKINGS, source=transaction_file.head["source"])
-        stored = {int(cashier): Decimal(str(cash)) for cashier, cash in cursor}
-    for answer in settled:
+        for key, cashier, cash in cursor.execute(TAKINGS, source=transaction_file.head["source"]):
+            if key in answers:
+                stored[int(cashier)] += Decimal(str(cash))
+    for answer in answers.values():
         if "paid_twice" in answer:  # REFUNDS takes one row for an invoice, so the second payment stands only here
-            stored[answer["cashier_id"]] = stored.get(answer["cashier_id"], Decimal(0)) + Decimal(answer["paid_twice"])
+            stored[answer["cashier_id"]] += Decimal(answer["paid_twice"])
     cashiers = sorted(reported.keys() | stored.keys())
-    return tuple(
-        CashierPaymentTotals(cashier, reported[cashier], stored.get(cashier, Decimal(0))) for cashier in cashiers
-    )
+    return tuple(CashierPaymentTotals(cashier, reported[cashier], stored[cashier]) for cashier in cashiers)

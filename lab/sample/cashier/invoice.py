@@ -11,7 +11,7 @@ from reportlab.graphics.barcode.code128 import Code128
 from reportlab.lib.units import mm
 from reportlab.pdfgen.canvas import Canvas
 
-from lab.core.fonts import register_chinese_pdf_font
+from lab.core.fonts import register_chinese_pdf_font, spell_missing_characters
 from lab.sample.cashier.audit import invoice_check_code
 
 WIDTH, HEIGHT = 190 * mm, 127 * mm
@@ -63,7 +63,7 @@ def _draw_header(canvas: Canvas, font_name: str, record: Mapping[str, Any]) -> N
     if record["insurance_type"]:
         lines[0] += f"    医保 Insurance: {record['insurance_no']}    单位 Unit: {record['unit_no']}"
     for number, text in enumerate(lines):
-        canvas.drawString(LEFT, (100 - 4.5 * number) * mm, text)
+        canvas.drawString(LEFT, (100 - 4.5 * number) * mm, spell_missing_characters(text, font_name))
 
 
 def _draw_invoice_items(canvas: Canvas, font_name: str, record: Mapping[str, Any]) -> None:

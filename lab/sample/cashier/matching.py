@@ -1,30 +1,33 @@
 """Whose a PC's sale is, and which of the main system's orders it pays for.
 
-The PC knows no patients, so it takes whatever is typed. Here the card, the insurance number, the paper's number and
-the name must all agree. What is doubtful is a conflict; no sale is booked on a guess.
+The PC knows no patients, so it takes whatever is typed. Here the card, the insurance's numbers, the paper's number
+and the name must all agree. What is doubtful is a conflict; no sale is booked on a guess.
 """
 
 from __future__ import annotations
 
 import unicodedata
 from collections import Counter
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
-from datetime import datetime
-from functools import cached_property
+from datetime import datetime, timedelta
+from itertools import chain
 from typing import Any, NamedTuple
+from urllib.parse import quote
 
 import oracledb
 
 from lab.sample.cashier.audit import utc_now
 from lab.sample.cashier.settling import NONE, Decisions, ImportConflict
-from lab.sample.cashier.typed_numbers import clean_identifier
+from lab.sample.cashier.typed_numbers import clean_identifier, is_same_identifier
 
 Record = Mapping[str, Any]
 PATIENT = "SELECT c.id, c.card_no, c.name FROM patients c WHERE {}"
 BY_CARD = "c.card_no IN (:1, :2)"
 BY_INSURANCE = "c.id IN (SELECT patient_id FROM insured_persons WHERE insurance_no IN (:1, :2))"
+UNIT = "SELECT unit_no FROM insured_persons WHERE patient_id = :1 AND unit_no IS NOT NULL"
+COLLEAGUES = "c.id <> :{} AND c.id IN (SELECT patient_id FROM insured_persons WHERE unit_no = :{})"
 NAMESAKES = "SELECT card_no FROM patients WHERE name = :1 AND sex <> 'U' ORDER BY card_no"
 INSURANCE = """
 SELECT i.insurance_no FROM insured_persons i JOIN insurance_types t ON t.id = i.insurance_type_id
@@ -32,17 +35,23 @@ WHERE i.patient_id = :1 AND t.code = :2 AND (i.valid_to IS NULL OR i.valid_to >=
 PRESCRIPTIONS = """
 SELECT c.id, c.card_no, c.name, o.id, o.status FROM prescriptions o JOIN patients c ON c.id = o.patient_id
 WHERE {} ORDER BY o.id"""
-UNPAID_WITH_DRUG = (
-    "o.status = 'WRITTEN' AND o.id IN (SELECT prescription_id FROM prescription_lines WHERE drug_id = :1)"
-)
+WITH_DRUG = "o.id IN (SELECT prescription_id FROM prescription_lines WHERE drug_id = :1)"
+UNPAID_WITH_DRUG = f"o.status = 'WRITTEN' AND {WITH_DRUG}"
+PAID_WITH_DRUG = f"o.status IN ('CHARGED', 'DISPENSED') AND {WITH_DRUG}"
 LINES = "SELECT drug_id, quantity FROM prescription_lines WHERE prescription_id = :1"
 EXAMINATIONS = """
 SELECT c.id, c.card_no, c.name, o.id, NVL2(p.id, 'CHARGED', o.status), o.item_id, o.created_at
 FROM examinations o JOIN patients c ON c.id = o.patient_id LEFT JOIN exam_charges p ON p.examination_id = o.id
 WHERE {} ORDER BY o.id DESC"""
-UNPAID_AT_SALE = """o.item_id = :1 AND o.status <> 'CANCELLED'
-  AND (p.id IS NULL OR (o.created_at <= :2 AND p.created_at > :3 AND p.source <> :4))"""
+UNPAID_OR_PAID_SINCE = (
+    "o.item_id = :1 AND o.status <> 'CANCELLED' AND (p.id IS NULL OR (p.created_at > :2 AND p.source <> :3))"
+)
+SAME_VISIT = timedelta(days=1)  # without a number, a sale may be for a request that was paid this long before
 DATABASE_TIME = "SELECT CAST(SYSTIMESTAMP AS TIMESTAMP) FROM dual"
+PAID_TWICE = (
+    "if that is this paper, the patient has paid twice: settle it with {}=none, and refund it in the main system"
+)
+URI_SIGNS = ";,/?:@&=+$!*'()#"  # that the doctor's page leaves as they are in a key
 
 
 class Patient(NamedTuple):
@@ -74,15 +83,24 @@ class Match:
 
 def op_key_for_paper_form(form_number: str) -> str:
     """Return the idempotency key that is used when this paper form is typed in after the outage."""
-    return f"PAPER-{form_number}"
+    return quote(f"PAPER-{form_number}", URI_SIGNS)
 
 
-def match_sale(cursor: oracledb.Cursor, record: Record, decisions: Decisions, is_voided: bool) -> Match:
-    """Find the patient and the orders of a sale. Raises ImportConflict.
+def to_database_time(cursor: oracledb.Cursor, moment: str) -> datetime:
+    """Convert a record's time to the database's clock, whose time zone may differ. It is never in the future."""
+    age = utc_now() - datetime.fromisoformat(moment).astimezone()
+    now: datetime = cursor.execute(DATABASE_TIME).fetchone()[0]
+    return now - max(age, timedelta())
+
+
+def match_sale(
+    cursor: oracledb.Cursor, record: Record, sold_at: datetime, decisions: Decisions, is_voided: bool
+) -> Match:
+    """Find the patient and the orders of a sale. `sold_at` is by the database's clock. Raises ImportConflict.
 
     A voided sale pays for nothing and moves no money. It is often void because it was mistyped, so it has no conflict.
     """
-    search = _Search(cursor, record, decisions)
+    search = _Search(cursor, record, sold_at, decisions)
     patient = None
     if is_voided:
         with suppress(ImportConflict):
@@ -103,9 +121,15 @@ def _is_same_name(first: str, second: str) -> bool:
     )
 
 
+def _closed(subject: str, order: Order, *choices: str) -> ImportConflict:
+    """The advice must not be to enter the paper again: the main system would then hand it out twice."""
+    advice = "" if order.status == "CANCELLED" else f"; {PAID_TWICE.format(subject)}"
+    return ImportConflict(f"{subject} {order.id} is {order.status.lower()} already{advice}", *choices)
+
+
 class _Search:
-    def __init__(self, cursor: oracledb.Cursor, record: Record, decisions: Decisions) -> None:
-        self._cursor, self._record, self._decisions = cursor, record, decisions
+    def __init__(self, cursor: oracledb.Cursor, record: Record, sold_at: datetime, decisions: Decisions) -> None:
+        self._cursor, self._record, self._sold_at, self._decisions = cursor, record, sold_at, decisions
         self._drugs = Counter((line["drug_id"], line["quantity"]) for line in record["lines"] if line["drug_id"])
         self._services = Counter[int]()
         for line in record["lines"]:
@@ -124,19 +148,26 @@ class _Search:
         clues = {}
         if record["card_no"]:
             clues[f"card {record['card_no']}"] = self._require_patient("card", BY_CARD, record["card_no"])
-        if record["insurance_type"]:
-            number = record["insurance_no"]
+        number = record["insurance_no"]
+        if record["insurance_type"] or (number and self._rows(PATIENT.format(BY_INSURANCE), *_spellings(number))):
             clues[f"insurance card {number}"] = self._require_patient("insurance card", BY_INSURANCE, number)
         clues |= {f"prescription {order.id}": order.patient for order in self._prescriptions}
         clues |= {f"examination {order.id}": order.patient for order in self._examinations}
         if len(set(clues.values())) > 1:
             owners = ", ".join(f"{clue} is of card {patient.card_no}" for clue, patient in clues.items())
             raise ImportConflict(f"it names different patients: {owners}", "card=CARD")
+        patient: Patient | None
         for clue, patient in clues.items():
             if record["patient_name"] and not _is_same_name(record["patient_name"], patient.name):
                 raise ImportConflict(f"the patient of {clue} has another name than the invoice", "card=CARD")
+            self._require_unit(clue, patient)
+            if record["insurance_type"] and len(clues) == 1 and not record["patient_name"]:
+                self._require_no_likelier_colleague(clue, patient)
             return patient
-        return self._find_by_name_and_order()
+        patient = self._find_by_name_and_order()
+        if patient:
+            self._require_unit("this name", patient)
+        return patient
 
     def require_insurance(self, patient: Patient | None) -> None:
         """Raise ImportConflict if the patient lacks the insurance that was charged."""
@@ -154,13 +185,15 @@ class _Search:
             return None
         choices = "prescription=ID", "prescription=none"
         orders = self._require_own("prescription", self._prescriptions, patient)
-        for order in orders or self._list_fitting_prescriptions(patient) if patient else ():
+        for order in orders or self._list_fitting_prescriptions(patient, UNPAID_WITH_DRUG) if patient else ():
             if order.status != "WRITTEN":
-                raise ImportConflict(f"prescription {order.id} is {order.status.lower()} already", *choices)
+                raise _closed("prescription", order, *choices)
             if not self._has_the_drugs(order):
                 why = f"prescription {order.id} has other drugs or quantities than were charged"
                 raise ImportConflict(why, *choices)
             return order.id
+        if patient and (paid := self._list_fitting_prescriptions(patient, PAID_WITH_DRUG)):
+            raise _closed("prescription", paid[-1], *choices)
         number = self._record["prescription_no"]
         name = f"prescription {number!r}" if number else "its prescription"
         raise ImportConflict(f"{name} is not in the main system: enter it on the doctor's page", *choices)
@@ -175,13 +208,17 @@ class _Search:
                 others = [order for order in self._list_open_examinations(item_id, patient) if order not in orders]
                 earlier = [order for order in others if order.created_at <= self._sold_at]
                 orders += sorted(earlier, key=lambda order: order.status == "CHARGED")
-                if len(orders) < quantity and others != earlier and not self._record["prescription_no"]:
-                    why = f"examination {others[0].id} was entered after the sale, and may be another request"
-                    raise ImportConflict(why, f"examination={others[0].id}", "examination=none")
+                if len(orders) < quantity and (later := [order for order in others if order not in earlier]):
+                    if later[0].status == "CHARGED":
+                        raise _closed("examination", later[0], *choices)
+                    known = [order for order in (*named, *paid, *orders) if order.status != "CHARGED"]
+                    ids = ",".join(map(str, sorted({order.id for order in (*known, later[0])})))
+                    why = f"examination {later[0].id} was entered after the sale, and may be another request"
+                    raise ImportConflict(why, f"examination={ids}", "examination=none")
             paid += orders[:quantity]
         for order in (*named, *paid):
             if order.status in ("CHARGED", "CANCELLED"):
-                raise ImportConflict(f"examination {order.id} is {order.status.lower()} already", *choices)
+                raise _closed("examination", order, *choices)
             if order not in paid:
                 raise ImportConflict(f"examination {order.id} is not on the invoice", *choices)
         return [order.id for order in paid]
@@ -195,9 +232,12 @@ class _Search:
                 raise ImportConflict(f"there is no {subject} {decided}", f"{subject}=ID", f"{subject}=none")
             return orders
         typed, clean = _spellings(self._record["prescription_no"])
-        entered = self._orders(query, "o.op_key IN (:1, :2)", *map(op_key_for_paper_form, (typed, clean)))
+        parts = ["", *(f"/{item_id}" for item_id in self._services if subject == "examination")]
+        keys = {op_key_for_paper_form(number) + part for number in (typed, clean) for part in parts}
+        places = ", ".join(f":{place + 1}" for place in range(len(keys)))
+        entered = self._orders(query, f"o.op_key IN ({places})", *keys) if clean else []
         is_id = self._record["prescription_kind"] != "handwritten" and clean.isdecimal() and len(clean) <= 12
-        return entered[:1] or (self._orders(query, "o.id = :1", int(clean)) if is_id else [])
+        return entered or (self._orders(query, "o.id = :1", int(clean)) if is_id else [])
 
     def _require_own(self, subject: str, orders: list[Order], patient: Patient | None) -> list[Order]:
         """Leave out another patient's order whose number was mistyped. One that the centre has named is a conflict."""
@@ -206,10 +246,22 @@ class _Search:
             raise ImportConflict(f"{subject} {self._decisions[subject]} is of another patient", f"{subject}=ID")
         return own
 
+    def _require_unit(self, clue: str, patient: Patient) -> None:
+        typed = self._record["unit_no"]
+        if typed and any(not is_same_identifier(unit, typed) for (unit,) in self._rows(UNIT, patient.id)):
+            raise ImportConflict(f"the patient of {clue} has another unit than the invoice", "card=CARD")
+
+    def _require_no_likelier_colleague(self, clue: str, patient: Patient) -> None:
+        """A mistyped insurance number may be that of a colleague, who has the same unit. Only the orders can tell."""
+        for (unit,) in () if self._list_open_orders(patient) else self._rows(UNIT, patient.id):
+            for order in self._list_open_orders(patient, unit):
+                if order.status != "CHARGED":
+                    why = f"the patient of {clue} has no such order, but {order.patient.card_no} of the same unit has"
+                    raise ImportConflict(why, "card=CARD")
+
     def _find_by_name_and_order(self) -> Patient | None:
-        """Return the only patient of this name, if an unpaid order shows that the sale is theirs."""
-        orders = [*self._list_fitting_prescriptions()] if self._drugs else []
-        orders += [order for item_id in self._services for order in self._list_open_examinations(item_id)]
+        """Return the only patient of this name, if an order shows that the sale is theirs."""
+        orders = self._list_open_orders() or self._list_fitting_prescriptions(None, PAID_WITH_DRUG)
         patients = {order.patient for order in orders}
         cards = {patient.card_no for patient in patients}
         for patient in patients:
@@ -219,16 +271,29 @@ class _Search:
             raise ImportConflict(why, "card=CARD", "card=none")
         return next(iter(patients), None)
 
-    def _list_fitting_prescriptions(self, patient: Patient | None = None) -> Iterator[Order]:
+    def _list_open_orders(self, patient: Patient | None = None, unit: str = "") -> list[Order]:
+        examinations = (self._list_open_examinations(item_id, patient, unit) for item_id in self._services)
+        return [*self._list_fitting_prescriptions(patient, UNPAID_WITH_DRUG, unit), *chain(*examinations)]
+
+    def _list_fitting_prescriptions(self, patient: Patient | None, condition: str, unit: str = "") -> list[Order]:
+        if not self._drugs:
+            return []
         drug_id, _quantity = next(iter(self._drugs))
-        return filter(self._has_the_drugs, self._orders_of(patient, PRESCRIPTIONS, UNPAID_WITH_DRUG, drug_id))
+        return list(filter(self._has_the_drugs, self._orders_of(patient, unit, PRESCRIPTIONS, condition, drug_id)))
 
-    def _list_open_examinations(self, item_id: int, patient: Patient | None = None) -> list[Order]:
-        binds = item_id, self._sold_at, self._sold_at, self._record["source"]
-        return self._orders_of(patient, EXAMINATIONS, UNPAID_AT_SALE, *binds)
+    def _list_open_examinations(self, item_id: int, patient: Patient | None, unit: str = "") -> list[Order]:
+        """Return the unpaid requests for an item, and the paid ones that this sale may have charged once more."""
+        if self._record["prescription_no"]:
+            since, other_than = self._sold_at, self._record["source"]
+        else:
+            since, other_than = self._sold_at - SAME_VISIT, "-"
+        return self._orders_of(patient, unit, EXAMINATIONS, UNPAID_OR_PAID_SINCE, item_id, since, other_than)
 
-    def _orders_of(self, patient: Patient | None, query: str, condition: str, *binds: object) -> list[Order]:
-        """Return a patient's orders, or else those of everybody with the name on the invoice."""
+    def _orders_of(self, patient: Patient | None, unit: str, query: str, condition: str, *binds: object) -> list[Order]:
+        """Return a patient's orders, or those of the others in `unit`. Without a patient, go by the invoice's name."""
+        if patient and unit:
+            colleagues = COLLEAGUES.format(len(binds) + 1, len(binds) + 2)
+            return self._orders(query, f"{condition} AND {colleagues}", *binds, patient.id, unit)
         if patient:
             return self._orders(query, f"{condition} AND c.id = :{len(binds) + 1}", *binds, patient.id)
         orders = self._orders(query, condition, *binds)
@@ -236,13 +301,6 @@ class _Search:
 
     def _has_the_drugs(self, prescription: Order) -> bool:
         return Counter(self._rows(LINES, prescription.id)) == self._drugs
-
-    @cached_property
-    def _sold_at(self) -> datetime:
-        """The time of the sale by the database's clock, whose time zone may differ."""
-        age = utc_now() - datetime.fromisoformat(self._record["at"]).astimezone()
-        now: datetime = self._rows(DATABASE_TIME)[0][0]
-        return now - age
 
     def _require_patient(self, what: str, condition: str, number: str) -> Patient:
         for identity, card_no, name in self._rows(PATIENT.format(condition), *_spellings(number)):

@@ -7,7 +7,7 @@ from typing import Any
 
 import oracledb
 
-from lab.sample.cashier.matching import Match, Record, match_sale
+from lab.sample.cashier.matching import Match, Record, match_sale, to_database_time
 from lab.sample.cashier.settling import Decisions, ImportConflict
 
 NEW_PATIENT = """
@@ -20,14 +20,14 @@ MOVE_ROLL = "UPDATE invoice_rolls SET next_no = GREATEST(next_no, :next_no) WHER
 NUMBER_USED = "SELECT op_key FROM invoices WHERE invoice_no = :invoice_no"
 INVOICE = """
 INSERT INTO invoices (id, op_key, source, invoice_no, roll_id, cashier_id, patient_id, total, insurance_share,
-                      patient_share)
+                      patient_share, created_at)
 VALUES (:id, :op_key, :source, :invoice_no, :roll_id, :cashier_id, :patient_id, :total, :insurance_share,
-        :patient_share)"""
+        :patient_share, :created_at)"""
 CHARGE = """
 INSERT INTO charges (id, op_key, line_no, source, invoice_id, prescription_id, prescription_line_id, item_id, quantity,
-                     unit_price, amount, insurance_share)
+                     unit_price, amount, insurance_share, created_at)
 VALUES (charges_seq.NEXTVAL, :op_key, :line_no, :source, :invoice_id, :prescription_id, :prescription_line_id, :item_id,
-        :quantity, :unit_price, :amount, :insurance_share)"""
+        :quantity, :unit_price, :amount, :insurance_share, :created_at)"""
 CHARGED = "UPDATE prescriptions SET status = 'CHARGED' WHERE id = :id AND status = 'WRITTEN'"
 EXAMINATION_PAID = """
 INSERT INTO exam_charges (id, op_key, source, examination_id, invoice_id)
@@ -42,9 +42,11 @@ SET_STATUS = "UPDATE prescriptions SET status = :status WHERE id = :id"
 UNLINK_CHARGES = "UPDATE charges SET prescription_id = NULL, prescription_line_id = NULL WHERE prescription_id = :id"
 UNLINK_EXAMINATIONS = "DELETE FROM exam_charges WHERE invoice_id = :id"
 REFUND = """
-INSERT INTO refunds (id, op_key, source, invoice_id, cashier_id, total, insurance_share, patient_share)
-VALUES (:id, :op_key, :source, :invoice_id, :cashier_id, :total, :insurance_share, :patient_share)"""
+INSERT INTO refunds (id, op_key, source, invoice_id, cashier_id, total, insurance_share, patient_share, created_at)
+VALUES (:id, :op_key, :source, :invoice_id, :cashier_id, :total, :insurance_share, :patient_share, :created_at)"""
 MARK_REFUNDED = "UPDATE invoices SET status = 'REFUNDED' WHERE id = :id"
+FREE_ID = """
+SELECT CASE WHEN MIN(id) = :id THEN MAX(id) + 1 ELSE :id END FROM {} WHERE id >= :id AND source = :source"""
 MONEY = ("total", "insurance_share", "patient_share")
 
 
@@ -56,15 +58,23 @@ def insert_invoice(cursor: oracledb.Cursor, record: Record, decisions: Decisions
     """
     number = int(decisions.get("number", record["invoice_no"]))
     roll_id = _require_roll_of_unused_number(cursor, record["cashier_id"], number)
-    match = match_sale(cursor, record, decisions, is_voided)
+    fields = _choose_fields(cursor, record, "invoices")
+    match = match_sale(cursor, record, fields["created_at"], decisions, is_voided)
     patient_id = match.patient_id or _insert_patient_without_card(cursor, record, number)
-    fields = {name: record[name] for name in ("id", "op_key", "source", "cashier_id")}
     money = {name: Decimal(record[name]) for name in MONEY}
+    cursor.setinputsizes(created_at=oracledb.DB_TYPE_TIMESTAMP)
     cursor.execute(INVOICE, {**fields, **money, "patient_id": patient_id, "invoice_no": number, "roll_id": roll_id})
-    _insert_lines(cursor, record, match.prescription_id)
-    _mark_orders_as_paid(cursor, record, match)
+    _insert_lines(cursor, {**record, **fields}, match.prescription_id)
+    _mark_orders_as_paid(cursor, {**record, **fields}, match)
     cursor.execute(MOVE_ROLL, roll_id=roll_id, next_no=number + 1)
-    return {"id": record["id"], "invoice_no": number, "total": record["total"]}
+    return {"id": fields["id"], "invoice_no": number, "total": record["total"]}
+
+
+def _choose_fields(cursor: oracledb.Cursor, record: Record, table: str) -> dict[str, Any]:
+    """Return the columns that invoices and refunds share. A PC that was set up again gives its ids once more."""
+    (free_id,) = cursor.execute(FREE_ID.format(table), id=record["id"], source=record["source"]).fetchone()
+    fields = {name: record[name] for name in ("op_key", "source", "cashier_id")}
+    return {**fields, "id": int(free_id), "created_at": to_database_time(cursor, record["at"])}
 
 
 def _require_roll_of_unused_number(cursor: oracledb.Cursor, cashier_id: int, number: int) -> int:
@@ -95,10 +105,12 @@ def _insert_lines(cursor: oracledb.Cursor, record: Record, prescription_id: int 
             prescribed.remove(parent)
         rows.append({
             "op_key": record["op_key"], "source": record["source"], "invoice_id": record["id"],
+            "created_at": record["created_at"],
             **{name: line[name] for name in ("line_no", "item_id", "quantity")},
             **{name: Decimal(line[name]) for name in ("unit_price", "amount", "insurance_share")},
             "prescription_id": parent and prescription_id, "prescription_line_id": parent and int(parent[2]),
         })  # fmt: skip
+    cursor.setinputsizes(created_at=oracledb.DB_TYPE_TIMESTAMP)
     cursor.executemany(CHARGE, rows)
 
 
@@ -127,7 +139,8 @@ def insert_refund(cursor: oracledb.Cursor, record: Record, decisions: Decisions)
     row = cursor.fetchone()
     if row is None:
         raise ImportConflict("its charge is not in the main system: settle that first")
-    answer = {"id": record["id"], "of": record["of"], "total": record["total"]}
+    fields = _choose_fields(cursor, record, "refunds")
+    answer = {"id": fields["id"], "of": record["of"], "total": record["total"]}
     if row[1] != "PAID":
         if "refund" not in decisions:
             raise ImportConflict("its charge was taken back there too, so it was paid back twice", "refund=twice")
@@ -136,7 +149,7 @@ def insert_refund(cursor: oracledb.Cursor, record: Record, decisions: Decisions)
     cursor.execute(INVOICE_PRESCRIPTIONS, id=invoice)
     for (prescription,) in cursor.fetchall():
         _undo_prescription_payment(cursor, int(prescription))
-    fields = {name: record[name] for name in ("id", "op_key", "source", "cashier_id")}
+    cursor.setinputsizes(created_at=oracledb.DB_TYPE_TIMESTAMP)
     cursor.execute(REFUND, {**fields, **{name: -Decimal(record[name]) for name in MONEY}, "invoice_id": invoice})
     cursor.execute(UNLINK_EXAMINATIONS, id=invoice)
     cursor.execute(MARK_REFUNDED, id=invoice)

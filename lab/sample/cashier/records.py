@@ -32,6 +32,7 @@ class TransactionRecord(InvoiceAmounts):
     __pydantic_config__ = STRICT  # type: ignore[misc]
     op_key: Key
     source: str
+    at: Moment
     id: Id
     invoice_no: Id
     cashier_id: Id
@@ -49,7 +50,6 @@ class ChargeRecord(TransactionRecord):
     """The record of one sale in the transaction file that a cashier PC exports."""
 
     record: Literal["charge"]
-    at: Moment
     roll_id: Id
     pharmacist_id: Id | None
     prescription_kind: str
@@ -58,6 +58,7 @@ class ChargeRecord(TransactionRecord):
     patient_name: str
     insurance_type: str
     insurance_no: str
+    unit_no: str
     base_version: int
     lines: list[InvoiceLine]
 

@@ -10,7 +10,7 @@ from reportlab.lib.units import mm
 from reportlab.lib.utils import simpleSplit
 from reportlab.pdfgen.canvas import Canvas
 
-from lab.core.fonts import register_chinese_pdf_font
+from lab.core.fonts import register_chinese_pdf_font, spell_missing_characters
 from lab.sample.cashier.shiftreport import ShiftReport
 
 TOP, LINE = 190 * mm, 7 * mm
@@ -26,7 +26,7 @@ def render_shift_report_pdf(report: ShiftReport, pc_name: str, font: str = "") -
     canvas.setFont(face, 10)
     place = TOP - LINE
     for name, value in _build_report_lines(report):
-        for number, part in enumerate(simpleSplit(value, face, 10, WIDTH)):
+        for number, part in enumerate(simpleSplit(spell_missing_characters(value, face), face, 10, WIDTH)):
             place -= LINE if number == 0 else LINE / 2
             canvas.drawString(MIDDLE, place, part)
             canvas.drawString(LEFT, place, name if number == 0 else "")
@@ -43,14 +43,17 @@ def _build_report_lines(report: ShiftReport) -> list[tuple[str, str]]:
         ("结账 Closed", _format_local_time(report.closed_at or "")),
         ("切换前款项 Cash from before", f"{report.cash_before:.2f}"),
         ("收费 Charges", f"{report.charges}: ¥{report.charged:.2f}"),
-        ("收现 Cash taken", f"{report.cash_taken:.2f}"),
-        ("作废退费及退现 Taken back, cash", f"{report.reversals}: ¥{report.cash_given_back:.2f}"),
+        ("  其中医保 Insurance", f"{report.insurance_charged:.2f}"),
+        ("  其中收现 Cash taken", f"{report.cash_taken:.2f}"),
+        ("作废退费 Taken back", f"{report.reversals}: ¥{report.reversed:.2f}"),
+        ("  其中医保 Insurance", f"{report.insurance_reversed:.2f}"),
+        ("  其中退现 Cash given back", f"{report.cash_given_back:.2f}"),
         ("医保净额 Insurance, net", f"{report.insurance:.2f}"),
         ("应缴现金 Cash due", f"{report.cash:.2f}"),
         ("清点现金 Counted", f"{report.counted:.2f}" if report.counted is not None else "-"),
         ("差额 Difference", f"{report.difference:.2f}" if report.difference is not None else "-"),
         ("发票号段 Invoices", numbers or "-"),
-        ("作废退费发票 Of them taken back", ", ".join(map(str, report.taken_back)) or "-"),
+        ("作废退费发票 Invoices taken back", ", ".join(map(str, report.taken_back)) or "-"),
         ("打印机中下一张 Next form", str(report.next_no)),
         ("核对码 Proof", report.trail or "-"),
     ]

@@ -10,7 +10,13 @@ from pydantic import BaseModel, BeforeValidator, ConfigDict, Field
 
 from lab.core.text import Text, _, labelled
 from lab.sample.cashier.pricing import MAX_LINES, MAX_QUANTITY
-from lab.sample.cashier.typed_numbers import clean_amount, clean_identifier, clean_quantity, clean_serial_number
+from lab.sample.cashier.typed_numbers import (
+    clean_amount,
+    clean_balance,
+    clean_identifier,
+    clean_quantity,
+    clean_serial_number,
+)
 from lab.sample.cashier.words import WORDS
 
 
@@ -19,6 +25,7 @@ def _cleaned_by(clean: Callable[[str], str]) -> BeforeValidator:
 
 
 Yuan = Annotated[Decimal, Field(ge=0, le=10_000_000, decimal_places=2), _cleaned_by(clean_amount)]
+Balance = Annotated[Decimal, Field(ge=-10_000_000, le=10_000_000, decimal_places=2), _cleaned_by(clean_balance)]
 Number = Annotated[int, Field(ge=1, le=999_999_999_999), _cleaned_by(clean_serial_number)]
 Quantity = Annotated[int, _cleaned_by(clean_quantity)]
 ShortText = Annotated[str, Field(max_length=60)]
@@ -91,7 +98,8 @@ class SetInvoiceNumberRequest(CashierRequest):
 class CloseShiftRequest(CashierRequest):
     """A request to close a shift, with the counted cash."""
 
-    counted: Yuan
+    counted: Balance
+    confirmed: bool = False
 
 
 class PriceRequest(CashierRequest):
@@ -123,6 +131,7 @@ class VoidOrRefundRequest(CashierRequest):
     kind: ShortText
     reason: LongText
     witness: ShortText
+    confirmed: bool = False
 
 
 class ReprintRequest(CashierRequest):

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from typing import Any
 
-from lab.core.text import _
+from lab.core.text import Text, _
 from lab.sample.cashier.audit import AuditTrail, Clock, hash_transaction_record, utc_now
 from lab.sample.cashier.identity import PcIdentity
 from lab.sample.cashier.localstore import EncryptedSqliteStore
 from lab.sample.cashier.reference_data import Employee, OfflineReferenceData
-from lab.sample.cashier.refusal import BusinessRuleError
+from lab.sample.cashier.refusal import BusinessRuleError, NeedsConfirmation
 from lab.sample.cashier.shifts import require_shift
 from lab.sample.cashier.typed_numbers import find_employee
 from lab.sample.cashier.users import PcUser
@@ -22,6 +23,14 @@ def find_reversal_kind(store: EncryptedSqliteStore, sale_key: str) -> str:
     """Return "void" or "refund" if the sale with this op_key was taken back, or else ""."""
     row = store.row("SELECT json_extract(record, '$.record') FROM reversal WHERE sale = ?", sale_key)
     return str(row[0]) if row else ""
+
+
+def _describe_reversal(kind: str, sale: Mapping[str, Any]) -> Text:
+    items = ", ".join(f"{line['name']} x {line['quantity']}" for line in sale["lines"])
+    void = _("Void invoice {} of {} ({}), and give back ¥{}?")
+    refund = _("Refund invoice {} of {} ({}), and give back ¥{}?")
+    patient = sale["patient_name"] or sale["insurance_no"]
+    return (void if kind == "void" else refund).format(sale["invoice_no"], patient, items, sale["patient_share"])
 
 
 class VoidAndRefundService:
@@ -42,13 +51,14 @@ class VoidAndRefundService:
         self._staff = data.employees
 
     def void_or_refund(
-        self, user: PcUser, kind: str, invoice_no: int, reason: str, witness_staff_no: str
+        self, user: PcUser, kind: str, invoice_no: int, reason: str, witness_staff_no: str, *, ask: bool = False
     ) -> dict[str, Any]:
         """Void or refund an invoice. `witness_staff_no` is the staff number of a second person.
 
         Raises:
             BusinessRuleError: The invoice is unknown or already reversed, the reason or witness is missing, or a void
                 is for another shift's sale.
+            NeedsConfirmation: `ask` is set. The message describes the invoice.
         """
         with self._store.transaction():
             shift = require_shift(self._store, user)
@@ -57,6 +67,8 @@ class VoidAndRefundService:
             witness = self._require_witness(user, witness_staff_no)
             if kind == "void" and sale["shift"] != shift.id:
                 raise BusinessRuleError("other_shift", _("Void is for this shift's invoices: use refund"))
+            if ask:
+                raise NeedsConfirmation(_describe_reversal(kind, sale))
             record = {
                 "record": kind, "op_key": f"{sale['op_key']}-r", "batch": shift.batch,
                 "source": self._identity.source_column_value,

@@ -20,7 +20,7 @@ from lab.sample.cashier.pricing import PriceCalculator
 from lab.sample.cashier.reference_data import OfflineReferenceData
 from lab.sample.cashier.refusal import BusinessRuleError, NeedsConfirmation
 from lab.sample.cashier.reversals import find_reversal_kind
-from lab.sample.cashier.shifts import Shift, require_shift
+from lab.sample.cashier.shifts import Shift, require_shift, require_unused_number
 from lab.sample.cashier.typed_numbers import find_employee, is_same_identifier
 from lab.sample.cashier.users import PcUser
 
@@ -152,6 +152,7 @@ class SalesService:
                     shift.next_no, sale.invoice_no
                 ),
             )
+        require_unused_number(self._store, shift.next_no)
         return shift
 
     def _build_charge_record(

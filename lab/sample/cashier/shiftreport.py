@@ -21,7 +21,9 @@ class ShiftReport:
 
     Attributes:
         cash_before: The cash in the drawer before offline charging began. It is not part of `cash`.
-        insurance: The insurances' share of the charges, minus their share of the voids and refunds.
+        charged: `insurance_charged` plus `cash_taken`.
+        reversed: The total of the voids and refunds: `insurance_reversed` plus `cash_given_back`.
+        insurance: `insurance_charged` minus `insurance_reversed`.
         cash: The cash received minus the cash refunded.
         counted: The cash that the cashier counted at the end; None while the shift is open.
         difference: `counted` minus `cash`.
@@ -40,10 +42,13 @@ class ShiftReport:
     cash_before: Decimal
     charges: int
     charged: Decimal
-    insurance: Decimal
+    insurance_charged: Decimal
     cash_taken: Decimal
     reversals: int
+    reversed: Decimal
+    insurance_reversed: Decimal
     cash_given_back: Decimal
+    insurance: Decimal
     cash: Decimal
     counted: Decimal | None
     difference: Decimal | None
@@ -70,7 +75,9 @@ def shift_report(store: EncryptedSqliteStore, shift_id: int) -> ShiftReport:
         shift=shift_id, batch=head[0], user=head[1], cashier_id=head[2], opened_at=head[3], closed_at=head[4],
         cash_before=Decimal(head[5]), charges=len(sales), charged=_sum_amounts(sale["total"] for sale in sales),
         insurance=_sum_amounts(record["insurance_share"] for record in (*sales, *reversals)),
-        cash_taken=taken, reversals=len(reversals),
+        insurance_charged=_sum_amounts(sale["insurance_share"] for sale in sales),
+        insurance_reversed=-_sum_amounts(reversal["insurance_share"] for reversal in reversals),
+        cash_taken=taken, reversals=len(reversals), reversed=-_sum_amounts(reversal["total"] for reversal in reversals),
         cash_given_back=given_back, cash=taken - given_back, counted=counted,
         difference=None if counted is None else counted - (taken - given_back),
         ranges=group_consecutive_numbers([sale["invoice_no"] for sale in sales]),

@@ -13,7 +13,8 @@ from lab.sample.cashier.approval import find_open_emergency_charging_batch
 from lab.sample.cashier.audit import AuditTrail, Clock, utc_now
 from lab.sample.cashier.localstore import EncryptedSqliteStore
 from lab.sample.cashier.reference_data import InvoiceNumberRange, OfflineReferenceData
-from lab.sample.cashier.refusal import BusinessRuleError
+from lab.sample.cashier.refusal import BusinessRuleError, NeedsConfirmation
+from lab.sample.cashier.shiftreport import shift_report
 from lab.sample.cashier.users import PcUser
 
 COLUMNS = "id, batch, user, cashier_id, opened_at, cash_before, roll, next_no, last_no"
@@ -49,6 +50,13 @@ def require_shift(store: EncryptedSqliteStore, user: PcUser) -> Shift:
     if shift is None:
         raise BusinessRuleError("no_shift", _("Begin a shift with the invoice number in hand"))
     return shift
+
+
+def require_unused_number(store: EncryptedSqliteStore, invoice_no: int) -> None:
+    """Raise BusinessRuleError if a sale has this number. A lower one is free: the higher may have been mistyped."""
+    if store.row("SELECT 1 FROM sale WHERE invoice_no = ?", invoice_no):
+        text = _("Invoice {} has been used on this PC: take another form, and enter its number under Shift (F3)")
+        raise BusinessRuleError("number_used", text.format(invoice_no))
 
 
 class CashierShiftService:
@@ -102,12 +110,19 @@ class CashierShiftService:
         with self._store.transaction():
             sql = "UPDATE shift SET roll = ?, next_no = ?, last_no = ? WHERE id = ?"
             self._store.execute(sql, roll.id, invoice_no, roll.last_no, shift.id)
-            self._audit.write(user.name, "set-number", old=shift.next_no, new=invoice_no, reason=reason)
+            self._audit.write(user.name, "set-number", old=shift.next_no, new=invoice_no, roll=roll.id, reason=reason)
         return require_shift(self._store, user)
 
-    def close(self, user: PcUser, counted_cash: Decimal) -> None:
-        """Close the user's shift. `counted_cash` is the cash in the drawer, without the cash from before the shift."""
+    def close(self, user: PcUser, counted_cash: Decimal, *, ask: bool = False) -> None:
+        """Close the user's shift. `counted_cash` is the cash in the drawer, less the cash from before the shift.
+
+        Raises NeedsConfirmation, with the amounts, if `ask` is set.
+        """
         shift = require_shift(self._store, user)
+        if ask:
+            due = shift_report(self._store, shift.id).cash
+            text = _("Close the shift for good? Cash due ¥{:.2f}, counted ¥{:.2f}, difference ¥{:.2f}.")
+            raise NeedsConfirmation(text.format(due, counted_cash, counted_cash - due))
         with self._store.transaction():
             sql = "UPDATE shift SET closed_at = ?, counted = ? WHERE id = ?"
             self._store.execute(sql, self._clock().isoformat(), f"{counted_cash:.2f}", shift.id)
@@ -123,14 +138,10 @@ class CashierShiftService:
                 "not_your_roll",
                 _("Invoice {} is on none of your rolls: read the number off the paper again").format(invoice_no),
             )
-        used = self._store.row(
-            "SELECT max(invoice_no) FROM sale WHERE invoice_no BETWEEN ? AND ?", roll.first_no, roll.last_no
-        )
-        last_used = max(roll.next_no - 1, (used and used[0]) or 0)
-        if invoice_no <= last_used:
-            raise BusinessRuleError(
-                "number_used", _("Invoice {} has been used: the roll is already at {}").format(invoice_no, last_used)
-            )
+        if invoice_no < roll.next_no:
+            text = _("Invoice {} has been used: the roll is already at {}")
+            raise BusinessRuleError("number_used", text.format(invoice_no, roll.next_no - 1))
+        require_unused_number(self._store, invoice_no)
         other = "SELECT user FROM shift WHERE closed_at IS NULL AND roll = ? AND user <> ?"
         if self._store.row(other, roll.id, user.name):
             raise BusinessRuleError("roll_in_use", _("Another cashier is charging on this roll"))

@@ -25,7 +25,7 @@ def build_page_header_status(services: CashierServices, user: PcUser) -> dict[st
         "pc": services.identity.name,
         "user": asdict(user),
         "base": _summarise_reference_data(services),
-        "problem": services.problem,
+        "problem": "" if batch and services.base else services.problem,  # an open batch needs no download
         "batch": asdict(batch) if batch else None,
         "shift": asdict(shift) if shift else None,
         "last_sale": _summarise_last_sale(services, shift) if shift else None,

@@ -35,6 +35,12 @@ def clean_amount(text: str) -> str:
     return _remove_separators(AMOUNT, to_half_width(text).removeprefix("¥").removesuffix("\u5143").strip())
 
 
+def clean_balance(text: str) -> str:
+    """Return an amount that may be negative as a plain decimal number. Raises ValueError if it is none."""
+    typed = to_half_width(text)
+    return f"-{clean_amount(typed[1:])}" if typed.startswith("-") else clean_amount(typed)
+
+
 def clean_quantity(text: str) -> str:
     """Return a whole number as plain digits. Raises ValueError if it is none."""
     return _remove_separators(WHOLE, to_half_width(text))

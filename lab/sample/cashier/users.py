@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from lab.core.text import _
 from lab.sample.cashier.localstore import EncryptedSqliteStore
+from lab.sample.cashier.reference_data import Employee
 from lab.sample.cashier.refusal import BusinessRuleError, NeedsConfirmation
 
 ROLES = ("cashier", "centre")
@@ -35,6 +37,14 @@ def add_or_update_user(store: EncryptedSqliteStore, user: PcUser) -> None:
     sql = "INSERT INTO app_user (name, role, employee_id) VALUES (?, ?, ?) ON CONFLICT (name) DO UPDATE SET "
     sql += "role = excluded.role, employee_id = excluded.employee_id, active = 1"
     store.execute(sql, user.name, user.role, user.employee_id)
+
+
+def require_known_employee(store: EncryptedSqliteStore, user: PcUser, staff: Iterable[Employee]) -> None:
+    """Raise BusinessRuleError unless the employee is in the staff list, or this account has that id already."""
+    is_unchanged = store.row("SELECT 1 FROM app_user WHERE name = ? AND employee_id = ?", user.name, user.employee_id)
+    if not is_unchanged and all(employee.id != user.employee_id for employee in staff):
+        text = _("The base data have no employee with the id {}. Enter the id in the main system, not the staff number")
+        raise BusinessRuleError("unknown_employee", text.format(user.employee_id))
 
 
 def require_replaceable_account(store: EncryptedSqliteStore, user: PcUser, confirmed: bool) -> None:

@@ -6,11 +6,12 @@ function show(now) {
   situation = now;
   ["logon", "approve", "open-shift", "tabs", "ends", "report-part", ...TABS].forEach((id) => { at(id).hidden = true; });
   at("ends").hidden = at("tabs").hidden = !now;
+  at("problem").textContent = now?.problem ?? "";
   if (!now) { at("user").textContent = ""; at("logon").hidden = false; at("logon").user.focus(); return; }
   at("pc").textContent = now.pc;
   at("user").textContent = now.user.name;
   showBase(now.base);
-  if (now.problem) tell(now.problem);
+  at("refresh").hidden = Boolean(now.batch);  // it keeps its price list
   TABS.forEach((name) => document.querySelector(`[data-tab=${name}]`).setAttribute("aria-current", name === tab));
   if (tab === "shift") { at("report-part").hidden = false; showClosedShifts(now.closed_shifts); }
   if (tab === "shift" && !now.shift && now.closed_shifts.length) return;
@@ -82,8 +83,9 @@ function showClosedShifts(shifts) {
     })])));
 }
 function showReport(told) {
-  const names = { charged: "charged_", insurance: "insurance_", counted: "counted_" };
-  const rows = ["cash_before", "charges", "charged", "insurance", "cash_taken", "reversals", "cash_given_back", "cash", "counted", "difference", "ranges", "taken_back", "next_no", "trail"];
+  const names = { charged: "charged_", counted: "counted_" };
+  const rows = ["cash_before", "charges", "charged", "insurance_charged", "cash_taken", "reversals", "reversed", "insurance_reversed", "cash_given_back",
+    "cash", "counted", "difference", "ranges", "taken_back", "next_no", "trail"];
   at("report").replaceChildren(...rows.map((name) => row([word(names[name] || name), textOf(told[name])])));
 }
 const textOf = (value) => value === null ? "—" : Array.isArray(value) ? value.map((one) => [].concat(one).join("–")).join(", ") : String(value);
@@ -96,7 +98,7 @@ wire("logon", (body) => ask("logon", body), welcome);
 wire("approve", (body) => ask("approve", body), done);
 wire("open-shift", (body) => ask("shift", body), (now) => { tab = "charge"; done(now); });
 wire("reverse", ({ invoice_no, ...body }) => ask(invoicePath(invoice_no, "reverse"), body), async (made) => {
-  tell(`${word("done")}: ¥${made.patient_share}`, true);
+  tell(`${word("invoiceNo")} ${made.invoice_no} · ${word("cash_given_back")} ¥${made.patient_share.slice(1)}`, true);
   show(await ask("state"));
 });
 wire("reprint", ({ invoice_no, ...body }) => ask(invoicePath(invoice_no, "reprint"), body), (answer) => tellPrinted(answer.state, answer.job?.invoice_no));
@@ -108,7 +110,11 @@ wire("close-shift", (body) => ask("shift/close", body), async (told) => {
 });
 wire("users", (body) => ask("users", body), () => tell(word("done"), true));
 wire("remove-user", ({ name }) => ask(`users/${encodeURIComponent(name)}/remove`, {}), () => tell(word("done"), true));
-click("refresh", async () => { tell(""); show(await ask("refresh", {})); });
+click("refresh", async () => {
+  tell("");
+  show(await ask("refresh", {}));
+  if (!situation.problem) tell(word("done"), true);
+});
 click("unlock", async () => done(await ask("unlock", {})));
 click("close-batch", async () => done(await ask("batch/close", {})));
 click("logoff", async () => { forget(); tell(""); show(null); await ask("logoff", {}); });

@@ -1,7 +1,7 @@
 "use strict";
 // The sale being entered. `key` is made once a sale, so that pressing Enter twice, or a lost answer, charges once.
 // `sent` has each content that was sent under the key and got no answer.
-let sale, found = [], chosen = 0, asked = 0, priced = 0;
+let sale, found = [], chosen = 0, asked = 0, priced = 0, searching = null;
 
 function beginSale() {
   sale = { key: crypto.randomUUID(), lines: [], sent: new Set() };
@@ -12,7 +12,7 @@ function beginSale() {
   showFound();
   showLines();
 }
-const tellAnd = (result) => (error) => { tell(error.message); return result; };
+const tellAnd = (result) => (error) => { tellUntilEdited(error.message); return result; };
 async function search() {
   const number = ++asked, text = at("find").value;
   const items = text ? await ask("search?q=" + encodeURIComponent(text)).catch(tellAnd([])) : [];
@@ -36,6 +36,7 @@ function take() {
   sale.lines.push({ item: found[chosen], quantity: 1 });
   at("find").value = "";
   [found, chosen] = [[], 0];
+  asked++;
   showFound();
   showLines(true);
 }
@@ -51,7 +52,7 @@ function showLines(edit) {
       at("find").focus();
     });
     const drop = Object.assign(document.createElement("button"), { textContent: "×", type: "button", tabIndex: -1 });
-    drop.addEventListener("click", () => { sale.lines.splice(position, 1); showLines(); at("find").focus(); });
+    drop.addEventListener("click", () => { sale.lines.splice(position, 1); edited(); showLines(); at("find").focus(); });
     return row([line.item.code, line.item.name, line.item.price, quantity, line.amount || "", drop]);
   }));
   price();
@@ -99,33 +100,33 @@ async function explainFailure(error) {
   if (error.code === "key_reused") renewKey();
   if (!error.isCertain) sale.sent.add(content());
   const isKnown = error.isCertain && !(sale.sent.size && error.code === "locked");
-  tell(`${word(isKnown ? "notCharged" : "maybeCharged")} · ${error.message}`);
+  if (isKnown && error.code !== "key_reused") tellUntilEdited(`${word("notCharged")} · ${error.message}`);
+  else tell(`${word(isKnown ? "notCharged" : "maybeCharged")} · ${error.message}`);
   if (["key_reused", "other_number"].includes(error.code)) show(await ask("state"));
   if (!isKnown) await resolveDoubt(error.message).catch(() => {});
 }
 // Asks for the sale under this key. A request that got no answer may still arrive, so the key stays.
 async function resolveDoubt(cause) {
   const { record } = await ask(`sales/${sale.key}`), now = await ask("state");
-  if (!record) return tell([word("notCharged"), cause].filter(Boolean).join(" · "));
+  if (!record) return tellUntilEdited([word("notCharged"), cause].filter(Boolean).join(" · "));
   if (sale.sent.size === 1 && sale.sent.has(content())) return finishSale(record, now);
   // The sale was edited since it was first sent, so the one on the screen may be another.
   renewKey();
   show(now);
   tell(`${word("charged")} ${record.invoice_no}, ¥${record.patient_share} · ${word("otherSale")}`);
 }
-at("find").addEventListener("input", search);
+at("find").addEventListener("input", () => { searching = search(); });
+// A key acts on the list for the text that was typed before it, also if that list has not arrived yet.
 at("find").addEventListener("keydown", async (event) => {
-  const moves = { ArrowDown: 1, ArrowUp: -1 };
-  if (moves[event.key]) {
-    event.preventDefault();
-    chosen = Math.max(0, Math.min(found.length - 1, chosen + moves[event.key]));
-    showFound();
-  } else if (event.key === "Enter") {
-    event.preventDefault();
-    if (!at("find").value) return at("pay").pharmacist.focus();
-    await search();
-    take();
-  }
+  const move = { ArrowDown: 1, ArrowUp: -1 }[event.key], number = asked;
+  if (event.isComposing || !(move || event.key === "Enter")) return;
+  event.preventDefault();
+  if (!move && !at("find").value) return at("pay").pharmacist.focus();
+  await searching;
+  if (number !== asked) return;
+  if (!move) return found.length ? take() : void (searching = search());
+  chosen = Math.max(0, Math.min(found.length - 1, chosen + move));
+  showFound();
 });
 at("pay").insurance_type.addEventListener("change", price);
 at("pay").addEventListener("keydown", (event) => {

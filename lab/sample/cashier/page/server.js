@@ -1,9 +1,18 @@
 "use strict";
 const at = (id) => document.getElementById(id);
+let endsWithEdit = false;
 function tell(text, good) {
+  endsWithEdit = false;
   at("message").textContent = text;
   at("message").className = text ? (good ? "good" : "bad") : "";
 }
+// For a request that changed nothing. Its message is about the input as it was.
+function tellUntilEdited(text) {
+  tell(text);
+  endsWithEdit = true;
+}
+const edited = () => { if (endsWithEdit) tell(""); };
+document.addEventListener("input", edited, true);
 // `isCertain`: the program has refused the request, and changed nothing. Otherwise it may have been carried out.
 class Failure extends Error {
   constructor(text, code, isCertain) { super(text); Object.assign(this, { code, isCertain }); }
@@ -22,6 +31,7 @@ async function ask(path, body) {
   if (answer.ok) return content;
   const { code, [language]: text = word("noAnswer") } = content.error ?? {};
   if (code === "confirm" && await agree(text)) return ask(path, { ...body, confirmed: true });
+  if (code === "confirm") throw new Failure(word("unchanged"), code, true);
   if (answer.status === 401) show(null);
   throw new Failure(text, code, answer.status < 500);
 }
@@ -44,7 +54,8 @@ function guarded(run) {
     try {
       await run(event);
     } catch (error) {
-      tell(error.isCertain ? error.message : `${error.message} · ${word("maybeDone")}`);
+      if (error.isCertain) tellUntilEdited(error.message);
+      else tell(`${error.message} · ${word("maybeDone")}`);
     } finally {
       isBusy = false;
     }

@@ -12,9 +12,11 @@ function newKey() {
 }
 
 // The import of a cashier's PC finds a handwritten order by this key. It also keeps a form from being entered twice.
+// One request form can have several examinations, so their keys end with the item.
 function paperKey(form) {
   const number = form.querySelector("[data-kind=paper]")?.value.normalize("NFKC").replace(/\s/g, "").toUpperCase();
-  return number && "PAPER-" + number;
+  const item = form.elements.item_id;
+  return number && "PAPER-" + number + (item ? "/" + Number(item.value) : "");
 }
 
 function showNextLines({ currentTarget: form }) {

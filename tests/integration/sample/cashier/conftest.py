@@ -23,10 +23,10 @@ def begin_day(hospital: Hospital, tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     """Begin a day at one more PC (`day_of`)."""
     monkeypatch.setattr("lab.sample.cashier.keyring.SCRYPT_COST", 2**10)
 
-    def begin(first_no: int = 0, cashier_no: int = 0) -> Day:
-        pc = next(PCS)
-        (tmp_path / str(pc)).mkdir()
-        return day_of(hospital, tmp_path / str(pc), pc, first_no, cashier_no)
+    def begin(first_no: int = 0, cashier_no: int = 0, pc: int = 0) -> Day:
+        fresh = next(PCS)
+        (tmp_path / str(fresh)).mkdir()
+        return day_of(hospital, tmp_path / str(fresh), pc or fresh, first_no, cashier_no)
 
     return begin
 

@@ -122,7 +122,8 @@ def day_of(hospital: Hospital, directory: Path, pc: int, first_no: int = 0, cash
     desk = world.desk()
     desk.log_on("centre", PASSWORD)
     data = parse_signed_reference_file(world.source.read_bytes(), world.key.public_key())
-    first_of = {roll.cashier_id: roll for roll in reversed(data.rolls)}
+    staff = {employee.id for employee in data.employees}  # the rolls of a stored PC belong to none of them
+    first_of = {roll.cashier_id: roll for roll in reversed(data.rolls) if roll.cashier_id in staff}
     cashier = PcUser("main", "cashier", sorted(first_of)[cashier_no])
     desk.add_user(CENTRE, cashier, PASSWORD)
     parts = desk.get_services_or_raise_if_locked()

@@ -23,14 +23,14 @@ class Visitor:
     def request(self, item, key=None):
         return self._order("examinations", {"item_id": item}, key)
 
-    def insure(self):
+    def insure(self, unit=None):
         """Return the insurance's fields of a sale."""
         ((kind, code),) = self.day.asked("SELECT id, code FROM insurance_types ORDER BY id FETCH FIRST 1 ROW ONLY")
         with self.day.hospital.connect() as connection:
-            sql = "INSERT INTO insured_persons (patient_id, insurance_type_id, insurance_no) VALUES (:1, :2, :3)"
-            connection.cursor().execute(sql, [self.id, kind, f"Y{self.id}"])
+            sql = "INSERT INTO insured_persons (patient_id, insurance_type_id, insurance_no, unit_no) VALUES "
+            connection.cursor().execute(f"{sql}(:1, :2, :3, :4)", [self.id, kind, f"Y{self.id}", unit])
             connection.commit()
-        return {"insurance_type": code, "insurance_no": f"Y{self.id}", "unit_no": "U1"}
+        return {"insurance_type": code, "insurance_no": f"Y{self.id}", "unit_no": unit or "U1"}
 
     def _order(self, path, body, key):
         answer = self.day.hospital.post(f"/api/{path}", {"registration_id": self.registration, **body}, key=key)

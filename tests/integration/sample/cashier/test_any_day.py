@@ -61,7 +61,7 @@ class Till:
 
     def take_back(self, kind):
         record = self.paid[position := self.random.randrange(len(self.paid))]
-        body = {"kind": kind, "reason": "wrong", "witness": self.pharmacist}
+        body = {"kind": kind, "reason": "wrong", "witness": self.pharmacist, "confirmed": True}
         self.day.shift()
         if self.page.post(f"invoices/{record['invoice_no']}/reverse", json=body).is_success:
             self.drawer -= Decimal(self.paid.pop(position)["patient_share"])

@@ -176,6 +176,7 @@ def test_nothing_that_failed_to_print_is_done_and_the_report_survives_a_reload(p
     pc.sees("The invoice is not printed")
     pc.page.keyboard.press("F3")
     pc.submit("close-shift", counted="12")
+    pc.page.click("#warning [value=yes]")
     pc.sees("printing its report failed")
     pc.world.printer.broken = False
     pc.page.reload()
@@ -200,3 +201,48 @@ def test_a_warning_is_a_question_and_the_next_user_sees_no_patient(pc):
     pc.page.click("#logoff")
     pc.log_on()
     assert (pc.page.input_value("[name=patient_name]"), pc.page.locator("#lines tr").count()) == ("", 0)
+
+
+@pytest.mark.parametrize("is_list_late", [False, True])
+def test_enter_takes_the_highlighted_item(pc, is_list_late):
+    held = []
+    if is_list_late:
+        pc.page.route("**/api/search?q=amxl1", lambda route: held.append(route))
+    pc.page.fill("#find", "amxl1")
+    if not is_list_late:
+        playwright.expect(pc.page.locator("#found li")).to_have_count(9)
+    for key in ("ArrowDown", "ArrowDown", "Enter"):
+        pc.page.keyboard.press(key)
+    for route in held:
+        route.continue_()
+    playwright.expect(pc.page.locator("#lines td").first).to_have_text("C000011")
+
+
+@pytest.mark.thorough
+def test_a_failed_download_hides_no_result_and_a_refusal_ends_with_its_cause(pc):
+    pc.enter()
+    pc.submit("pay", patient_name="陈", pharmacist="p21", tendered="1")
+    pc.sees("12.00 yuan is due")
+    pc.page.fill("[name=tendered]", "20")
+    playwright.expect(pc.page.locator("#message")).to_be_empty()
+    pc.charge()
+    pc.sees("Charged", "good")
+    pc.app.state.desk.get_services_or_raise_if_locked().problem = "The base data cannot be downloaded"
+    pc.page.keyboard.press("F2")
+    pc.submit("reverse", invoice_no="1005", reason="typo", witness="P21")
+    playwright.expect(pc.page.locator("#warning")).to_contain_text("give back ¥12.00?")
+    pc.page.keyboard.press("Enter")
+    pc.sees("Nothing was changed")
+    pc.submit("reverse")
+    pc.page.click("#warning [value=yes]")
+    playwright.expect(pc.page.locator("#last")).to_contain_text("Taken back")
+    pc.sees("Cash given back ¥12.00", "good")
+    pc.world.printer.broken = True
+    pc.page.keyboard.press("F3")
+    pc.submit("close-shift", counted="0")
+    pc.page.click("#warning [value=yes]")
+    playwright.expect(pc.page.locator("#closed-shifts tr")).to_have_count(1)
+    pc.sees("printing its report failed")
+    pc.page.click("#close-batch")
+    playwright.expect(pc.page.locator("#problem")).to_contain_text("cannot be downloaded")
+    pc.sees("Done", "good")

@@ -1,6 +1,7 @@
 """Whatever a PC accepts is imported: on the right patient, once, and at once or after `--settle`."""
 
 from dataclasses import replace
+from datetime import timedelta
 
 import pytest
 
@@ -173,3 +174,84 @@ def test_an_invoice_whose_code_does_not_fit_stays_in_the_sample(day, scan):
     typed = {number: code.replace("-", "").upper() for number, code in papers.invoices.items()}
     assert day.imported(collected, replace(papers, invoices=typed)).conflicts == ()
     assert "no such number" in day.imported(collected, replace(papers, invoices={**typed, 1: "a"})).conflicts[0].why
+
+
+@pytest.mark.parametrize(("unit", "why"), [("U8", "has another unit"), ("U7", "of the same unit has")])
+def test_a_mistyped_insurance_number_is_not_booked_on_a_stranger(day, anna, unit, why):
+    item = examination_items(day)[-1]
+    order, typed = anna.request(item), anna.insure("U7")
+    typed["insurance_no"] = new_visitor(day).insure(unit)["insurance_no"]
+    sale = sell_scans(day, item, patient_name="", **typed)
+    assert why in only_conflict(day)
+    assert is_clean(day, (sale["invoice_no"], f"card={anna.card}"))
+    assert charge_in_main(day, examination_id=order) == PAID
+
+
+@pytest.mark.parametrize("with_card", [True, False])
+def test_a_prescription_that_the_main_system_charged_is_not_to_be_entered_again(day, anna, with_card):
+    sale = day.sell("", 8, patient_name=anna.name, card_no=anna.card * with_card)
+    assert charge_in_main(day, prescription_id=(order := anna.prescribe(8))) == ""
+    assert f"prescription {order} is charged already; if that is this paper, the patient has paid" in only_conflict(day)
+    assert is_clean(day, (sale["invoice_no"], "prescription=none"))
+    assert booked_on(day, sale)[0] == anna.card
+
+
+@pytest.mark.thorough
+@pytest.mark.parametrize(("number", "is_paid_first"), [("", False), ("J9", False), ("", True)])
+def test_an_examination_that_was_paid_twice_is_a_conflict(day, anna, scan, number, is_paid_first):
+    if is_paid_first:
+        charge_in_main(day, examination_id=(order := anna.request(scan)))
+    sell_scans(day, scan, number=number, patient_name=anna.name)
+    if not is_paid_first:
+        charge_in_main(day, examination_id=(order := anna.request(scan)))
+    assert f"examination {order} is charged already" in only_conflict(day)
+
+
+@pytest.mark.thorough
+def test_two_examinations_of_one_handwritten_request_are_both_paid(day, anna):
+    items = examination_items(day)[:2]
+    sell_scans(day, *items, number="检 8", patient_name=anna.name)
+    orders = [anna.request(item, key=f"PAPER-%E6%A3%808/{item}") for item in items]
+    assert is_clean(day)
+    assert [charge_in_main(day, examination_id=order) for order in orders] == [PAID, PAID]
+
+
+@pytest.mark.thorough
+def test_a_pc_that_was_set_up_again_is_imported_beside_its_earlier_sales(day, begin_day, scan):
+    day.take_back(sell_scans(day, scan, patient_name="丁"))
+    sell_scans(day, scan, patient_name="丁")
+    assert is_clean(day)
+    again = begin_day(pc=day.parts.identity.pc_no)
+    again.sold = day.sold
+    again.take_back(sell_scans(again, scan, patient_name="戊"))
+    sale = sell_scans(again, scan, scan, patient_name="戊")
+    assert is_clean(again)
+    assert booked_on(again, sale)[1] == "戊"
+    assert is_clean(day)
+
+
+def test_invoices_and_refunds_keep_the_time_of_the_sale(day, scan):
+    day.world.clock.ahead = timedelta(hours=-30)
+    sale = sell_scans(day, scan, patient_name="己")
+    day.take_back(sale)
+    day.world.clock.ahead = timedelta()
+    assert is_clean(day)
+    age = "ROUND((SYSDATE - CAST(created_at AS DATE)) * 24)"
+    tables = ("invoices", "charges", "refunds")
+    assert [day.asked(f"SELECT {age} FROM {name} WHERE op_key LIKE '{sale['op_key']}%'") for name in tables] == [
+        [(30,)]
+    ] * 3
+
+
+@pytest.mark.thorough
+def test_a_sale_under_a_mistyped_number_is_booked_under_that_of_its_paper(day, scan):
+    paper, data = day.shift().next_no, day.parts.require_reference_data()
+    day.parts.shifts.set_next_invoice_number(day.cashier, data, paper + 90, "new roll")
+    sell_scans(day, scan, patient_name="庚")
+    day.parts.shifts.set_next_invoice_number(day.cashier, data, paper + 1, "typo")
+    sell_scans(day, scan, patient_name="辛")
+    mistyped, gap = (conflict.why for conflict in day.imported().conflicts)
+    assert f"went back to {paper + 1}" in mistyped
+    assert gap.startswith(f"invoice {paper}: no sale has it")
+    assert is_clean(day, (paper + 90, f"number={paper}"))
+    assert day.asked(f"SELECT next_no FROM invoice_rolls WHERE id = {day.shift().roll}") == [(paper + 2,)]

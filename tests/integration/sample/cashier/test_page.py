@@ -50,12 +50,12 @@ def test_cashier_workflow_works_over_http(program: CashierProgram, world: World)
     assert answer["job"] is None
     assert answer["state"]["shift"]["next_no"] == 1006
     assert (world.directory / "printed" / "1005.pdf").read_bytes().startswith(b"%PDF")
-    taken_back = {"kind": "void", "reason": "typo", "witness": "P21"}
+    taken_back = {"kind": "void", "reason": "typo", "witness": "P21", "confirmed": True}
     assert page.post("/api/invoices/1005/reverse", json=taken_back).json()["patient_share"] == "-0.60"
     assert page.post("/api/invoices/1005/reprint", json={"reason": "torn"}).json()["job"] is None
     for text in ("amxl4", "C0012", "c004999", "西林499"):
         assert page.get("/api/search", params={"q": text}).json()
-    closed = page.post("/api/shift/close", json={"counted": "0.00"}).json()
+    closed = page.post("/api/shift/close", json={"counted": "0.00", "confirmed": True}).json()
     assert (closed["difference"], closed["problem"]) == ("0.00", "")
     assert closed["trail"]
     assert page.post(f"/api/shifts/{closed['shift']}/print").json() == {"problem": ""}

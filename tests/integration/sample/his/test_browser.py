@@ -173,3 +173,13 @@ def test_a_handwritten_prescription_is_entered_under_its_forms_number(clerk: Cle
             "SELECT op_key FROM prescription_lines WHERE prescription_id = :1", [identity]
         )
         assert rows.fetchall() == [(f"PAPER-CF1{clerk.language.upper()}",)] * 5
+
+
+@pytest.mark.thorough
+def test_two_examinations_of_one_handwritten_request_are_each_entered_once(clerk, hospital):
+    clerk.sit_down("doctor")
+    registration, form = str(hospital.registered()["id"]), f"J1{clerk.language.upper()}"
+    first, second = (str(item["id"]) for item in hospital.programs[0].get("/api/examination-items").json()[:2])
+    place = clerk.page.locator("form[data-path='/api/examinations']").get_attribute("id").removeprefix("form-")
+    entered = [clerk.fill(place, registration, item, "", form)[clerk.column("id")] for item in (first, second, first)]
+    assert entered[0] == entered[2] != entered[1]

@@ -19,7 +19,7 @@ SALE = {
 }  # fmt: skip
 SECOND = {"key": "key-00000002", "invoice_no": 1006}
 INSURED = {"insurance_type": "URBAN", "insurance_no": "310", "unit_no": "U71"}
-VOID = {"kind": "void", "reason": "typo", "witness": "P21"}
+VOID = {"kind": "void", "reason": "typo", "witness": "P21", "confirmed": True}
 
 
 def open_page(desk, user):
@@ -110,7 +110,7 @@ def test_an_unexpected_error_is_a_message_in_both_languages(page, monkeypatch, t
 def test_a_report_survives_a_failed_printer_and_a_restart(world):
     desk = world.ready()
     world.printer.broken = True
-    closed = open_page(desk, "li").post("shift/close", json={"counted": "0"}).json()
+    closed = open_page(desk, "li").post("shift/close", json={"counted": "0", "confirmed": True}).json()
     assert closed["problem"] == "out of paper"
     desk.close()
     world.printer.broken = False
@@ -137,9 +137,50 @@ def test_the_report_leaves_out_voided_insurance_and_prints_the_difference(page, 
     assert charge(page, **INSURED, lines=[[6, 10]])["record"]["insurance_share"] == "5.40"
     charge(page, **SECOND, **INSURED, lines=[[6, 1]])
     page.post("invoices/1005/reverse", json=VOID).raise_for_status()
-    report = page.post("shift/close", json={"counted": "7.83"}).json()
+    report = page.post("shift/close", json={"counted": "7.83", "confirmed": True}).json()
     assert (report["insurance"], report["difference"]) == ("0.54", "7.77")
     assert "Difference 7.77" in papers[-1]
+
+
+def test_a_void_and_the_closing_show_their_amounts_and_wait_for_an_answer(page):
+    charge(page)
+    asked = page.post("invoices/1005/reverse", json=VOID | {"confirmed": False}).json()["error"]
+    assert (asked["code"], asked["en"]) == ("confirm", "Void invoice 1005 of 陈 (阿莫西林2 x 3), and give back ¥0.60?")
+    asked = page.post("shift/close", json={"counted": "6"}).json()["error"]
+    assert asked["en"].endswith("Cash due ¥0.60, counted ¥6.00, difference ¥5.40.")
+    report = page.get("shift/report").json()
+    assert (report["reversals"], report["closed_at"]) == (0, None)
+
+
+def test_the_report_adds_up_when_an_insured_refund_exceeds_the_takings(page, papers):
+    charge(page, **INSURED, lines=[[6, 100]])
+    page.post("shift/close", json={"counted": "6", "confirmed": True}).raise_for_status()
+    page.post("shift", json={"invoice_no": 1006, "cash_before": "300"}).raise_for_status()
+    charge(page, **SECOND, **INSURED, lines=[[6, 10]])
+    page.post("invoices/1005/reverse", json=VOID | {"kind": "refund"}).raise_for_status()
+    report = page.post("shift/close", json={"counted": "－5.40", "confirmed": True}).json()
+    names = ["charged", "insurance_charged", "cash_taken", "reversed", "insurance_reversed", "cash_given_back"]
+    names += ["cash", "difference"]
+    assert [report[name] for name in names] == ["6.00", "5.40", "0.60", "60.00", "54.00", "6.00", "-5.40", "0.00"]
+    assert all(part in papers[-1] for part in ("¥60.00", "Insurance 54.00", "Cash due -5.40"))
+
+
+def test_a_mistyped_form_number_blocks_only_itself(world):
+    page = open_page(world.ready(1007), "li")
+    charge(page, invoice_no=1007)
+    assert (
+        page.post("shift/number", json={"invoice_no": 1007, "reason": "typo"}).json()["error"]["code"] == "number_used"
+    )
+    page.post("shift/number", json={"invoice_no": 1006, "reason": "typo"}).raise_for_status()
+    assert charge(page, **SECOND)["record"]["invoice_no"] == 1006
+    assert charge(page, key="key-00000003", invoice_no=1007)["error"]["code"] == "number_used"
+
+
+@pytest.mark.parametrize("role", ["cashier", "centre"])
+def test_an_unknown_employee_gets_no_account_but_an_account_keeps_its_employee(centre, role):
+    account = {"name": "zhou", "role": role, "employee_id": 900, "password": PASSWORD, "confirmed": True}
+    assert centre.post("users", json=account).json()["error"]["code"] == "unknown_employee"
+    assert centre.post("users", json=account | {"name": "centre", "role": "centre"}).json() == {"done": True}
 
 
 @pytest.mark.parametrize("again", [{"prescription_no": "ｈ 77"}, {"prescription_kind": "printed"}])
@@ -182,7 +223,7 @@ def test_the_only_centre_user_and_the_owner_of_an_open_shift_stay(centre, name, 
 @pytest.mark.parametrize("typed", ["1,200.50", "１２００．５０", "１，２００。５", " ¥1 200.5 ", "1200.50元"])
 def test_amounts_are_taken_as_typed(page, typed):
     assert charge(page, tendered=typed)["record"]["tendered"] == "1200.50"
-    assert page.post("shift/close", json={"counted": typed}).json()["counted"] == "1200.50"
+    assert page.post("shift/close", json={"counted": typed, "confirmed": True}).json()["counted"] == "1200.50"
 
 
 def test_numbers_are_taken_as_typed(world):
