@@ -29,9 +29,10 @@ class LevelChangeDetail(ParticipantDetail):
 
 @dataclass(frozen=True, kw_only=True)
 class SignInDetail(ParticipantDetail):
-    """The name with which a participant signed in."""
+    """The name with which a participant signed in. `replaces`: the mistyped name that it corrects, if any."""
 
     who: str
+    replaces: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)

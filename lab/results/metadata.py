@@ -133,6 +133,7 @@ class ExerciseSetting(Record):
         departments: The departments that take part.
         inpatient: The departments that wait at level 2.
         trial: Whether the participants were simulated.
+        repaired_by_staff: Whether the staff had repaired the fault of level 3 before the lab tidied up.
     """
 
     hospital: str = field(default="", metadata=ALWAYS_WRITTEN)
@@ -141,6 +142,7 @@ class ExerciseSetting(Record):
     departments: Sequence[str]
     inpatient: Sequence[str]
     trial: bool
+    repaired_by_staff: bool = False
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -142,7 +142,8 @@ class DepartmentExerciseForm:
         )
         fields = [(field.label, _display_value(field, values)) for field in self.form.fields if field.required]
         step = f"{self._department_page.forms.index(self.form) + 1} " + self.form.title
-        return PatientTask(step, fields, self.form.path.format(**values), None if self.form.reads else values)
+        body = None if self.form.reads else values
+        return PatientTask(step, fields, self.form.path.format(**values), body, self.form.fields[0].name)
 
     @property
     def _department_page(self) -> DepartmentPage:

@@ -240,7 +240,7 @@ def _show_exercise_result(options: Options, run_folder: Path) -> int:
     # A run that ended before the exercise began has no setting.
     setting = run_data.run.exercise or ExerciseSetting(departments=(), inpatient=(), trial=False)
     if not options.json:
-        stored = {row["op_key"] for row in (run_data.final or {}).get("operations", ())}
+        stored = exercise_results.list_stored_keys(run_data)
         last = exercise_results.load_timeline(find_previous_exercise(run_data.run))
         for block in exercise_results.build_result_tables(ExerciseTimeline(run_data.timeline, setting), last, stored):
             if isinstance(block, Heading | FormTable):

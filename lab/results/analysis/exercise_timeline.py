@@ -33,12 +33,14 @@ class DepartmentOutageDuration(NamedTuple):
     """The time from a fault until a department served a patient again.
 
     `seconds` is None if it never did. `excused` means that the plan tells this department to wait.
+    `skipped_fallback` means that it served that patient on a later system than the one for this outage.
     """
 
     department: str
     change: str
     seconds: float | None
     excused: bool
+    skipped_fallback: bool
 
 
 class PaperFormReconciliation(NamedTuple):
@@ -108,10 +110,36 @@ class ExerciseTimeline:
                 [mark for mark in self.marks_of_kind(Kind.SERVED) if mark.time > outage.time],
             )
             for name in self.setting.departments:
-                served = next((mark.time - outage.time for mark in later if mark.detail.department == name), None)
+                first = next((mark for mark in later if mark.detail.department == name), None)
                 yield DepartmentOutageDuration(
-                    name, change, served, change == TO_EMERGENCY and name in self.setting.inpatient
+                    name,
+                    change,
+                    first.time - outage.time if first else None,
+                    excused=change == TO_EMERGENCY and name in self.setting.inpatient,
+                    skipped_fallback=first is not None and change not in (REPAIR, first.detail.change),
                 )
+
+    @property
+    def has_returned(self) -> bool:
+        """Whether the exercise got as far as the return to the main system."""
+        return any(mark.detail.change.endswith(" to 3") for mark in self.marks_of_kind(Kind.SWITCHED))
+
+    def corrected_name(self, mark: TimelineEntry, name: str) -> str:
+        """Return the name in a seat's entry, as that seat has corrected it since."""
+        for later in self.marks_of_kind(Kind.SIGNED):
+            if later.name == mark.name and later.time > mark.time and name and later.detail.replaces == name:
+                name = later.detail.who
+        return name
+
+    def list_unconfirmed_departments(self, level_change: str) -> list[str]:
+        """Return the departments that were present at a switch, and have not confirmed its notice."""
+        switched = self.time_of_first_event(Kind.SWITCHED, level_change) or 0.0
+        confirmed = {mark.detail.department for mark in self.marks_of_change(Kind.CONFIRMED, level_change)}
+        return [name for name in self._list_present_departments(switched) if name not in confirmed]
+
+    def _list_present_departments(self, time: float) -> list[str]:
+        present = {mark.detail.department for mark in self.marks_of_kind(Kind.JOINED) if mark.time < time}
+        return [name for name in self.setting.departments if name in present]
 
     def phases(self, level_change: str) -> list[EmergencyPhaseInterval]:
         """List the phases (detect, decide and so on) that have begun in a change of the emergency level.
@@ -186,11 +214,10 @@ class ExerciseTimeline:
         Only departments that joined the exercise before the time `since` count. Return None if one of those
         departments has not confirmed yet.
         """
-        present = {mark.detail.department for mark in self.marks_of_kind(Kind.JOINED) if mark.time < since}
         confirmed = {
             mark.detail.department: mark.time for mark in reversed(self.marks_of_change(Kind.CONFIRMED, level_change))
         }
-        wanted = present & set(self.setting.departments)
+        wanted = set(self._list_present_departments(since))
         return max([since, *(confirmed[name] for name in wanted)]) if wanted <= confirmed.keys() else None
 
 

@@ -23,7 +23,7 @@ from lab.results.analysis.availability import (
     has_waited_for_repair,
     successful_planned_stops,
 )
-from lab.results.analysis.exercise_timeline import DepartmentOutageDuration, ExerciseTimeline
+from lab.results.analysis.exercise_timeline import TO_EMERGENCY, DepartmentOutageDuration, ExerciseTimeline
 from lab.results.analysis.locked_out import without_lock_waits
 from lab.results.analysis.user_outages import HANGING_S, find_user_outages
 from lab.results.analysis.windows import list_periods_after_faults, workload_end_time
@@ -45,6 +45,7 @@ from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Miss, Outcome
 
 DECISION_STEPS = {"dr-failover-A": "site_failover_s", "dr-switchover-A": "site_switchover_s"}  # clause -> figure
+SCHEMA_WITH_FALLBACK_WAITS = 9  # run.json's `schema` since which each department must have worked on each fallback
 SECONDS_TEXT = _("{:.2f} s")
 NEVER_RECOVERED = _("never came back")
 STALLED_OPERATION = _("{}: an operation waited {:.2f} s while the others were served, limit {:g} s")
@@ -459,6 +460,8 @@ def check_departments_served(run_data: RunData) -> Finding:
     if not timeline.marks_of_kind(Kind.OUTAGE):
         raise RunDataIncomplete(_("The exercise was closed before its fault"))
     waits = [wait for wait in timeline.department_wait_times() if not wait.excused]
+    if run_data.run.schema >= SCHEMA_WITH_FALLBACK_WAITS:
+        waits = [wait._replace(seconds=None) if wait.skipped_fallback else wait for wait in waits]
     late = [wait for wait in waits if wait.seconds is None or wait.seconds > limit]
     measured = [round(wait.seconds, 1) for wait in waits if wait.seconds is not None]
     return Finding(
@@ -475,6 +478,9 @@ def check_departments_served(run_data: RunData) -> Finding:
 
 def _describe_late_department_recovery(outage: DepartmentOutageDuration, limit_s: float) -> Text:
     name = read_emergency_plan().roles.get(outage.department, outage.department)
+    if outage.seconds is None and outage.skipped_fallback:
+        system = _("{}: no patient was served on the emergency server")
+        return (system if outage.change == TO_EMERGENCY else _("{}: no patient was served on paper")).format(name)
     if outage.seconds is None:
         return _("{}: no patient was served after the fault").format(name)
     late = _("{}: first patient after {:.0f} s, limit {:g} s")

@@ -7,7 +7,9 @@ from typing import Any
 
 from lab.core.errors import RunDataIncomplete
 from lab.core.terms import translate_status_word
-from lab.core.text import Text, _, labelled
+from lab.core.text import COMMA, Text, _, labelled
+from lab.plan.catalogue import read_emergency_plan
+from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.checkers.checker import (
     MISHAPS,
     CheckerCategory,
@@ -157,11 +159,7 @@ def check_level_changes(run_data: RunData) -> Finding:
         for name in phase_names_for_level_change(change):
             mark = phase_of.get(name)
             if mark is None or mark.until is None:
-                problems.append(
-                    _("{}: {} {}").format(
-                        change, translate_status_word(name), _("did not happen") if mark is None else _("never ended")
-                    )
-                )
+                problems.append(_describe_unfinished_phase(run_data, change, name, has_begun=mark is not None))
                 continue
             seconds[f"{change}, {name}"] = round(mark.until - mark.time, 1)
             limit_s = getattr(limits, f"{name}_s")
@@ -178,6 +176,16 @@ def check_level_changes(run_data: RunData) -> Finding:
         tuple(problems),
         tuple(misses) if len(misses) == len(problems) else (),
     )
+
+
+def _describe_unfinished_phase(run_data: RunData, change: str, name: str, *, has_begun: bool) -> Text:
+    setting, roles = run_data.run.exercise, read_emergency_plan().roles
+    timeline = ExerciseTimeline(run_data.timeline, setting) if setting and has_begun and name == "announce" else None
+    if timeline and (silent := timeline.list_unconfirmed_departments(change)):
+        names = COMMA.join(roles.get(department, department) for department in silent)
+        return _("{}: the notice was not confirmed by {}").format(change, names)
+    state = _("never ended") if has_begun else _("did not happen")
+    return _("{}: {} {}").format(change, translate_status_word(name), state)
 
 
 def _find_level_change_phase_problems(entry: TimelineEntry[PhaseDetail], limit_s: float) -> list[Text]:

@@ -97,7 +97,7 @@ def build_summary_report(form_data: ExerciseAuditFormData) -> Iterator[Block]:
         if summary.verdict.figures["lost"]:
             yield _("Run {}. {}").format(summary.number, summary.verdict.summary.get("lost", NONE))
         if summary.exercise_timeline:
-            stored = {row["op_key"] for row in (summary.run_data.final or {}).get("operations", ())}
+            stored = exercise_results.list_stored_keys(summary.run_data)
             yield from exercise_results.build_result_tables(
                 summary.exercise_timeline,
                 exercise_results.load_timeline(form_data.previous_run_of_same_scenario(summary)),

@@ -36,12 +36,13 @@ NOT_LOGGED = {
 def describe_timeline_entry(summary: RunSummary, entry: TimelineEntry) -> str:
     """Describe an entry in one line, or return "" if it is not logged. An unknown entry is quoted as recorded."""
     exercise = summary.exercise_timeline
-    if entry.kind in NOT_LOGGED or (entry.kind == "heal" and summary.trainee_drill_record):
+    is_repaired_by_people = summary.trainee_drill_record or (exercise and exercise.setting.repaired_by_staff)
+    if entry.kind in NOT_LOGGED or (entry.kind == "heal" and is_repaired_by_people):
         return ""
     if exercise and entry.kind in ("phase", "decision"):  # these repeat what the participants declared
         return ""
     if exercise and f"told.{entry.kind}" in WORDING:
-        return mark_simulated(describe_exercise_event(entry), not summary.had_people)
+        return mark_simulated(describe_exercise_event(exercise, entry), not summary.had_people)
     key = f"mark.{entry.kind}"
     text = WORDING.get(f"{key}.{_choose_variant(summary, entry)}") or WORDING.get(key)
     if text is None or not entry.has_valid_detail:

@@ -18,7 +18,7 @@ from lab.results.verdict import Outcome, worst_outcome
 from lab.training.dossier.details import Group, HospitalFormDetails, Participant
 from lab.training.dossier.due import ClauseRehearsalStatus
 from lab.training.dossier.run_summary import RunSummary, read_trainee_drill_result, run_or_trainee_outcome
-from lab.training.dossier.selection import read_trusted_runs, start_time
+from lab.training.dossier.selection import had_its_fault, read_trusted_runs, start_time
 from lab.training.dossier.words import (
     department_display_name,
     display_name,
@@ -114,15 +114,8 @@ class ExerciseAuditFormData:
             if len(self.drill_run_summaries) + len(self.timelines_of_real_staff_runs) < len(self.summaries)
             else ""
         )
-        staff = (
-            _(
-                "The hospital's staff worked at the desks, in the command group and in the information department. "
-                "The patients, the repair and the merge were simulated."
-            )
-            if self.timelines_of_real_staff_runs
-            else ""
-        )
-        return join_unique([simulated, staff, trainees and format_message("by.trainee", trainees)], Text(" ", ""))
+        staff = (sentence for timeline in self.timelines_of_real_staff_runs for sentence in _describe_staff(timeline))
+        return join_unique([simulated, *staff, trainees and format_message("by.trainee", trainees)], Text(" ", ""))
 
     @property
     def participants(self) -> list[Participant]:
@@ -179,7 +172,7 @@ class ExerciseAuditFormData:
         Only runs whose files are unchanged and signed with a trusted key are considered.
         """
         earlier = (run for run in reversed(self.stored_runs) if start_time(run) < start_time(summary.stored))
-        return next(_read_runs_of_same_rehearsal(earlier, summary), None)
+        return next(filter(had_its_fault, _read_runs_of_same_rehearsal(earlier, summary)), None)
 
     def find_later_run_proving_fix(self, summary: RunSummary) -> StoredRun | None:
         """Return the first later run which shows that this run's problems were fixed, or None.
@@ -200,10 +193,25 @@ def _read_runs_of_same_rehearsal(candidates: Iterable[StoredRun], summary: RunSu
 
 
 def _signed_in_participants(timeline: ExerciseTimeline) -> Iterator[Participant]:
-    for mark in timeline.marks_of_kind(Kind.SIGNED):
-        seat = mark.detail.department
+    """A seat whose person gave no name gets a line in which to write it."""
+    signed = timeline.marks_of_kind(Kind.SIGNED)
+    people = [(mark.detail.department, timeline.corrected_name(mark, mark.detail.who)) for mark in signed]
+    named = {mark.name for mark in signed}
+    people += [(mark.detail.department, "") for mark in timeline.marks_of_kind(Kind.JOINED) if mark.name not in named]
+    for seat, name in people:
         department = "" if seat in GROUPS else local(department_display_name(seat))
-        yield Participant(name=mark.detail.who, department=department, group=GROUPS.get(seat, "execution"))
+        if seat != "screen":
+            yield Participant(name=name, department=department, group=GROUPS.get(seat, "execution"))
+
+
+def _describe_staff(timeline: ExerciseTimeline) -> Iterator[Text]:
+    yield _("The hospital's staff worked at the desks, in the command group and in the information department.")
+    if timeline.setting.repaired_by_staff:
+        yield _("They repaired the fault. The patients were simulated.")
+    elif timeline.setting.level == 3:
+        yield _("The patients were simulated. The lab removed what remained of the fault.")
+    else:
+        yield _("The patients, the repair and the merge were simulated.")
 
 
 def _run_proves_problems_fixed(run: StoredRun, summary: RunSummary) -> bool:

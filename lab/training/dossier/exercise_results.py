@@ -6,7 +6,7 @@ from contextlib import suppress
 from lab.core.errors import RunDataIncomplete
 from lab.core.text import COLON, Text, _
 from lab.results.analysis.exercise_timeline import HUMAN_PHASES, REPAIR, DepartmentOutageDuration, ExerciseTimeline
-from lab.results.run_data import load_run_data
+from lab.results.run_data import RunData, load_run_data
 from lab.results.store import StoredRun
 from lab.results.timeline import Kind, TimelineEntry
 from lab.training.dossier.figures import format_level_change
@@ -31,6 +31,11 @@ def load_timeline(run: StoredRun | None) -> ExerciseTimeline | None:
         with suppress(RunDataIncomplete):
             return ExerciseTimeline(load_run_data(run.path).timeline, run.run.exercise)
     return None
+
+
+def list_stored_keys(run_data: RunData) -> set[str]:
+    """Return the keys of the operations that the database held at the end of a run."""
+    return {row["op_key"] for row in (run_data.final or {}).get("operations", ())}
 
 
 def build_result_tables(
@@ -118,12 +123,18 @@ def build_feedback_table(timeline: ExerciseTimeline) -> Iterator[Block]:
         )
 
 
-def describe_exercise_event(entry: TimelineEntry) -> str:
-    """Describe an event of an exercise in one line. Return "" if no message is defined for its kind."""
+def describe_exercise_event(timeline: ExerciseTimeline, entry: TimelineEntry, *, reveals: bool = True) -> str:
+    """Describe an event of an exercise in one line. Return "" if no message is defined for its kind.
+
+    Without `reveals`, a false alarm reads like any report: the participants must find that out themselves.
+    """
     if f"told.{entry.kind}" not in WORDING:
         return ""
     detail = entry.as_kind(Kind.DECLARED).detail  # all kinds with such a text have this type of detail
-    who = join_unique([department_display_name(detail.department), detail.who or ""], Text(" ", ""))
+    name = timeline.corrected_name(entry, detail.who or "")
+    who = join_unique([department_display_name(detail.department), name], Text(" ", ""))
+    if reveals and entry.kind == Kind.REPORTED and not detail.change:
+        return _("{}: reported a fault, but there was none (false alarm)").format(who)
     level = "end" if detail.change[-1:] in ("", "3") else detail.change[-1]
     line = format_message(f"told.{entry.kind}", who, format_message(f"level.{level}"))
     return join_unique([line, detail.said or ""], COLON)
@@ -144,6 +155,8 @@ def _format_paper_form_numbers(serial_numbers: list[str]) -> str:
 def _format_wait_time(outage: DepartmentOutageDuration | None) -> str:
     if outage and outage.excused:
         return _("waits by plan")
+    if outage and outage.skipped_fallback:
+        return _("served no patient")
     return NONE if outage is None or outage.seconds is None else format_minutes_seconds(outage.seconds)
 
 

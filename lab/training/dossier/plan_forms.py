@@ -371,20 +371,11 @@ def _build_fault_and_step_rows(summary: RunSummary) -> Iterator[Sequence[str]]:
             format_message("script.passes", PASS_SCORE),
         ]
         rows.append((inf, False, ticket))
-    for mark in summary.exercise_timeline.marks_of_kind(Kind.DECLARED) if summary.exercise_timeline else ():
-        rows.append(
-            (
-                mark.time,
-                True,
-                [
-                    NONE,
-                    format_message("seat.command"),
-                    describe_exercise_event(mark),
-                    NONE,
-                    format_message("script.in_turn"),
-                ],
-            )
-        )
+    if timeline := summary.exercise_timeline:
+        for mark in timeline.marks_of_kind(Kind.DECLARED):
+            event = describe_exercise_event(timeline, mark)
+            cells = [NONE, format_message("seat.command"), event, NONE, format_message("script.in_turn")]
+            rows.append((mark.time, True, cells))
     for name in dict.fromkeys([*automatic, *summary.required_steps]):
         rows.append(
             (began.get(name, zero if name in automatic else inf), name in began, _build_step_row(summary, name))

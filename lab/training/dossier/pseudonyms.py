@@ -49,6 +49,8 @@ PERSONAL_FIELDS = {
 }
 LOOKUP_ALIASES = ("patient", "item", "department", "age")  # a lookup's names for values from `name` and `born_on`
 CHINESE_WORD = re.compile(r"[\u3400-\u9fff\U00020000-\U000323af]+")  # no part of a command, but perhaps a name
+# What the participants of an exercise have written. A simulated patient's name there is a colleague's, or harmless.
+PEOPLES_WORDS = ("proposed", "declared", "phase", "noted", "inject", "handled", "feedback")
 DATE_LENGTH = len("1958-04-16")
 
 
@@ -132,10 +134,9 @@ def write_pseudonymised_run(source: Path, destination: Path, key: Key) -> tuple[
     """
     destination.mkdir(parents=True)
     names, run = PersonalDataPseudonymiser(), parse_json_object(read_file(source / "run.json"))
-    _copy_request_log_pseudonymised(
-        source / "history.jsonl", destination / "history.jsonl", names, real_data=parse_metadata(run).may_hold_real_data
-    )
-    _copy_run_files_pseudonymised(source, destination, names)
+    real_data = parse_metadata(run).may_hold_real_data
+    _copy_request_log_pseudonymised(source / "history.jsonl", destination / "history.jsonl", names, real_data=real_data)
+    _copy_run_files_pseudonymised(source, destination, names, real_data=real_data)
     run = names.pseudonymise_free_text(run) | {
         "signer": fingerprint(key.public_key()),
         "site": Path(run.get("site", "")).name,
@@ -173,7 +174,9 @@ def _copy_request_log_pseudonymised(
     writer.close(read_declared_record_count(source) or 0)
 
 
-def _copy_run_files_pseudonymised(source: Path, destination: Path, pseudonymiser: PersonalDataPseudonymiser) -> None:
+def _copy_run_files_pseudonymised(
+    source: Path, destination: Path, pseudonymiser: PersonalDataPseudonymiser, *, real_data: bool
+) -> None:
     whole = {
         "samples.jsonl": "samples.jsonl",
         "cpu.json": "cpu.json",
@@ -181,10 +184,15 @@ def _copy_run_files_pseudonymised(source: Path, destination: Path, pseudonymiser
         SEAL: ORIGINAL,
         f"{SEAL}.sig": f"{ORIGINAL}.sig",
     }
+    in_own_words = pseudonymiser if real_data else PersonalDataPseudonymiser()
+
+    def clean_entry(entry: dict[str, Any]) -> Any:
+        return (in_own_words if entry["kind"] in PEOPLES_WORDS else pseudonymiser).pseudonymise_free_text(entry)
+
     cleaned = {
         "state.json": pseudonymiser.pseudonymise_fields,
         "final.json": lambda rows: pseudonymiser.pseudonymise_free_text(pseudonymiser.pseudonymise_fields(rows)),
-        "timeline.json": pseudonymiser.pseudonymise_free_text,
+        "timeline.json": lambda entries: list(map(clean_entry, entries)),
     }
     for name in (name for name in (*whole, *cleaned) if (source / name).exists()):
         if name in whole:

@@ -125,7 +125,7 @@ def build_exercise_event_log_form(form_data: ExerciseAuditFormData) -> Iterator[
 def _describe_impact_on_clients(summary: RunSummary) -> str:
     sentences, money = summary.verdict.summary, sum_money_of_lost_operations(summary)
     lines = [sentences.get("noticed", NONE)]
-    if summary.trainee_drill_record:
+    if summary.trainee_drill_record or summary.exercise_timeline:
         lines = [labelled(_("Longest outage"), summary.outages_text)]
     elif not summary.had_people and (summary.verdict.figures.get("simulated") or summary.had_planned_stop):
         lines.append(_("The lab simulated the people's steps in these times; real staff need longer."))
@@ -168,7 +168,9 @@ def _build_exercise_phase_table_rows(summary: RunSummary) -> Iterator[Sequence[s
         ]
     )
     broken_off = bool(
-        summary.verdict.finding_of_checker("completed") or summary.verdict.finding_of_checker("assertions")
+        summary.verdict.finding_of_checker("completed")
+        or summary.verdict.finding_of_checker("assertions")
+        or (summary.exercise_timeline and not summary.exercise_timeline.has_returned)
     )
     ending = (
         "record.broken_off"

@@ -1,9 +1,11 @@
 """The summary of one run for the dossier's forms."""
 
+from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta, tzinfo
 from functools import cached_property
+from math import inf
 from pathlib import Path
 from typing import Any
 
@@ -143,6 +145,8 @@ class RunSummary:
         if record := self.trainee_drill_record:
             seconds = record.get("standstill_s") if record.get("solved") else None
             return [GroupOutage(_("all clients"), seconds, self.drill.allowed_outage_s, 0, None)] if self.drill else []
+        if self.exercise_timeline:
+            return list(_list_department_outages(self.exercise_timeline, self.run_data.limits.rto_s))
         finding = self.verdict.finding_of_checker("outage")
         groups = list_group_outages(self.run_data) if finding and finding.figures else []
         return [group._replace(name=translate_host_names(group.name)) for group in groups]
@@ -263,6 +267,16 @@ class RunSummary:
             format_clause_id(clause) for clause in self.clauses if checker in checks.get(clause, ())
         )
         return concerned or self.verdict.procedure.partition("-")[0]
+
+
+def _list_department_outages(timeline: ExerciseTimeline, limit_s: float) -> Iterator[GroupOutage]:
+    """Yield each department's longest time from a fault to its next patient, on whichever system."""
+    waits = [wait for wait in timeline.department_wait_times() if not wait.excused]
+    for name in dict.fromkeys(wait.department for wait in waits):
+        longest = max(inf if wait.seconds is None else wait.seconds for wait in waits if wait.department == name)
+        yield GroupOutage(
+            department_display_name(name), None if longest == inf else round(longest, 1), limit_s, 0, None
+        )
 
 
 def describe_fault_and_servers(entry: TimelineEntry[FaultDetail]) -> Text:

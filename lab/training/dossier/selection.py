@@ -71,7 +71,13 @@ def find_previous_exercise(run: RunMetadata) -> StoredRun | None:
         for candidate in reversed(list_runs_usable_as_evidence())
         if candidate.run.trigger == run.trigger and candidate.run.started < run.started
     )
-    return next(filter(_is_finished, read_trusted_runs(earlier)), None)
+    return next((other for other in read_trusted_runs(earlier) if _is_finished(other) and had_its_fault(other)), None)
+
+
+def had_its_fault(run: StoredRun) -> bool:
+    """Return False for an exercise that was closed before its fault, as after a test of the phones."""
+    finding = run.verdict.finding_of_checker("departments-served") if run.verdict else None
+    return not run.run.exercise or bool(finding and finding.figures)
 
 
 def select_runs_by_name(names: Sequence[str]) -> list[StoredRun]:

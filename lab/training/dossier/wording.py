@@ -33,6 +33,7 @@ WORDING = {
     "engine.standin": _("the lab's stand-in (not Oracle)"),
     "engine.oracle-xe": _("Oracle Database XE 21c"),
     "engine.oracle-free": _("Oracle Database Free 23"),
+    "host.lab": _("the lab's machine"),
     "host.dbserver-a": _("database server A"),
     "host.dbserver-b": _("database server B"),
     "host.appserver-1": _("first application server"),

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta, tzinfo
 from typing import Literal
 
 from pydantic import BaseModel, ConfigDict, Field
@@ -23,7 +23,7 @@ from lab.results.exercise_details import (
 from lab.results.timeline import Kind
 from lab.training.dossier.form import UNPRINTABLE
 from lab.training.exercises import role_cards
-from lab.training.exercises.desk import ParticipantServiceDesk
+from lab.training.exercises.desk import ParticipantServiceDesk, PatientVisit
 from lab.training.exercises.programme import ExerciseConfig, ParticipantPosition, ParticipantRole
 from lab.training.exercises.relay import ParticipantRequestProxy
 from lab.training.exercises.state import ExerciseState
@@ -74,6 +74,7 @@ class ExerciseCoordinator:
         close: A function that ends the exercise.
         last: The timeline of the previous exercise, for comparison.
         lab: The option `--lab NAME` to append to displayed commands. It is empty for the default lab.
+        zone: The servers' time zone, which the record uses too.
     """
 
     exercise: ExerciseState
@@ -83,10 +84,11 @@ class ExerciseCoordinator:
     close: Callable[[], object]
     last: ExerciseTimeline | None = None
     lab: str = ""
+    zone: tzinfo = UTC
     desks: dict[ParticipantPosition, ParticipantServiceDesk] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self.zero = datetime.now() - timedelta(seconds=self.exercise.now())
+        self.zero = datetime.now(UTC) - timedelta(seconds=self.exercise.now())
 
     @property
     def programme(self) -> ExerciseConfig:
@@ -101,15 +103,12 @@ class ExerciseCoordinator:
         `workplaces` is keyed by department. `reference_data` is the application's reference data.
         """
         written: dict[str, WaitingPatient] = {}
+        visits: list[PatientVisit] = []
         for seat in (seat for seat in self.programme.seats if seat.role is ParticipantRole.DESK):
             name, hours = seat.department, self.programme.departments[seat.department]
-            pack = [
-                number
-                for form in self.forms[name][:1]
-                for number in generate_form_serial_numbers(form, name, hours, forms=self.forms)
-            ]
+            packs = [generate_form_serial_numbers(form, name, hours, forms=self.forms) for form in self.forms[name]]
             self.desks[seat] = ParticipantServiceDesk(
-                seat, workplaces[name], self.exercise, self.relay, reference_data, pack, written
+                seat, workplaces[name], self.exercise, self.relay, reference_data, packs, written, visits
             )
 
     def role_card_lines(self, department: str) -> dict[str, list[str]]:
@@ -117,8 +116,8 @@ class ExerciseCoordinator:
         return role_cards.role_card_instruction_ids_by_phase(department, self.programme.level, self.forms)
 
     def format_local_time(self, elapsed_s: float) -> str:
-        """Format seconds since the run's start as local time."""
-        return f"{self.zero + timedelta(seconds=elapsed_s):%H:%M:%S}"
+        """Format seconds since the run's start as the servers' time."""
+        return f"{(self.zero + timedelta(seconds=elapsed_s)).astimezone(self.zone):%H:%M:%S}"
 
     def record_participant_joined(self, participant: ParticipantPosition) -> None:
         """Record in the timeline that a participant has joined the exercise, unless it is already recorded."""
@@ -148,7 +147,9 @@ class ExerciseCoordinator:
         exercise = self.exercise
         return {
             "sign": lambda: exercise.add_timeline_event(
-                Kind.SIGNED, SignInDetail(who=action.required_field_text("who")), participant
+                Kind.SIGNED,
+                SignInDetail(who=action.required_field_text("who"), replaces=exercise.signed_in_name(participant)),
+                participant,
             ),
             "feedback": lambda: exercise.add_timeline_event(
                 Kind.FEEDBACK,

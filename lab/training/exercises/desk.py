@@ -1,15 +1,17 @@
 """One person's desk: the patient in front of it, on the system or on paper, and the forms that are entered later."""
 
 import asyncio
+import json
 import random
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from functools import partial
+from functools import cached_property, partial
 
 import httpx
 
 from lab.core.errors import BadInput, StepFailed
+from lab.core.text import COMMA, _
 from lab.plan.areas import HospitalArea
 from lab.results.exercise_details import FormEntryDetail, PaperFormDetail
 from lab.results.timeline import Kind
@@ -18,8 +20,15 @@ from lab.training.exercises.programme import ParticipantPosition
 from lab.training.exercises.relay import ParticipantRequestProxy, RequestDestination
 from lab.training.exercises.state import ExerciseStage, ExerciseState, SystemInUse
 from lab.training.exercises.words import format_message
-from lab.training.exercises.workplace import DepartmentApplicationInterface, PatientTask, Values, WaitingPatient
+from lab.training.exercises.workplace import (
+    DepartmentApplicationInterface,
+    PatientTask,
+    Values,
+    WaitingPatient,
+    normalise_typed_text,
+)
 
+PAPER_KEY = "PAPER-"  # begins the key of a request that names its paper form
 RETRY_S = 3.0  # seconds until the colleagues try again to send a patient on
 
 
@@ -51,8 +60,9 @@ class ParticipantServiceDesk:
 
     Attributes:
         reference_data: The application's reference data: staff, schedules and catalogues.
-        numbers: The serial numbers of the department's paper forms.
+        packs: The serial numbers of each kind of the department's paper forms.
         written: A map from each used form's serial number to its patient. All desks share this map.
+        visits: The visits whose task has been shown, oldest first. All desks share this list.
         line: For each phase on the role card, how many instructions the participant has read.
     """
 
@@ -61,14 +71,20 @@ class ParticipantServiceDesk:
     exercise: ExerciseState
     relay: ParticipantRequestProxy
     reference_data: Values
-    numbers: Sequence[str]
+    packs: Sequence[Sequence[str]]
     written: dict[str, WaitingPatient]
+    visits: list[PatientVisit]
     case: PatientVisit | None = None
     served: int = 0
     line: dict[str, int] = field(default_factory=dict)
     preparing: asyncio.Task[None] | None = None
     _next_at: float = 0.0
-    _keys: set[str] = field(default_factory=set)
+    _sent: dict[str, tuple[PatientVisit | None, str]] = field(default_factory=dict)  # by key: the visit and the form
+
+    @cached_property
+    def numbers(self) -> list[str]:
+        """The serial numbers of all the department's paper forms, the usual kind first."""
+        return [number for pack in self.packs for number in pack]
 
     @property
     def system_in_use(self) -> SystemInUse:
@@ -137,7 +153,8 @@ class ParticipantServiceDesk:
         """
         case, counting, route = self.case, self.exercise.awaited_transition, self.route
         answer = await self.relay.send_get_request(route, f"{path}?{query}" if query else path) if route else None
-        if answer and answer.is_success and case and case.errand and case.errand.path == path:
+        if answer and answer.is_success and case and case.errand and case.errand.path == path and case is self.case:
+            self._record_entry(case.form, "")
             self._record_patient_served(case, counting)
         return answer
 
@@ -148,22 +165,48 @@ class ParticipantServiceDesk:
 
         `browser_key` is the idempotency key that the browser sent. Return None if there is no response.
         """
-        case, counting, key = (
-            self.case,
-            self.exercise.awaited_transition,
-            self.relay.derive_idempotency_key(self.seat.name, browser_key),
-        )
         if not (route := self.route):
             return None
-        if case and case.errand and case.errand.path == path and key not in self._keys:
-            if case.form:
-                self.exercise.add_timeline_event(Kind.ENTERING, FormEntryDetail(form=case.form, key=key), self.seat)
-            case.keys.add(key)
-        self._keys.add(key)  # sent again later, it must not count for the next patient
+        counting = self.exercise.awaited_transition
+        # The page's key for a paper form is its number, also after a typing error was corrected.
+        content = json.dumps(body, sort_keys=True) if browser_key.startswith(PAPER_KEY) else ""
+        key = self.relay.derive_idempotency_key(self.seat.name, browser_key + content)
+        if key not in self._sent:  # sent again later, it must not count for the next patient
+            self._sent[key] = visit, form = self._find_visit_and_form(route.system, path, browser_key, body)
+            if form:
+                self.exercise.add_timeline_event(Kind.ENTERING, FormEntryDetail(form=form, key=key), self.seat)
+            if visit:
+                visit.keys.add(key)
         answer = await self.relay.send_and_record_attempt(route, self.seat.name, operation, path, key, body)
-        if answer and answer.is_success and case and key in case.keys:
-            self._record_patient_served(case, counting, key)
+        if answer and answer.is_success:
+            visit, form = self._sent[key]
+            self._sent[key] = visit, ""  # the answer to a repetition is no second entry
+            self._record_entry(form, key)
+            if visit:
+                self._record_patient_served(visit, counting)
         return answer
+
+    def _find_visit_and_form(
+        self, system: SystemInUse, path: str, browser_key: str, body: Values
+    ) -> tuple[PatientVisit | None, str]:
+        """Return the visit of the patient whom a request names, and the paper form that it enters, if any.
+
+        A request enters the form of its patient. One with a form's number in the hospital's own field enters that
+        form, unless the form's patient is another one in the database.
+        """
+        latest_first = (visit for visit in (self.case, *reversed(self.visits)) if visit and visit.system is system)
+        visit = next((item for item in latest_first if item.errand and item.errand.is_done_by(path, body)), None)
+        if visit and visit.form:
+            return visit, visit.form
+        if not browser_key.startswith(PAPER_KEY) or self.exercise.step is not ExerciseStage.BACK:
+            return visit, ""
+        number = self._find_form(browser_key.removeprefix(PAPER_KEY).partition("/")[0])
+        has_own_patient = any(item.form == number for item in self.visits)
+        return visit, number if number in self.written and not has_own_patient else ""
+
+    def _record_entry(self, form: str, key: str) -> None:
+        if form:
+            self.exercise.add_timeline_event(Kind.ENTERED, FormEntryDetail(form=form, key=key), self.seat)
 
     def record_paper_form(self, patient_number: int, typed_serial: str) -> None:
         """Record that the current patient was served with a paper form.
@@ -199,11 +242,16 @@ class ParticipantServiceDesk:
 
         Raise BadInput if the department has no such form.
         """
-        text = typed_serial.strip().upper()
+        if number := self._find_form(typed_serial):
+            return number
+        ranges = COMMA.join(_("{} to {}", context="forms").format(pack[0], pack[-1]) for pack in self.packs)
+        raise BadInput(format_message("refused.form_unknown", ranges or "-"))
+
+    def _find_form(self, typed_serial: str) -> str:
+        """Return the full number, or "". Digits alone mean the usual kind of form."""
+        text = normalise_typed_text(typed_serial)
         short = int(text) if re.fullmatch("[0-9]{1,6}", text) else None
-        if match := next((number for number in self.numbers if text == number or short == int(number[3:])), None):
-            return match
-        raise BadInput(format_message("refused.form_unknown", *(self.numbers[:1] or "-"), *(self.numbers[-1:] or "-")))
+        return next((number for number in self.numbers if text == number or short == int(number[3:])), "")
 
     def _generate_patient(self) -> WaitingPatient:
         sex, language = "FM"[self.served % 2], self.exercise.programme.language
@@ -217,11 +265,12 @@ class ParticipantServiceDesk:
         try:
             carry = partial(self.relay.send_as_simulated_staff, destination, self.seat.name)
             visit.errand = await self.workplace.prepare_patient_task(visit.patient, self.reference_data, carry)
+            self.visits.append(visit)
         except StepFailed:
             visit.stuck = True
             self._next_at = self.exercise.now() + RETRY_S if visit is self.case else 0.0
 
-    def _record_patient_served(self, visit: PatientVisit, transition: str, key: str = "") -> None:
+    def _record_patient_served(self, visit: PatientVisit, transition: str) -> None:
         """Count the patient as served, and set the time at which the next patient arrives.
 
         `transition` names the repair or change of emergency level that was current when the request was sent.
@@ -231,7 +280,5 @@ class ParticipantServiceDesk:
             return
         self.case, self.served = None, self.served + 1
         self._next_at = self.exercise.now() + self.exercise.programme.pause
-        if visit.form:
-            self.exercise.add_timeline_event(Kind.ENTERED, FormEntryDetail(form=visit.form, key=key), self.seat)
         if transition and transition == self.exercise.awaited_transition:
             self.exercise.add_timeline_event_once(Kind.SERVED, self.seat, transition)

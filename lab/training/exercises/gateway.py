@@ -16,6 +16,7 @@ from starlette.requests import ClientDisconnect
 
 from lab.core.errors import BadInput, LabError
 from lab.core.text import _, local
+from lab.rehearsal.runner import RunResult
 from lab.training.console.app import SECURITY_HEADERS
 from lab.training.exercises.coordinator import ExerciseCoordinator, SubmittedParticipantAction
 from lab.training.exercises.desk import ParticipantServiceDesk
@@ -45,12 +46,16 @@ class ExerciseWebGateway:
     Attributes:
         codes: Each participant's access code, which is printed on their role card.
         tokens: Each participant's session cookie value. New values are generated at each start.
+        result: The judged run. Once it is set, every page shows it, and nothing else is served.
+        informed: The seats that have been sent the result.
     """
 
     coordinator: ExerciseCoordinator
     codes: Mapping[ParticipantPosition, str]
     tokens: dict[ParticipantPosition, str] = field(init=False)
     views: PageRenderer = field(init=False)
+    result: RunResult | None = None
+    informed: set[ParticipantPosition] = field(default_factory=set)
 
     def __post_init__(self) -> None:
         self.tokens, self.views = (
@@ -79,7 +84,8 @@ class ExerciseWebGateway:
             seat := _find_participant_by_secret(self.codes, request.path_params["code"].lower().translate(LOOKALIKES))
         ):
             raise Forbidden
-        self.coordinator.record_participant_joined(seat)
+        if not self.result:
+            self.coordinator.record_participant_joined(seat)
         answer = RedirectResponse(f"/as/{seat.role}", 303, SECURITY_HEADERS)
         answer.set_cookie(_cookie_name(seat.role), self.tokens[seat], COOKIE_SECONDS, secure=True, httponly=True)
         return answer
@@ -97,6 +103,11 @@ class ExerciseWebGateway:
 
     async def _serve_role_page(self, request: Request) -> Response:
         seat = self._authenticate_participant(request, request.path_params["role"])
+        if self.result and request.method == "POST":
+            raise BadInput(_("The exercise is closed"))
+        if self.result:
+            self.informed.add(seat)
+            return HTMLResponse(self.views.render_result_page(seat, self.result), headers=SECURITY_HEADERS)
         if request.method != "POST":
             return HTMLResponse(self.views.render_participant_page(seat), headers=SECURITY_HEADERS)
         try:
@@ -112,6 +123,8 @@ class ExerciseWebGateway:
             self.coordinator.desks[self._authenticate_participant(request, ParticipantRole.DESK)],
             request.scope["path"],
         )
+        if self.result:
+            raise Forbidden
         if request.method == "GET" and desk.workplace.is_readable_path(path):
             return self._build_relayed_response(desk, path, await desk.relay_get_request(path, request.url.query))
         if request.method != "POST" or not (operation := desk.workplace.operation_for_path(path)):

@@ -113,7 +113,8 @@ class SimulatedParticipants:
                     desk.record_paper_form(case.patient.number, forms[-1] if forms else "")
             elif case and (case.errand or case.stuck):
                 key = key if case.keys else uuid.uuid4().hex
-                if not await self._serve_current_patient(desk, key):
+                is_served = await self._serve_current_patient(desk, key)
+                if not is_served and not exercise.has_timeline_mark(Kind.REPORTED, desk.seat, exercise.change):
                     exercise.record_fault_report(desk.seat)
             elif not case and forms and exercise.step is ExerciseStage.BACK:
                 desk.begin_paper_form_entry(forms.pop())

@@ -5,20 +5,24 @@ import socket
 import threading
 from collections.abc import Awaitable, Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 
 import uvicorn
 
-from lab.core.errors import MachineNotReady
+from lab.core.errors import MachineNotReady, TimedOut
 from lab.core.settings import listen_address
 from lab.core.text import _
 from lab.core.wait import deliberate_sleep_async, wait_until
+from lab.rehearsal.runner import RunResult
+from lab.results.timeline import Kind
 from lab.training.exercises.coordinator import ExerciseCoordinator
 from lab.training.exercises.folder import FILE, ExerciseFolder
 from lab.training.exercises.gateway import ExerciseWebGateway
 from lab.training.exercises.listener import ConnectionLimitingSocket
+from lab.training.exercises.programme import ParticipantRole
 
 Work = Callable[[threading.Event], Awaitable[object]]  # lasts until the event is set
+RESULT_S = 12  # longer than a page waits for an answer before it asks again
 SHUTDOWN_GRACE_S = 8  # seconds for requests that are under way at the end
 
 
@@ -40,11 +44,31 @@ def bind_web_server_socket(folder: ExerciseFolder) -> ConnectionLimitingSocket:
 
 
 @contextmanager
-def serve_exercise_pages(coordinator: ExerciseCoordinator, folder: ExerciseFolder) -> Iterator[None]:
+def serve_exercise_pages(coordinator: ExerciseCoordinator, folder: ExerciseFolder) -> Iterator[ExerciseWebGateway]:
     """Run the exercise's HTTPS server in a background thread while the `with` block runs."""
-    app = ExerciseWebGateway(
-        coordinator, {seat: folder.participant_sign_in_code(seat) for seat in folder.programme.seats}
-    ).create_web_app()
+    codes = {seat: folder.participant_sign_in_code(seat) for seat in folder.programme.seats}
+    gateway = ExerciseWebGateway(coordinator, codes)
+    with _serve(gateway, folder, coordinator):
+        yield gateway
+
+
+def show_result(gateway: ExerciseWebGateway, folder: ExerciseFolder, result: RunResult) -> None:
+    """Serve once more, until the big screens and the instructor have the result, or for RESULT_S.
+
+    Their pages still ask for news. The result is stored already, so a port that was taken meanwhile is no error.
+    """
+    gateway.result, exercise = result, gateway.coordinator.exercise
+    seats = (seat for seat in gateway.codes if seat.role in (ParticipantRole.SCREEN, ParticipantRole.INSTRUCTOR))
+    waiting = {seat for seat in seats if exercise.has_timeline_mark(Kind.JOINED, seat)}
+    with suppress(MachineNotReady, TimedOut), _serve(gateway, folder, None):
+        wait_until(lambda: waiting <= gateway.informed, RESULT_S, _("the big screen to show the result"))
+
+
+@contextmanager
+def _serve(
+    gateway: ExerciseWebGateway, folder: ExerciseFolder, coordinator: ExerciseCoordinator | None
+) -> Iterator[None]:
+    app = gateway.create_web_app()
     certificate, bound = folder.certificate(), bind_web_server_socket(folder)
     server = uvicorn.Server(
         uvicorn.Config(
@@ -73,10 +97,10 @@ def serve_exercise_pages(coordinator: ExerciseCoordinator, folder: ExerciseFolde
 
 
 @contextmanager
-def run_in_background_event_loop(coordinator: ExerciseCoordinator, work: Work) -> Iterator[None]:
+def run_in_background_event_loop(coordinator: ExerciseCoordinator | None, work: Work) -> Iterator[None]:
     """Run the async function `work` in a background thread while the `with` block runs.
 
-    Afterwards, tell `work` to stop, shut down the coordinator, and re-raise any error from `work`.
+    Afterwards, tell `work` to stop, shut down the coordinator if there is one, and re-raise any error from `work`.
     """
     over = threading.Event()
 
@@ -84,8 +108,9 @@ def run_in_background_event_loop(coordinator: ExerciseCoordinator, work: Work) -
         try:
             await work(over)
         finally:
-            coordinator.close()
-            await coordinator.shut_down()
+            if coordinator:
+                coordinator.close()
+                await coordinator.shut_down()
 
     with ThreadPoolExecutor(1, "hall") as pool:
         ended = pool.submit(asyncio.run, main())

@@ -7,6 +7,7 @@ import time
 from collections.abc import Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime
 from typing import Any
 
 from lab.core.privacy import mask_secrets
@@ -38,9 +39,10 @@ from lab.training.drills.session import DrillSession
 from lab.training.drills.state import DrillState, to_bilingual_json
 from lab.training.exercises.coordinator import ExerciseCoordinator
 from lab.training.exercises.folder import ExerciseFolder
+from lab.training.exercises.gateway import ExerciseWebGateway
 from lab.training.exercises.players import SimulatedParticipants
 from lab.training.exercises.relay import ParticipantRequestProxy
-from lab.training.exercises.server import run_in_background_event_loop, serve_exercise_pages
+from lab.training.exercises.server import run_in_background_event_loop, serve_exercise_pages, show_result
 from lab.training.exercises.state import ExerciseStage, ExerciseState, SystemInUse
 from lab.training.exercises.words import format_message
 from lab.training.exercises.workplace import ExercisesPlugin, load_department_app_interfaces
@@ -49,6 +51,13 @@ from lab.workload.ledger import ClientRequestLogWriter
 TIMEOUT_S = 12 * 3600.0  # seconds after which a forgotten exercise closes by itself
 BACKBONE_FAULT = FaultAndTarget("cut-lan", Target.EVERYTHING)
 REFUSED_REQUESTS = ("hint", "done", "stop")  # of a drill's commands
+COMMANDS = {  # the events of a drill that the staff cause, as they have typed them
+    "typed": "{what}",
+    "power-on": "lab drill power {where} on",
+    "power-off": "lab drill power {where} off",
+    "engineer": "lab drill call {where} {what}",
+    "told": "lab drill tell {where} {what}",
+}
 
 
 @dataclass(kw_only=True)
@@ -67,6 +76,7 @@ class ExerciseSession(DrillSession):
     timeout: float = TIMEOUT_S
     exercise: ExerciseState = field(init=False)
     _stored: int = 0
+    _gateway: ExerciseWebGateway | None = None
     _switching: threading.Lock = field(default_factory=threading.Lock)
 
     def run_exercise_and_sign_records(self, say: Say) -> RunResult:
@@ -80,9 +90,12 @@ class ExerciseSession(DrillSession):
             )
             self.drill_state.update_drill_json(zone=server_utc_offset(self.replica), names={}, pid=os.getpid())
             try:
-                return rehearse(Hospital(self.replica), scenario, self._run_session, say)
+                result = rehearse(Hospital(self.replica), scenario, self._run_session, say)
             finally:
                 shutil.rmtree(self.drill_state.folder, ignore_errors=True)
+        if self._gateway:
+            show_result(self._gateway, self.folder, result)
+        return result
 
     def _run_session(self, hospital: Hospital) -> None:
         self.context = context = hospital.context
@@ -94,7 +107,7 @@ class ExerciseSession(DrillSession):
             try:
                 with (
                     ManualStepResponder(self.drill_state.requests_folder, self.handle_request),
-                    self._serve_pages_or_simulate_participants(self._create_coordinator()),
+                    self._serve_pages_or_simulate_participants(self._create_coordinator()) as self._gateway,
                 ):
                     self.work.began = time.time()
                     self.drill_state.update_drill_json(began=self.work.began)
@@ -126,10 +139,13 @@ class ExerciseSession(DrillSession):
             load_timeline(find_previous_exercise(run)),
             f" --lab {name}" * (name != DEFAULT_NAME),
         )
+        coordinator.zone = datetime.strptime(self.drill_state.read_drill_json()["zone"], "%z").tzinfo or UTC
         coordinator.create_participant_service_desks(places, lists)
         return coordinator
 
-    def _serve_pages_or_simulate_participants(self, coordinator: ExerciseCoordinator) -> AbstractContextManager[None]:
+    def _serve_pages_or_simulate_participants(
+        self, coordinator: ExerciseCoordinator
+    ) -> AbstractContextManager[ExerciseWebGateway | None]:
         return (
             run_in_background_event_loop(
                 coordinator, SimulatedParticipants(coordinator, self._perform_drill_solution_actions).simulate_exercise
@@ -195,6 +211,9 @@ class ExerciseSession(DrillSession):
                 wait_until(server.is_application_working, 60, _("the emergency server to answer"))
                 self.fallback.restore_main_system()
             elif self.trouble:
+                if self._collect_recovery_status()["solved"]:
+                    setting = replace(self.exercise.setting, repaired_by_staff=True)
+                    context.record.folder.update_run_json(lambda run: replace(run, exercise=setting))
                 self._remove_faults_and_start_servers()
                 OfflineWorkSimulation(context).repair_main_system()
             self.fallback = None
@@ -216,9 +235,11 @@ class ExerciseSession(DrillSession):
             record.add_timeline_entries(
                 *(TimelineEntry(at, Kind.PHASE, name, "", end, detail) for name, at, end in afternoon.phases(change))
             )
-        for number, entry in enumerate(event for event in self.drill_state.events() if event.kind == "typed"):
-            command = mask_secrets(entry.what)
-            typed = CommandDetail(host=entry.where, said=command)
+        events = (event for event in self.drill_state.events() if event.kind in COMMANDS)
+        emergency = [host.name for host in self.replica.topology.group("emergency")]  # that call is the switch itself
+        for number, entry in enumerate(event for event in events if event.what not in emergency):
+            command = mask_secrets(COMMANDS[entry.kind].format(where=entry.where, what=entry.what))
+            typed = CommandDetail(host=entry.where if entry.kind == "typed" else "lab", said=command)
             record.add_timeline_entry(Kind.TYPED, record.from_unix_time(entry.at), typed, name=str(number))
 
     # ---- for the information department

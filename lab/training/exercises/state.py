@@ -167,9 +167,8 @@ class ExerciseState:
 
         If there is no outage now, the report is recorded as a false alarm.
         """
-        self.add_timeline_event_once(
-            Kind.REPORTED, participant, self.change if self.step in (ExerciseStage.DOWN, ExerciseStage.DECLARED) else ""
-        )
+        change = self.change if self.step in (ExerciseStage.DOWN, ExerciseStage.DECLARED) else ""
+        self.add_timeline_event(Kind.REPORTED, LevelChangeDetail(change=change), participant)
 
     def record_it_assessment(self, participant: ParticipantPosition, assessment: str) -> None:
         """Record in the timeline what the IT department told the managers about the failure (`assessment`)."""

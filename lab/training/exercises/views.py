@@ -7,6 +7,8 @@ from typing import Any
 from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from lab.core.text import _, local
+from lab.rehearsal.runner import RunResult
+from lab.results.run_data import load_run_data
 from lab.training.dossier import exercise_results
 from lab.training.dossier.words import department_display_name, role_card_instruction_text, split_row_into_cells
 from lab.training.drills.words import format_minutes_seconds
@@ -26,6 +28,7 @@ class PageRenderer:
 
     coordinator: ExerciseCoordinator
     _pages: Environment = field(init=False)
+    _stored_keys: set[str] | None = None
 
     def __post_init__(self) -> None:
         language = self.coordinator.programme.language
@@ -71,6 +74,13 @@ class PageRenderer:
         if desk := self.coordinator.desks.get(participant):
             desk.assign_next_patient_if_due()
         return self._pages.get_template(f"{participant.role}.html.j2").render(seat=participant, desk=desk)
+
+    def render_result_page(self, participant: ParticipantPosition, result: RunResult) -> str:
+        """Render the verdict and the losses, with the paper forms as the database holds them."""
+        if self._stored_keys is None:
+            self._stored_keys = exercise_results.list_stored_keys(load_run_data(result.path))
+        page = self._pages.get_template("closed.html.j2")
+        return page.render(seat=participant, verdict=result.verdict, stored_keys=self._stored_keys)
 
     def render_no_response_page(self) -> str:
         """Render the page shown when the hospital's application does not respond."""

@@ -90,7 +90,7 @@ WORDING = wording.WORDING | {
         "The desks move to the emergency server once, after the command group has declared level 2."
     ),
     "refused.not_back": _("Forms are entered when the main system is back."),
-    "refused.form_unknown": _("Your department's forms are numbered {} to {}."),
+    "refused.form_unknown": _("Your department's forms are numbered {}."),
     "refused.form_used": _("Form {} was used for another patient. Check the number."),
     "refused.form_blank": _("Form {} was not used. Check the number."),
     "refused.drill": _("This is an exercise. The command group declares its end, and `lab exercise close` closes it"),

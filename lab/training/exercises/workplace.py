@@ -1,5 +1,6 @@
 """What an exercise needs to know of a department's desk."""
 
+import unicodedata
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Protocol
@@ -34,12 +35,31 @@ class PatientTask:
         fields: The form's labels, and the values to enter.
         path: The path of the request that serves the patient.
         body: That request's body; None for a look-up.
+        patient_field: The field of the body that says which patient is meant, such as `patient.name`.
     """
 
     step: str
     fields: Sequence[tuple[str, object]]
     path: str
     body: Values | None
+    patient_field: str
+
+    def is_done_by(self, path: str, body: Values) -> bool:
+        """Tell whether a request is this task's, and for this patient."""
+        if path != self.path or self.body is None:
+            return False
+        return self._read_patient(body) == self._read_patient(self.body)
+
+    def _read_patient(self, body: Values) -> str:
+        value: Any = body
+        for name in self.patient_field.split("."):
+            value = value.get(name) if isinstance(value, dict) else None
+        return normalise_typed_text(str(value))
+
+
+def normalise_typed_text(text: str) -> str:
+    """Return a typed name or number in half-width capitals, and without spaces."""
+    return "".join(unicodedata.normalize("NFKC", text).upper().split())
 
 
 class DepartmentApplicationInterface(Protocol):

@@ -6,11 +6,20 @@ const PERIOD = 1500, PATIENCE = 8000, SHOWN = 6000; // milliseconds
 const toast = document.getElementById("toast");
 const sections = (page) => Array.from(page.querySelector("main").children);
 const known = new Map(sections(document).map((section) => [section.id, section.outerHTML]));
-let quietAt = 0, reloadAt = 0, latest = 0;
+let quietAt = 0, reloadAt = 0, latest = 0, isClosed = false;
 
 function say(text) {
   toast.textContent = text;
   quietAt = Date.now() + SHOWN;
+}
+
+// A section may change while a person types into it, as the decision does when its owner signs in.
+function keepTyped(old, fresh) {
+  for (const field of old.querySelectorAll("textarea")) {
+    const what = field.form.elements.what.value;
+    const twin = fresh.querySelector(`form:has([name=what][value="${what}"]) textarea[name=${field.name}]`);
+    if (twin && what !== "handle") twin.value = field.value;
+  }
 }
 
 async function refresh() {
@@ -22,11 +31,18 @@ async function refresh() {
     if (number !== latest) return;
     if (!answer.ok) return say(text);
     const page = new DOMParser().parseFromString(text, "text/html");
+    if (page.body.dataset.closed) {
+      isClosed = true;
+      return document.body.replaceWith(page.body);
+    }
     if (page.body.dataset.seat !== document.body.dataset.seat) return location.reload(); // another card was scanned
     for (const section of sections(page)) {
       if (known.get(section.id) === section.outerHTML) continue;
       known.set(section.id, section.outerHTML);
-      document.getElementById(section.id).replaceWith(section);
+      const old = document.getElementById(section.id);
+      keepTyped(old, section);
+      old.replaceWith(section);
+      if (section.querySelector(".urgent")) scrollTo(0, 0); // above the patient, whom it must not cover
     }
     if (Date.now() > quietAt || toast.textContent === document.body.dataset.offline) toast.textContent = "";
   } catch (problem) {
@@ -71,9 +87,13 @@ function tendFrame() {
 
 async function poll() {
   await refresh();
-  setTimeout(poll, PERIOD);
+  if (!isClosed) setTimeout(poll, PERIOD);
 }
 
+// The page may change between the two taps of a double tap, so that the second hits another button.
+document.addEventListener("click", (event) => {
+  if (event.detail > 1 && event.target.closest("form button")) event.preventDefault();
+});
 document.addEventListener("submit", submitted);
 setInterval(tendFrame, 300);
 setTimeout(poll, 300);

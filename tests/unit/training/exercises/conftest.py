@@ -1,5 +1,6 @@
 """An exercise's room without a replica: two fake applications, the real gateway, and a real ledger."""
 
+import re
 import time
 from collections.abc import Iterator
 from contextlib import ExitStack
@@ -86,10 +87,13 @@ class ExerciseDriver:
 
 
 @pytest.fixture
-def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> ExerciseFolder:
+def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch, request: pytest.FixtureRequest) -> ExerciseFolder:
+    """An exercise in Chinese. Its parameter, if any, has the departments."""
     for name, value in {"STATE": tmp_path / "state", "RUNS": tmp_path / "runs", "LANG": "en"}.items():
         monkeypatch.setenv(f"LAB_{name}", str(value))
-    (tmp_path / FILE).write_bytes(Path(__file__).with_name(FILE).read_bytes())
+    text = Path(__file__).with_name(FILE).read_text(encoding="utf-8")
+    text = re.sub("departments: .*", f"departments: {request.param}", text) if hasattr(request, "param") else text
+    (tmp_path / FILE).write_text(text, encoding="utf-8")
     return ExerciseFolder.read(tmp_path, SAMPLE)
 
 

@@ -4,6 +4,7 @@ import asyncio
 import re
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, datetime, timedelta, timezone
 
 import pytest
 
@@ -188,3 +189,74 @@ def test_simulated_participants_complete_the_exercise(
     assert all(wait.seconds for wait in afternoon.department_wait_times())
     assert afternoon.reconcile_paper_forms()[1:] == ([], [])
     assert all(span.end for change in afternoon.level_change_names for span in afternoon.phases(change))
+
+
+def return_with_forms(room, seat, *numbers):
+    room.go_down_to_paper()
+    for patient, typed in enumerate(numbers, 1):
+        room.page(seat)
+        assert room.do(seat, "write", number=patient, said=typed) == ""
+    assert room.declare(3) == ""
+    room.exercise.record_system_switch(SystemInUse.MAIN)
+
+
+def missing_and_doubled(room):
+    forms = room.exercise.timeline.reconcile_paper_forms(room.systems[SystemInUse.MAIN].rows)
+    assert forms == room.exercise.timeline.reconcile_paper_forms()
+    return [[int(number[3:]) for number in numbers] for numbers in forms[1:]]
+
+
+def test_a_form_counts_as_often_as_the_database_has_its_patient(room):
+    return_with_forms(room, "cashier-1", "1", "2")
+    room.do("cashier-1", "enter", said="1")
+    first = room.errand("cashier-1")
+    for key in ("once", "once", "again"):
+        room.ask("cashier-1", first.path, first.body, idempotency_key=key).raise_for_status()
+    room.do("cashier-1", "enter", said="2")
+    second = room.errand("cashier-1")
+    room.ask(
+        "cashier-1", second.path, second.body | {"prescription_id": 987654}, idempotency_key="x"
+    ).raise_for_status()
+    assert missing_and_doubled(room) == [[2], [1]]
+    room.serve("cashier-1").raise_for_status()
+    assert missing_and_doubled(room) == [[], [1]]
+
+
+@pytest.mark.parametrize("folder", [{"doctor": 1}], indirect=True)
+def test_a_form_is_entered_by_the_hospitals_own_field_also_after_a_typo(room):
+    usual, request, *_ = (pack[0] for pack in room.desk("doctor-1").packs)
+    wide = "".join(chr(ord(sign) + 0xFEE0) for sign in request.lower())
+    return_with_forms(room, "doctor-1", "１", wide)
+    assert sorted(room.desk("doctor-1").written) == sorted([usual, request])
+    errand, main = room.errand("doctor-1"), room.systems[SystemInUse.MAIN]
+    main.mode = "503"
+    room.ask("doctor-1", errand.path, errand.body | {"note": "typo"}, idempotency_key=f"PAPER-{usual}")
+    main.mode = "ok"
+    for _ in range(2):
+        room.ask("doctor-1", errand.path, errand.body, idempotency_key=f"PAPER-{usual}").raise_for_status()
+    body = {"registration_id": errand.body["registration_id"], "item_id": 1}
+    room.ask("doctor-1", "/api/examinations", body, idempotency_key=f"PAPER-{request}/1").raise_for_status()
+    assert missing_and_doubled(room) == [[], []]
+    assert_whole(room)
+
+
+def test_each_report_is_kept_and_only_the_instructor_learns_that_it_is_false(room):
+    for _ in range(2):
+        room.do("cashier-1", "report")
+    room.inject()
+    room.do("cashier-1", "report")
+    assert [room.page(seat).count("<time>") for seat in ("command-1", "instructor-1")] == [3, 3]
+    assert [room.page(seat).count("误报") for seat in ("command-1", "instructor-1")] == [0, 2]
+
+
+def test_a_corrected_name_replaces_the_mistyped_one(room):
+    room.do("information-centre-1", "sign", who="赵主人")
+    room.do("information-centre-1", "assess", said="阵列坏了")
+    assert 'value="赵主人"' in room.page("information-centre-1")
+    room.do("information-centre-1", "sign", who="赵主任")
+    assert "赵主人" not in room.page("command-1")
+
+
+def test_the_pages_show_the_servers_time(hall):
+    hall.zone, hall.zero = timezone(timedelta(hours=8)), datetime(2026, 3, 5, 6, tzinfo=UTC)
+    assert hall.format_local_time(61) == "14:01:01"
