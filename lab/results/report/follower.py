@@ -22,16 +22,17 @@ STALE_AFTER_S = 20.0  # seconds without a new record, after which a run counts a
 def find_folder_of_run_in_progress(lab_name: str) -> Path | None:
     """Return the folder of the lab's newest run that is still being written, or None."""
     root = runs_root_folder()
-    newest = [max(folder.glob("2*"), default=None) for top in (root, root / "drills") for folder in top.glob("*/")]
-    alive = [path for path in newest if path is not None and _is_run_in_progress(path, lab_name)]
+    runs = (path for top in (root, root / "drills") for path in top.glob("*/2*"))  # a newer one may be another lab's
+    alive = [path for path in runs if _is_run_in_progress(path, lab_name)]
     return max(alive, key=lambda path: path.name, default=None)
 
 
 def _is_run_in_progress(run_folder: Path, lab_name: str) -> bool:
     try:
-        written = time.time() - (run_folder / "history.jsonl").stat().st_mtime < STALE_AFTER_S
+        if time.time() - (run_folder / "history.jsonl").stat().st_mtime >= STALE_AFTER_S:
+            return False
         metadata = RunMetadata.from_json(json.loads(read_file(run_folder / "run.json")))
-        return written and (metadata.state, metadata.lab) == (RUNNING, lab_name)
+        return (metadata.state, metadata.lab) == (RUNNING, lab_name)
     except OSError, ValueError, RunDataIncomplete, BadInput:
         return False
 

@@ -28,6 +28,7 @@ from lab.results.store import StoredRun, stored_runs
 from lab.training.console.classroom import InstructorAction, TraineeLabCollection
 from lab.training.console.view import CachedLabStatusView
 from lab.training.console.words import WORDS
+from lab.training.dossier.selection import server_time_zone, start_time
 from lab.training.drills.words import format_minutes_seconds
 
 routes = APIRouter()
@@ -145,7 +146,7 @@ def get_instructor_page(request: Request, console: ConsoleDependency, live: bool
 
     If `live` is true, return only the parts of the page that the browser refreshes automatically.
     """
-    return _render_page(request, "desk.html.j2", seats=console.classroom.seats(), live=live, lab="")
+    return _render_page(request, "desk.html.j2", classroom=console.classroom, live=live, lab="")
 
 
 async def _parse_instructor_action(request: Request) -> InstructorAction:
@@ -170,6 +171,8 @@ def post_instructor_action(
     if wanted.action == "seat":
         console.classroom.add_trainee_lab(wanted.lab)
     language = _choose_language(request)
+    if wanted.action == "remove":
+        return {"said": local(console.classroom.remove_trainee_lab(wanted, language), language)}
     return {"said": local(console.classroom.get_trainee_lab(wanted.lab).perform_action(wanted, language), language)}
 
 
@@ -208,6 +211,7 @@ def get_outage_trends_page(request: Request) -> Response:
         rehearsals=_build_trend_charts(runs, _choose_language(request)),
         runs=runs[: -MAX_RECENT_RUNS - 1 : -1],
         name=_format_chart_title,
+        started=lambda run: f"{start_time(run).astimezone(server_time_zone(run)):%Y-%m-%d %H:%M}",
     )
 
 

@@ -3,40 +3,46 @@
 import subprocess
 import sys
 import threading
+from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
+from pathlib import Path
 from time import monotonic
 from typing import Any, Literal
 
 from pydantic import BaseModel
 
-from lab.core.errors import BadInput, LabBusy
-from lab.core.settings import selected_site_folder, state_root_folder
+from lab.core.errors import BadInput, LabBusy, LabError
+from lab.core.settings import runs_root_folder, selected_site_folder, state_root_folder
 from lab.core.text import Language, Text, _, labelled
 from lab.provision.built import FILE as BUILD_RECORD
 from lab.provision.hospital import SiteReplica
 from lab.replica.faults.catalogue import fault_title, load_fault_definitions
-from lab.replica.faults.registry import read_unhealed_faults_file
+from lab.replica.faults.registry import get_fault_by_name, read_unhealed_faults_file
+from lab.results.seal.runs import DRILL
 from lab.site.lab_name import load_saved_lab_settings
 from lab.site.loader import read_site
 from lab.training.console.fault_groups import group_faults
-from lab.training.console.view import CachedLabStatusView
+from lab.training.console.view import CachedLabStatusView, TimedCache
 from lab.training.console.words import WORDS
 from lab.training.drills import words
 from lab.training.drills.course import supported_drills
 from lab.training.drills.debrief import VERDICTS, build_debriefing_text
 from lab.training.drills.drill import get_drill_by_name, require_known_name
-from lab.training.drills.register import PERSONAL_FIELDS, parse_trainee_name
+from lab.training.drills.register import PERSONAL_FIELDS, parse_trainee_name, read_drill_results
 from lab.training.drills.state import SECRET_EVENT_KINDS
 from lab.training.drills.status_lights import server_display_name
 
 MAX_EVENTS_SHOWN = 12  # of a trainee's events
+CAUSES = ("fault", "rescued")  # events that name the drill's own fault; those of added ones are the instructor's own
+REPAIR_CHECK_S = 5.0
 DOUBLE_CLICK_S = 2.0  # the same action within this time after its reply is not performed again
 
 
 class InstructorAction(BaseModel):
     """A form posted from the instructor's page. `action` is the pressed button."""
 
-    action: Literal["seat", "start", "stop", "hint", "reveal", "strike", "heal", "heal_added"]
+    action: Literal["seat", "remove", "start", "stop", "hint", "reveal", "strike", "heal", "heal_added"]
     lab: str
     drill: str = ""
     who: str = ""
@@ -72,6 +78,19 @@ class TraineeLabController:
     _performing: threading.Lock = field(default_factory=threading.Lock)
     _last: PerformedAction | None = None
 
+    def __post_init__(self) -> None:
+        self._repaired = TimedCache(self._find_repaired_faults, REPAIR_CHECK_S)
+
+    def _find_repaired_faults(self) -> set[tuple[str, str]]:
+        """Ask the servers, because a trainee's repair does not change the list of injected faults."""
+        replica, repaired = self.view.replica, set()
+        for name, host in read_unhealed_faults_file(replica):
+            fault = get_fault_by_name(name, replica.settings.site)
+            with suppress(LabError):
+                if not fault.describe_if_present(replica, host):
+                    repaired.add((name, host))
+        return repaired
+
     def form_options(self) -> dict[str, Any]:
         """Return the choices for the selection lists on the instructor's page.
 
@@ -98,11 +117,11 @@ class TraineeLabController:
     def current_status(self) -> dict[str, Any]:
         """Return the state, start time and recent events of the trainee's drill, for the instructor's page.
 
-        Events that would show which fault was injected are omitted.
+        Events that would show the drill's own fault are omitted. `attempt` changes with each new drill.
         """
         drill_state = self.view.drill_state
         facts, running = drill_state.read_drill_json(), drill_state.is_attempt_in_progress()
-        hidden = (*SECRET_EVENT_KINDS, "opened") if drill_state.is_fault_location_hidden() else SECRET_EVENT_KINDS
+        hidden = (*CAUSES, "opened") if drill_state.is_fault_location_hidden() else CAUSES
         events = [
             (event.at - facts.get("began", event.at), words.describe_event(event))
             for event in drill_state.events()
@@ -111,8 +130,14 @@ class TraineeLabController:
         return {
             "state": self._describe_drill_state(facts),
             "began": facts.get("began") if running else 0,
-            "events": events[-MAX_EVENTS_SHOWN:],
+            "events": [] if self._is_replacing_drill(facts) else events[-MAX_EVENTS_SHOWN:],
+            "attempt": facts.get("pid", ""),
         }
+
+    def _is_replacing_drill(self, drill_json: dict[str, Any]) -> bool:
+        """Whether the next trainee's drill is being prepared, while the files are still those of the last one."""
+        is_starting = self._busy.locked() and self._last is not None and self._last.action.action == "start"
+        return is_starting and "result" in drill_json
 
     def describe_active_faults(self) -> list[str]:
         """Return a heading and a line for each fault that is injected and not healed.
@@ -121,6 +146,9 @@ class TraineeLabController:
         """
         drill_state = self.view.drill_state
         faults = read_unhealed_faults_file(self.view.replica)
+        if faults and drill_state.is_attempt_in_progress():
+            repaired = self._repaired()
+            faults = [pair for pair in faults if pair not in repaired]
         notes = [] if faults else [WORDS["no_faults"]]
         events = drill_state.events()
         if drill_state.is_process_active() and not any(event.kind == "looked" for event in events):
@@ -133,7 +161,7 @@ class TraineeLabController:
     def format_debriefing(self) -> str:
         """Return the explanation of the lab's last drill, or an empty string until that drill is scored."""
         facts = self.view.drill_state.read_drill_json()
-        if "passed" not in facts.get("result", {}):
+        if "passed" not in facts.get("result", {}) or self._is_replacing_drill(facts):
             return ""
         try:
             return build_debriefing_text(get_drill_by_name(facts["drill"]), {**facts, **facts["result"]})
@@ -170,6 +198,10 @@ class TraineeLabController:
             return self._start_lab_command(
                 ["drill", "start", "--json", *details], [action.drill], action.language, quiet=True
             )
+        if action.action == "remove":
+            if self.view.drill_state.is_process_active():
+                raise LabBusy(_("A drill is under way"), todo=_("End it first"))
+            return self._start_lab_command(["down"], [], language, quiet=True)
         if action.action in ("strike", "heal", "heal_added") and not self.view.drill_state.is_process_active():
             command = {"strike": ["inject"], "heal": ["heal"], "heal_added": ["heal", "--all"]}[action.action]
             return self._start_lab_command(
@@ -229,6 +261,12 @@ class TraineeLabController:
         return ""
 
 
+def _format_result(entry: Mapping[str, Any], titles: Mapping[str, str]) -> tuple[str, ...]:
+    date = f"{words.unix_time_to_server_datetime(entry['at'], entry['zone']):%Y-%m-%d %H:%M}"
+    result = WORDS["points"].format(entry["points"], VERDICTS[entry["passed"]])
+    return date, entry["who"], entry["staff_number"], titles.get(entry["drill"], entry["drill"]), result
+
+
 class TraineeLabCollection:
     """The collection of trainees' labs that an instructor controls from the web console.
 
@@ -239,6 +277,8 @@ class TraineeLabCollection:
         self.own = view.replica.settings
         self._seats = {self.own.name: TraineeLabController(view)}
         self._added = {self.own.name}
+        self._result_files: list[Path] = []
+        self._results: list[tuple[str, ...]] = []
 
     def seats(self) -> dict[str, TraineeLabController]:
         """Return the labs of this site that have servers now, and those that the instructor has added, by name."""
@@ -256,6 +296,23 @@ class TraineeLabCollection:
         The lab's servers are created later, when its first drill starts.
         """
         self._added.add(load_saved_lab_settings(name).name)
+
+    def remove_trainee_lab(self, action: InstructorAction, language: Language) -> str:
+        """Remove a lab's servers and, once they are gone, its seat. Raise BadInput for the console's own lab."""
+        if action.lab in ("", self.own.name):
+            raise BadInput(_("The console's own lab cannot be removed here"), todo=_("Run `lab down`"))
+        reply = self.get_trainee_lab(action.lab).perform_action(action, language)
+        self._added.discard(action.lab)
+        return reply
+
+    def list_results(self) -> list[tuple[str, ...]]:
+        """Return a row for each drill in the training record, the newest first. Seals are checked when one is added."""
+        files = sorted(runs_root_folder().glob(f"drills/*/2*/{DRILL}.sig"))
+        if files != self._result_files:
+            titles = {drill.id: drill.title for drill in supported_drills(read_site(selected_site_folder()))}
+            self._results = [_format_result(entry, titles) for entry in reversed(read_drill_results())]
+            self._result_files = files
+        return self._results
 
     def get_trainee_lab(self, name: str) -> TraineeLabController:
         """Return the trainee's lab with this name. Raise BadInput for an unknown name.

@@ -6,6 +6,15 @@ const gone = document.getElementById("gone");
 const noConnection = gone.textContent;
 let fetched = performance.now();
 
+// When a seat's next drill has started, nothing that was typed or shown for the last one stays.
+function forgetLastTrainee({ dataset: { lab, attempt } }) {
+  const seat = all("[data-lab]").find((section) => section.dataset.lab === lab);
+  if (!seat || !attempt || seat.dataset.attempt === attempt) return;
+  seat.dataset.attempt = attempt;
+  seat.querySelector("output").textContent = "";
+  for (const name of ["who", "staff_number", "department", "text"]) seat.querySelector(`[name=${name}]`).value = "";
+}
+
 async function refresh() {
   let reason = noConnection;
   try {
@@ -15,6 +24,8 @@ async function refresh() {
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
     reason = page.getElementById("refusal")?.textContent ?? reason;
     if (!answer.ok) throw new Error(reason);
+    if (page.querySelectorAll("[data-lab]").length < all("[data-lab]").length) return location.reload(); // a removed seat
+    page.querySelectorAll("[data-lab]").forEach(forgetLastTrainee);
     for (const fresh of page.querySelectorAll("[data-live]")) {
       const part = document.getElementById(fresh.id);
       if (!part) return location.reload(); // a new seat

@@ -13,9 +13,12 @@ import jinja2
 from lab.core.errors import RunDataIncomplete
 from lab.core.ownership import replace_file
 from lab.core.privacy import mask_script
-from lab.core.text import _, local, reader_language
+from lab.core.text import COLON, SEMICOLON, _, local, reader_language
+from lab.plan.catalogue import read_emergency_plan
+from lab.replica.faults.catalogue import fault_title
 from lab.results.history import ClientRequestState
 from lab.results.run_data import load_run_data
+from lab.results.summary import PLACES
 from lab.verify.answer.comments import drop_comments
 from lab.verify.answer.decision import GO, NO_GO
 from lab.verify.answer.report import ChangeVerificationReport
@@ -26,9 +29,9 @@ from lab.verify.answer.text_report import (
     describe_sensitivity,
     describe_test_conditions,
     latency_table_rows,
-    list_untested_items,
+    list_unrehearsed_procedures,
 )
-from lab.verify.answer.wording import list_advice, list_caveats, list_changed, list_reasons
+from lab.verify.answer.wording import list_advice, list_caveats, list_changed, list_reasons, list_untested_parts
 from lab.verify.change.planned import PlannedProductionChange
 from lab.verify.comparison.measurement import Measurement
 from lab.verify.comparison.trial_runs import ROLLING_BACK
@@ -38,6 +41,11 @@ MEANINGS = {
     NO_GO: _("Do not make this change: it did harm in the trial on a copy of the system."),
 }
 UNDECIDED = _("Do not approve it yet: the trial on a copy of the system could not show that it is safe.")
+WITHOUT_TRIAL = {
+    GO: _("Nothing needed a trial, and the checks found no reason to stop this change."),
+    NO_GO: _("Do not make this change: it failed a check, so no trial was begun."),
+}
+UNDECIDED_WITHOUT_TRIAL = _("Do not approve it yet: no trial on a copy of the system took place.")
 LEAD_S, POINTS = 2, 120  # of the curves: seconds before the fault, and points on each
 
 
@@ -55,7 +63,7 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
         _=_,
         report=report,
         answer=report.decision.answer,
-        meaning=MEANINGS.get(report.decision.answer, UNDECIDED),
+        meaning=_explain_answer(report),
         changed=list_changed(report),
         reasons=list_caveats(report) if report.decision.answer == GO else [first_reason],
         details=[*other_reasons, *list_advice(report)],
@@ -71,7 +79,7 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
         scripts=[
             (path.name, _mask_file(report.change, path, text)) for path, text in report.change.script_texts.items()
         ],
-        not_tried=list(list_untested_items(report)),
+        not_tried=_list_untried_in_words(report),
         conditions=describe_test_conditions(report),
         shown=shown,
         lead=LEAD_S,
@@ -82,6 +90,34 @@ def write_decision_html(report: ChangeVerificationReport, hospital_name: str) ->
     )
     replace_file(path := report.folder / "decision.html", page)
     return path
+
+
+def _explain_answer(report: ChangeVerificationReport) -> str:
+    runs, answer = report.runs, report.decision.answer
+    if runs.modifications or runs.latency.after or any(step.after for step in runs.compared):
+        return MEANINGS.get(answer, UNDECIDED)
+    return WITHOUT_TRIAL.get(answer, UNDECIDED_WITHOUT_TRIAL)
+
+
+def _list_untried_in_words(report: ChangeVerificationReport) -> list[str]:
+    """The board knows the procedures by their titles in the plan, and does not use the command line."""
+    items = list_untested_parts(report)
+    if report.skipped_steps:
+        items.append(SEMICOLON.join(map(_name_step, report.skipped_steps)))
+    if others := list_unrehearsed_procedures(report):
+        titles = SEMICOLON.join(map(read_emergency_plan().title, others))
+        items.append(_("These procedures of the emergency plan: {}").format(titles))
+    return items
+
+
+def _name_step(name: str) -> str:
+    """Put a rehearsal's name, such as `3.1-one-node: freeze, active`, into words. Other names are words already."""
+    procedure, _colon, rest = name.partition(": ")
+    if procedure not in (plan := read_emergency_plan()).procedures:
+        return name
+    trigger, _comma, target = rest.partition(", ")
+    words = COLON.join((plan.title(procedure), fault_title(trigger)))
+    return _("{} ({})").format(words, PLACES.get(target, target)) if target else words
 
 
 def _mask_file(change: PlannedProductionChange, path: Path, text: str) -> str:

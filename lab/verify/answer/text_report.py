@@ -141,12 +141,15 @@ def list_untested_items(report: ChangeVerificationReport) -> Iterator[str]:
     yield from list_untested_parts(report)
     if report.skipped_steps:
         yield _("; ").join(report.skipped_steps)
+    if others := list_unrehearsed_procedures(report):
+        yield _("the procedures {} (--all)").format(COMMA.join(others))
+
+
+def list_unrehearsed_procedures(report: ChangeVerificationReport) -> list[str]:
+    """Return the ids of the plan's procedures for which no rehearsal was planned."""
     rehearsed = {item.procedure for item in (*report.programme.fallbacks, *report.programme.rehearsals)}
     rehearsed |= {INCLUDED_PROCEDURES.get(name, name) for name in rehearsed}
-    if others := [
-        name for name, item in read_emergency_plan().procedures.items() if item.steps and name not in rehearsed
-    ]:
-        yield _("the procedures {} (--all)").format(COMMA.join(others))
+    return [name for name, item in read_emergency_plan().procedures.items() if item.steps and name not in rehearsed]
 
 
 def describe_test_conditions(report: ChangeVerificationReport) -> str:

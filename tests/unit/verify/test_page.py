@@ -5,6 +5,7 @@ from dataclasses import replace
 
 import pytest
 
+from lab.plan.catalogue import read_emergency_plan
 from lab.replica.docker.changes import SaltedHash
 from lab.verify.answer.json_report import format_report_as_json
 from lab.verify.answer.page import write_decision_html
@@ -121,3 +122,16 @@ def test_a_secret_in_a_variable_is_masked(variables, tmp_path):
     report = read_recording("token-6s")
     report.change, report.folder = replace(report.change, variables={"dbservers": variables}), tmp_path
     assert "tiger" not in write_decision_html(report, "").read_text() + str(list_changed(report))
+
+
+def test_the_page_claims_no_trial_that_did_not_run_and_names_procedures_by_title(replica):
+    report = verify(replica, {}, {"sysctl net/a": "1"})
+    report.results["reading"] = [Finding.harm("a table would be dropped")]
+    assert "did harm in the trial" in write_decision_html(report, "").read_text()
+    report.runs.modifications.clear()
+    for step in (report.runs.latency, *report.runs.compared):
+        step.after.clear()
+    summary = write_decision_html(report, "").read_text().split("</section>")[0]
+    assert "no trial was begun" in summary
+    assert not any(name in summary for name in ("3.1-one-node", "dr-failover", "--all"))
+    assert read_emergency_plan().title("dr-failover") in summary

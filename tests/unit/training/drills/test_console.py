@@ -1,6 +1,7 @@
 """The console lets in any browser that has its address, and counts the patients from the ledger."""
 
 import json
+import shutil
 from dataclasses import asdict
 from pathlib import Path
 
@@ -14,6 +15,7 @@ from lab.results.history import ClientRequestState, LedgerRecord
 from lab.results.report import follower as ledger
 from lab.results.report.follower import LiveClientRequestStats, find_folder_of_run_in_progress
 from lab.training.console.app import ConsoleAccessTokens, make_app
+from lab.training.console.classroom import TraineeLabController
 from lab.training.console.view import CachedLabStatusView
 from tests.unit.results.checkers.stored_run import rehearsed
 from tests.unit.training.drills.conftest import Begin, ledger_of
@@ -171,7 +173,9 @@ def test_waiting_patients_are_counted_as_the_ledger_grows(tmp_path: Path, monkey
     history = run / "history.jsonl"
     half = line(9, "ok", "b")
     history.write_text(line(1, "invoke", "a") + line(2, "ok", "a") + line(3, "invoke", "b") + half[:10])
-    assert find_folder_of_run_in_progress("first") == run
+    other = shutil.copytree(run, run.with_name(f"{run.name}-2"))
+    (other / "run.json").write_text((run / "run.json").read_text().replace('"first"', '"third"'))
+    assert [find_folder_of_run_in_progress(name) for name in ("first", "third")] == [run, other]
     assert find_folder_of_run_in_progress("second") is None
     follower = LiveClientRequestStats(run)
     assert follower.refresh_from_ledger()["appserver-1"].served == 1
@@ -199,6 +203,8 @@ def test_outages_are_shown_from_run_to_run(
     assert "长 1.5 秒" in page
     assert page.count("<circle") == 2
     assert "单个数据库节点故障" in page
+    assert "<td>2026-12-02 " in page
+    assert "<td>5.5</td><td>0</td>" in page
 
 
 def test_a_removed_lab_leaves_no_seat(browser: TestClient) -> None:
@@ -208,3 +214,17 @@ def test_a_removed_lab_leaves_no_seat(browser: TestClient) -> None:
     assert settings.name in browser.get("/?token=break").text
     (settings.state / built.FILE).unlink()
     assert settings.name not in browser.get("/desk").text
+
+
+def test_a_seat_is_removed_with_its_lab_but_not_the_consoles_own(browser, monkeypatch):
+    def press(action, lab):
+        return browser.post("/desk", json={"action": action, "lab": lab}, headers={"X-Lab": "console"})
+
+    commands = []
+    monkeypatch.setattr(TraineeLabController, "_start_lab_command", lambda _, *more, **__: commands.append(more) or "")
+    browser.get("/?token=break")
+    press("seat", "second")
+    assert browser.get("/desk").text.count("Remove this seat") == 1
+    assert [press("remove", name).status_code for name in ("hospital", "second")] == [400, 200]
+    assert [command for command, *_ in commands] == [["down"]]
+    assert 'data-lab="second"' not in browser.get("/desk").text

@@ -4,8 +4,10 @@ import re
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
+from markupsafe import escape
 from starlette.testclient import TestClient
 
 from lab.cli import main
@@ -20,6 +22,8 @@ from lab.training.console import classroom
 from lab.training.console.app import ConsoleAccessTokens, make_app
 from lab.training.console.fault_groups import group_faults
 from tests.unit.results.checkers.stored_run import rehearsed
+from tests.unit.training.drills.test_commands import store_in_sealed_run
+from tests.unit.training.drills.test_drills import DRILLS, marked
 
 
 @pytest.fixture
@@ -104,7 +108,17 @@ def test_the_instructor_sees_the_active_faults(browser, fake) -> None:
     assert "cut-lan" not in browser.get("/").text
 
 
-def test_a_drills_own_fault_is_listed_only_after_a_noted_look(browser, begin, fake) -> None:
+@pytest.fixture
+def repaired(monkeypatch):
+    """The servers on which no fault is found any more."""
+    hosts = set()
+    monkeypatch.setattr(classroom, "REPAIR_CHECK_S", -1)
+    fault = SimpleNamespace(describe_if_present=lambda _replica, host: "" if host in hosts else "present")
+    monkeypatch.setattr(classroom, "get_fault_by_name", lambda *_: fault)
+    return hosts
+
+
+def test_a_drills_own_fault_is_listed_only_after_a_noted_look(repaired, browser, begin, fake) -> None:
     begin("nobody-noticed")
     press(browser, "strike", fault="freeze", target="appserver-1")
     _write_unhealed_faults_file(fake, set(fake.active))
@@ -179,3 +193,24 @@ def test_a_drills_report_does_not_say_pass() -> None:
     page = render_report_html(replace(run, run=replace(run.run, purpose="drill")), verdict)
     assert 'class="verdict' not in page
     assert "That is not its score" in page
+
+
+def test_an_added_fault_is_in_the_timeline_and_a_repaired_one_is_no_longer_listed(repaired, browser, begin, fake):
+    begin("nobody-noticed")
+    press(browser, "strike", fault="power-loss", target="appserver-1")
+    _write_unhealed_faults_file(fake, {("power-loss", "appserver-1")})
+    seat = browser.app.state.console.classroom.get_trainee_lab("")
+    assert [text for _seconds, text in seat.current_status()["events"]][0].startswith("Fault on appserver-1")
+    assert "power-loss on appserver-1" in "".join(seat.describe_active_faults())
+    repaired.add("appserver-1")
+    assert "power-loss on appserver-1" not in "".join(seat.describe_active_faults())
+
+
+def test_the_instructor_sees_every_result_with_its_drill_and_date(browser):
+    for who, drill in zip("ab", DRILLS, strict=False):
+        assert f"<td>{who}</td>" not in browser.get("/desk?live=true").text
+        store_in_sealed_run({"who": who, **marked(drill), "at": 1772690400, "zone": "+0800"})
+    rows = re.findall("<tr><td>(.*?)</td><td>(.*?)</td><td></td><td>(.*?)</td>", browser.get("/desk?live=true").text)
+    assert sorted(rows) == [
+        ("2026-03-05 14:00", who, escape(drill.title)) for who, drill in zip("ab", DRILLS, strict=False)
+    ]
