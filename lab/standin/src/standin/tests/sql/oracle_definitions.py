@@ -105,7 +105,8 @@ def _view(node: nodes.View) -> str:
 
 def _type(node: nodes.CreatedType) -> str:
     kind = f"VARRAY ({node.limit})" if node.limit is not None else "TABLE"
-    attributes = ", ".join(f"{quoted(name)} {expression(kind)}" for name, kind in node.attributes)
+    methods = ["MEMBER FUNCTION f RETURN NUMBER"] * node.has_methods  # they are no part of this tree
+    attributes = ", ".join([*(f"{quoted(name)} {expression(kind)}" for name, kind in node.attributes), *methods])
     what = f"OBJECT ({attributes})" if node.element is None else f"{kind} OF {expression(node.element)}"
     return f"{_head(node, node.options)}AS {what}"
 
