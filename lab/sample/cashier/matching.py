@@ -206,15 +206,9 @@ class _Search:
             orders = [order for order in named if order.item_id == item_id]
             if patient and "examination" not in self._decisions:
                 others = [order for order in self._list_open_examinations(item_id, patient) if order not in orders]
-                earlier = [order for order in others if order.created_at <= self._sold_at]
-                orders += sorted(earlier, key=lambda order: order.status == "CHARGED")
-                if len(orders) < quantity and (later := [order for order in others if order not in earlier]):
-                    if later[0].status == "CHARGED":
-                        raise _closed("examination", later[0], *choices)
-                    known = [order for order in (*named, *paid, *orders) if order.status != "CHARGED"]
-                    ids = ",".join(map(str, sorted({order.id for order in (*known, later[0])})))
-                    why = f"examination {later[0].id} was entered after the sale, and may be another request"
-                    raise ImportConflict(why, f"examination={ids}", "examination=none")
+                orders += sorted(
+                    others, key=lambda order: (order.status == "CHARGED", order.created_at > self._sold_at)
+                )
             paid += orders[:quantity]
         for order in (*named, *paid):
             if order.status in ("CHARGED", "CANCELLED"):

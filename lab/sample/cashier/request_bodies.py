@@ -33,7 +33,7 @@ LongText = Annotated[str, Field(max_length=200)]
 Identifier = Annotated[ShortText, _cleaned_by(clean_identifier)]
 
 # A field of a request -> the name of its label on the page.
-AMOUNT_LABELS = {"tendered": "tendered", "cash_before": "cash_before", "counted": "counted_"}
+AMOUNT_LABELS = {"tendered": "tendered", "cash_before": "cash_before"}
 NUMBER_LABELS = {"invoice_no": "invoiceNo", "employee_id": "employee"}
 TEXT_LABELS = {
     "user": "userName", "name": "userName", "password": "password", "code": "code", "told_by": "toldBy",
@@ -45,6 +45,8 @@ TEXT_LABELS = {
 def describe_invalid_field(error: Mapping[str, Any]) -> Text:
     """Turn one of pydantic's errors into a message for the cashier: the field's label, and what to enter."""
     field = error["loc"][1] if len(error["loc"]) > 1 else ""
+    if field == "counted":
+        return labelled(WORDS["counted_"], _("enter yuan, such as 1,200.50 or -12"))
     if field in AMOUNT_LABELS:
         return labelled(WORDS[AMOUNT_LABELS[field]], _("enter yuan from 0 to 10,000,000, such as 1,200.50"))
     if field in NUMBER_LABELS:

@@ -205,6 +205,8 @@ class SalesService:
         if not any(line.item.drug_id for line in sale_price.lines) and not sale.pharmacist:
             return
         pharmacist = find_employee(self._pharmacists, sale.pharmacist)
+        if pharmacist is None and sale.pharmacist:
+            raise BusinessRuleError("no_pharmacist", _("No pharmacist has the staff number {}").format(sale.pharmacist))
         if pharmacist is None:
             raise BusinessRuleError(
                 "no_pharmacist", _("Drugs are priced with the pharmacy: enter the pharmacist's staff number")

@@ -27,6 +27,8 @@ WORDS = {
     "tabCentre": _("Centre F4"),
     "nextNumber": _("Next invoice"),
     "find": _("Pinyin initials or code, Enter; Enter on an empty line: pay"),
+    "notFound": _("No item was found"),
+    "notTaken": _("The item in the search field is not on the invoice: press Enter there, or clear it"),
     "itemCode": _("Code"),
     "item": _("Item"),
     "unitPrice": _("Price"),

@@ -40,6 +40,7 @@ function forget() {
 // After a restart or a pause, the same user goes on with the sale, and learns whether it was charged.
 async function welcome(now) {
   if (now.user.name !== lastUser) forget();
+  if (now.user.role === "centre") tab = "centre";
   lastUser = now.user.name;
   show(now);
   if (sale.sent.size) await resolveDoubt();
@@ -89,7 +90,12 @@ function showReport(told) {
   at("report").replaceChildren(...rows.map((name) => row([word(names[name] || name), textOf(told[name])])));
 }
 const textOf = (value) => value === null ? "—" : Array.isArray(value) ? value.map((one) => [].concat(one).join("–")).join(", ") : String(value);
-const turn = (name) => { tab = name; tell(""); show(situation); };
+function turn(name) {
+  tab = name;
+  tell("");
+  show(situation);
+  at(name).querySelector("input").focus({ preventScroll: true });
+}
 
 const done = (now) => { show(now); tell(word("done"), true); };
 const invoicePath = (number, action) => `invoices/${encodeURIComponent(number)}/${action}`;

@@ -43,12 +43,10 @@ function take() {
 function showLines(edit) {
   at("lines").replaceChildren(...sale.lines.map((line, position) => {
     const quantity = Object.assign(document.createElement("input"), { value: line.quantity, inputMode: "numeric" });
-    quantity.addEventListener("change", () => { line.quantity = quantity.value; price(); });
+    quantity.addEventListener("input", () => { line.quantity = quantity.value; price(); });
     quantity.addEventListener("keydown", (event) => {
       if (event.key !== "Enter") return;
       event.preventDefault();
-      line.quantity = quantity.value;
-      price();
       at("find").focus();
     });
     const drop = Object.assign(document.createElement("button"), { textContent: "×", type: "button", tabIndex: -1 });
@@ -71,7 +69,13 @@ async function price() {
   at("to-pay").textContent = cost.patient_share;
 }
 const content = () => JSON.stringify({ ...fields(at("pay")), lines: pairs() });
+const FIELD_OF_REFUSAL = { no_pharmacist: "pharmacist", same_person: "pharmacist", patient_who: "patient_name", insured_who: "insurance_no" };
 async function charge() {
+  if (at("find").value.trim()) {
+    at("find").focus();
+    return tellUntilEdited(`${word("notCharged")} · ${word("notTaken")}`);
+  }
+  let field = "tendered";
   const body = { ...JSON.parse(content()), key: sale.key, invoice_no: situation.shift.next_no };
   tell(word("charging"));
   at("message").className = "";
@@ -80,10 +84,11 @@ async function charge() {
     const answer = await ask("charge", { ...body, tendered: body.tendered || "0" });
     finishSale(answer.record, answer.state);
   } catch (error) {
+    field = FIELD_OF_REFUSAL[error.code] ?? field;
     await explainFailure(error);
   } finally {
     at("charge").inert = false;
-    (sale.lines.length ? at("pay").tendered : at("find")).focus();
+    (sale.lines.length ? at("pay")[field] : at("find")).focus();
   }
 }
 function finishSale(record, now) {
@@ -124,7 +129,11 @@ at("find").addEventListener("keydown", async (event) => {
   if (!move && !at("find").value) return at("pay").pharmacist.focus();
   await searching;
   if (number !== asked) return;
-  if (!move) return found.length ? take() : void (searching = search());
+  if (!move && found.length) return take();
+  if (!move) {
+    tellUntilEdited(word("notFound"));
+    return void (searching = search());  // the last search may have failed
+  }
   chosen = Math.max(0, Math.min(found.length - 1, chosen + move));
   showFound();
 });

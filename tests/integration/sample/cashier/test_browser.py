@@ -246,3 +246,18 @@ def test_a_failed_download_hides_no_result_and_a_refusal_ends_with_its_cause(pc)
     pc.page.click("#close-batch")
     playwright.expect(pc.page.locator("#problem")).to_contain_text("cannot be downloaded")
     pc.sees("Done", "good")
+
+
+@pytest.mark.thorough
+def test_the_total_follows_the_quantity_and_an_item_that_was_not_taken_stops_the_sale(pc):
+    pc.enter()
+    pc.page.fill("#lines input", "50")
+    playwright.expect(pc.page.locator("#to-pay")).to_have_text("100.00")
+    pc.page.fill("#find", "c000010")
+    pc.charge()
+    pc.sees("The item in the search field is not on the invoice")
+    pc.page.fill("#find", "")
+    pc.submit("pay", pharmacist="P99")
+    pc.sees("No pharmacist has the staff number P99")
+    playwright.expect(pc.page.locator("[name=pharmacist]")).to_be_focused()
+    assert pc.totals() == []

@@ -100,13 +100,12 @@ def test_an_examination_that_the_main_system_charged_before_the_import_is_a_conf
 
 
 @pytest.mark.thorough
-def test_a_request_that_is_entered_later_is_found_by_its_form_or_asked_about(day, anna):
+def test_a_request_that_is_entered_later_is_found_with_or_without_its_number(day, anna):
     first, second, *_ = examination_items(day)
     sell_scans(day, first, number="jc 7", patient_name=anna.name)
-    unnumbered = sell_scans(day, second, patient_name=anna.name)
+    sell_scans(day, second, patient_name=anna.name)
     orders = anna.request(first, key="PAPER-JC7"), anna.request(second)
-    assert f"examination={orders[1]}" in only_conflict(day)
-    assert is_clean(day, (unnumbered["invoice_no"], f"examination={orders[1]}"))
+    assert is_clean(day)
     assert [charge_in_main(day, examination_id=order) for order in orders] == [PAID, PAID]
 
 

@@ -34,6 +34,7 @@ def test_an_invoice_of_the_main_system_stays_paid(day: Day) -> None:
         "op_key": f"{day.parts.identity.source_column_value}-r",
         "id": day.parts.identity.global_row_id(1),
         "of": op_key,
+        "at": day.world.clock().isoformat(),
     }
     entry = {"record": "refund", "invoice_no": taken["invoice_no"], "cashier_id": day.cashier.employee_id}
     for source in ("MAIN", day.parts.identity.source_column_value):

@@ -105,6 +105,7 @@ def test_a_refund_of_somebody_elses_invoice_is_refused(world: World) -> None:
     money = {"total": "-99.00", "insurance_share": "-0.00", "patient_share": "-99.00"}
     own = {"record": "refund", "op_key": "DESKTOP-007-x-r", "source": "DESKTOP-007", "id": 800_700_000_003}
     foreign = {**own, **money, "of": "a key of the main system", "invoice_no": 77, "cashier_id": 11}
+    foreign["at"] = world.clock().isoformat()
     for change, why in (({}, "never charged on it"), ({"source": "MAIN"}, "cannot write records of MAIN")):
         content = Thief(world.directory).file(adding(**{**foreign, **change}))
         assert [why in refusal for refusal in refusals(world, content)] == [True]
@@ -115,7 +116,7 @@ def test_a_refund_above_the_charge_is_refused(world: World) -> None:
 
     def refund(records: Records) -> Records:
         first = records[0]
-        own = {name: first[name] for name in ("source", "invoice_no", "cashier_id")}
+        own = {name: first[name] for name in ("source", "at", "invoice_no", "cashier_id")}
         money = {"total": "-82.00", "insurance_share": "-0.00", "patient_share": "-82.00"}
         back = {"record": "refund", "op_key": f"{first['op_key']}-r", "id": 800_700_000_003, "of": first["op_key"]}
         return [*records, {**own, **money, **back}]
