@@ -56,7 +56,8 @@ def register_chinese_pdf_font(font: str = "", fallback_paths: Sequence[str] = FO
 
 def spell_missing_characters(text: str, font_name: str) -> str:
     """Replace each character that a registered font lacks with its number, such as [U+4DAE]. A PDF would drop it."""
-    glyphs = pdfmetrics.getFont(font_name).face.charToGlyph if font_name == EMBEDDED else range(0x10000)
+    font: object = pdfmetrics.getFont(font_name)
+    glyphs = font.face.charToGlyph if isinstance(font, TTFont) else range(0x10000)
     return "".join(sign if sign.isspace() or ord(sign) in glyphs else _spell(sign) for sign in text)
 
 

@@ -37,9 +37,10 @@ class SignInDetail(ParticipantDetail):
 
 @dataclass(frozen=True, kw_only=True)
 class PaperFormDetail(ParticipantDetail):
-    """The serial number of a paper form."""
+    """The serial number of a paper form. `replaces`: the mistyped number that it corrects, if any."""
 
     form: str
+    replaces: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -193,7 +193,11 @@ class ExerciseTimeline:
         `stored_keys` holds the keys of the operations in the database. If it is None, a form counts as entered
         when a participant reported entering it.
         """
-        written = sorted(mark.detail.form for mark in self.marks_of_kind(Kind.WRITTEN))
+        numbers = set[str]()
+        for mark in self.marks_of_kind(Kind.WRITTEN):
+            numbers.discard(mark.detail.replaces)
+            numbers.add(mark.detail.form)
+        written = sorted(numbers)
         if stored_keys is None:
             entries = self.marks_of_kind(Kind.ENTERED)
         else:  # an entry whose answer was lost counts too; a look-up leaves no operation

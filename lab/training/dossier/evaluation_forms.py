@@ -287,10 +287,8 @@ def _evaluate_staff_response(timeline: ExerciseTimeline) -> Iterator[tuple[int, 
     if kept := [mark.detail.kept for mark in timeline.latest_checklist_ticks()]:
         yield (5, (_("{} of {} observed duties were done").format(sum(kept), len(kept)), all(kept)))
     if injects := timeline.marks_of_kind(Kind.INJECT):
-        yield (
-            6,
-            (_("{} of {} injects were answered").format(len(timeline.marks_of_kind(Kind.HANDLED)), len(injects)), None),
-        )
+        answered = {mark.detail.number for mark in timeline.marks_of_kind(Kind.HANDLED)}
+        yield 6, (_("{} of {} injects were answered").format(len(answered), len(injects)), None)
 
 
 def _build_run_result_row(form_data: ExerciseAuditFormData, summary: RunSummary) -> Sequence[object]:

@@ -97,19 +97,14 @@ def build_observation_tables(timeline: ExerciseTimeline) -> Iterator[Block]:
     if notes := timeline.marks_of_kind(Kind.NOTED):
         yield Heading(_("Observers' notes"))
         yield LINES.join(mark.detail.said for mark in notes)
-    answers = {mark.detail.number: mark for mark in timeline.marks_of_kind(Kind.HANDLED)}
     if injects := timeline.marks_of_kind(Kind.INJECT):
         yield Heading(_("Injects"))
-        exchanges = [(mark, answers.get(number)) for number, mark in enumerate(injects)]
-        handled = [
-            (department_display_name(mark.detail.to), mark.detail.said)
-            + (
-                (answer.detail.said, format_minutes_seconds(answer.time - mark.time))
-                if answer
-                else (_("not answered"), NONE)
-            )
-            for mark, answer in exchanges
-        ]
+        handled = []
+        for number, inject in enumerate(injects):
+            answers = [answer for answer in timeline.inject_answers if answer.detail.number == number]
+            handling = join_unique((answer.detail.said for answer in answers), LINES) or _("not answered")
+            took = format_minutes_seconds(answers[0].time - inject.time) if answers else NONE
+            handled.append((department_display_name(inject.detail.to), inject.detail.said, handling, took))
         yield build_table(_("Department|Inject|Handling|Time (min:s)"), (16, 36, 36, 12), handled)
 
 

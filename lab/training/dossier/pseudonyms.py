@@ -7,6 +7,7 @@ import hmac
 import json
 import re
 import secrets
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
@@ -189,7 +190,7 @@ def _copy_run_files_pseudonymised(
     def clean_entry(entry: dict[str, Any]) -> Any:
         return (in_own_words if entry["kind"] in PEOPLES_WORDS else pseudonymiser).pseudonymise_free_text(entry)
 
-    cleaned = {
+    cleaned: dict[str, Callable[[Any], Any]] = {
         "state.json": pseudonymiser.pseudonymise_fields,
         "final.json": lambda rows: pseudonymiser.pseudonymise_free_text(pseudonymiser.pseudonymise_fields(rows)),
         "timeline.json": lambda entries: list(map(clean_entry, entries)),

@@ -275,7 +275,11 @@ def _list_department_outages(timeline: ExerciseTimeline, limit_s: float) -> Iter
     for name in dict.fromkeys(wait.department for wait in waits):
         longest = max(inf if wait.seconds is None else wait.seconds for wait in waits if wait.department == name)
         yield GroupOutage(
-            department_display_name(name), None if longest == inf else round(longest, 1), limit_s, 0, None
+            read_emergency_plan().roles.get(name, Text(name, name)),
+            None if longest == inf else round(longest, 1),
+            limit_s,
+            0,
+            None,
         )
 
 

@@ -32,7 +32,7 @@ from lab.training.exercises.workplace import DepartmentApplicationInterface, Val
 
 COMMON_ACTIONS = ("sign", "feedback")
 ALLOWED_ACTIONS = {
-    ParticipantRole.DESK: (*COMMON_ACTIONS, "handle", "report", "confirm", "line", "write", "enter"),
+    ParticipantRole.DESK: (*COMMON_ACTIONS, "handle", "report", "confirm", "line", "write", "rewrite", "enter"),
     ParticipantRole.COMMAND: (*COMMON_ACTIONS, "handle", "declare"),
     ParticipantRole.CENTRE: (*COMMON_ACTIONS, "handle", "assess", "tell"),
     ParticipantRole.OBSERVER: (*COMMON_ACTIONS, "tick", "note"),
@@ -161,6 +161,7 @@ class ExerciseCoordinator:
             "confirm": lambda: self._acknowledge_level_change(participant, action.about),
             "line": lambda: self.desks[participant].line.update({exercise.current_role_card_part: action.number}),
             "write": lambda: self.desks[participant].record_paper_form(action.number, action.said),
+            "rewrite": lambda: self.desks[participant].correct_last_form(action.said),
             "enter": lambda: self.desks[participant].begin_paper_form_entry(action.said),
             "declare": lambda: self._declare_emergency_level(participant, action),
             "assess": lambda: exercise.record_it_assessment(participant, action.required_field_text("said")),
@@ -207,7 +208,9 @@ class ExerciseCoordinator:
         self.exercise.add_timeline_event(Kind.INJECT, detail, participant)
 
     def _answer_surprise_task(self, participant: ParticipantPosition, action: SubmittedParticipantAction) -> None:
-        if action.number in self.unanswered_surprise_tasks(participant):
+        """A colleague may have been quicker. Both answers are kept."""
+        injects = self.exercise.timeline.marks_of_kind(Kind.INJECT)
+        if any(mark.detail.to == participant.department for mark in injects[action.number :][:1]):
             detail = InjectAnswerDetail(number=action.number, said=action.required_field_text("said"))
             self.exercise.add_timeline_event(Kind.HANDLED, detail, participant)
 

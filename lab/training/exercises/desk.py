@@ -218,11 +218,28 @@ class ParticipantServiceDesk:
         if not case or case.system is not SystemInUse.PAPER or case.patient.number != patient_number:
             return  # a second tap
         if self.numbers:
-            if (number := self._resolve_full_form_serial_number(typed_serial)) in self.written:
-                raise BadInput(format_message("refused.form_used", number))
-            self.exercise.add_timeline_event(Kind.WRITTEN, PaperFormDetail(form=number), self.seat)
-            self.written[number] = case.patient
+            self._write_form(typed_serial, case.patient)
         self._record_patient_served(case, self.exercise.awaited_transition)
+
+    @property
+    def correctable_form(self) -> str:
+        """The number that this desk has typed last, until that form is being entered; otherwise empty."""
+        marks = self.exercise.timeline.marks_of_kind(Kind.WRITTEN)
+        number = next((mark.detail.form for mark in reversed(marks) if mark.name == self.seat.name), "")
+        return "" if any(visit.form == number for visit in self.visits) else number
+
+    def correct_last_form(self, typed_serial: str) -> None:
+        """Give this desk's last paper form its right number. Raise BadInput if that is unknown or already used."""
+        wrong = self.correctable_form
+        if wrong and self._find_form(typed_serial) != wrong:
+            self._write_form(typed_serial, self.written[wrong], replaces=wrong)
+            del self.written[wrong]
+
+    def _write_form(self, typed_serial: str, patient: WaitingPatient, replaces: str = "") -> None:
+        if (number := self._resolve_full_form_serial_number(typed_serial)) in self.written:
+            raise BadInput(format_message("refused.form_used", number))
+        self.exercise.add_timeline_event(Kind.WRITTEN, PaperFormDetail(form=number, replaces=replaces), self.seat)
+        self.written[number] = patient
 
     def begin_paper_form_entry(self, typed_serial: str) -> None:
         """Start entering the paper form with the serial number `typed_serial` into the recovered main system.

@@ -2,24 +2,26 @@
 // The page is fetched again every second and a half. Only sections that have changed are replaced, so what a person
 // is typing, and the hospital's page in its frame, stay as they are.
 
-const PERIOD = 1500, PATIENCE = 8000, SHOWN = 6000; // milliseconds
+const PERIOD = 1500, PATIENCE = 8000, SHOWN = 6000, DOUBLE_TAP = 1000; // milliseconds
 const toast = document.getElementById("toast");
 const sections = (page) => Array.from(page.querySelector("main").children);
 const known = new Map(sections(document).map((section) => [section.id, section.outerHTML]));
-let quietAt = 0, reloadAt = 0, latest = 0, isClosed = false;
+let quietAt = 0, reloadAt = 0, latest = 0, isClosed = false, lastSent = {};
 
 function say(text) {
   toast.textContent = text;
   quietAt = Date.now() + SHOWN;
 }
 
-// A section may change while a person types into it, as the decision does when its owner signs in.
-function keepTyped(old, fresh) {
-  for (const field of old.querySelectorAll("textarea")) {
-    const what = field.form.elements.what.value;
-    const twin = fresh.querySelector(`form:has([name=what][value="${what}"]) textarea[name=${field.name}]`);
-    if (twin && what !== "handle") twin.value = field.value;
-  }
+// A section may change while a person types into it, as an inject does when a colleague answers. It then waits.
+const hasUnsentText = (section) => [...section.querySelectorAll("textarea")].some((field) => field.value !== field.defaultValue);
+
+function replace(section) {
+  document.getElementById(section.id).replaceWith(section);
+  if (document.activeElement === document.body) section.querySelector("#patient input[name=said]")?.focus();
+  if (!section.querySelector(".urgent")) return;
+  if (document.activeElement.matches("input, textarea")) document.activeElement.scrollIntoView({ block: "nearest" });
+  else scrollTo(0, 0); // it stands above the patient, whom it must not cover
 }
 
 async function refresh() {
@@ -37,12 +39,9 @@ async function refresh() {
     }
     if (page.body.dataset.seat !== document.body.dataset.seat) return location.reload(); // another card was scanned
     for (const section of sections(page)) {
-      if (known.get(section.id) === section.outerHTML) continue;
+      if (known.get(section.id) === section.outerHTML || hasUnsentText(document.getElementById(section.id))) continue;
       known.set(section.id, section.outerHTML);
-      const old = document.getElementById(section.id);
-      keepTyped(old, section);
-      old.replaceWith(section);
-      if (section.querySelector(".urgent")) scrollTo(0, 0); // above the patient, whom it must not cover
+      replace(section);
     }
     if (Date.now() > quietAt || toast.textContent === document.body.dataset.offline) toast.textContent = "";
   } catch (problem) {
@@ -52,14 +51,17 @@ async function refresh() {
 
 async function submitted(event) {
   event.preventDefault();
-  const form = event.target, button = event.submitter || form.querySelector("button");
+  const form = event.target, button = event.submitter || form.querySelector("button:enabled");
   if (form.dataset.sure && !confirm(form.dataset.sure)) return;
   const values = Object.fromEntries(new FormData(form));
   if (button.name) values[button.name] = button.value;
+  const body = JSON.stringify(values), hadFocus = document.activeElement === button;
+  if (body === lastSent.body && Date.now() < lastSent.at + DOUBLE_TAP) return;
   button.disabled = true;
   try {
     const headers = { "Content-Type": "application/json" };
-    const answer = await fetch(location.pathname, { method: "POST", headers, body: JSON.stringify(values) });
+    const answer = await fetch(location.pathname, { method: "POST", headers, body });
+    lastSent = answer.ok ? { body, at: Date.now() } : {};
     if (answer.ok) form.reset();
     say(answer.ok ? form.dataset.done : answer.status === 409 ? (await answer.json()).error.message : await answer.text());
     await refresh();
@@ -67,6 +69,7 @@ async function submitted(event) {
     say(document.body.dataset.offline);
   }
   button.disabled = false;
+  if (hadFocus && document.activeElement === document.body) button.focus({ preventScroll: true });
 }
 
 // The frame is as high as its page, so that a phone has only one thing to scroll, and the form that the patients need

@@ -8,7 +8,9 @@ from dataclasses import replace
 import pytest
 
 from lab.rehearsal.runner import RunResult
+from lab.results.exercise_details import InjectAnswerDetail, InjectDetail
 from lab.results.store import read_verdict_checking_signature
+from lab.results.timeline import Kind
 from lab.training.exercises.server import serve_exercise_pages, show_result
 from lab.training.exercises.state import SystemInUse
 
@@ -82,3 +84,20 @@ def test_the_big_screen_shows_the_verdict_and_the_losses_after_the_close(hall, l
         pool.submit(show_result, gateway, local_folder, RunResult(run, verdict, run))
         playwright.expect(page.locator("#head")).to_contain_text("未通过")
     playwright.expect(page.locator("#verdict")).to_contain_text(verdict.summary["lost"].in_("zh"))
+
+
+def test_enter_in_the_name_declares_nothing_and_a_colleagues_answer_drops_no_text(hall, local_folder, scan):
+    with serve_exercise_pages(hall, local_folder):
+        hall.exercise.record_outage_start()
+        page = scan("command-1")
+        page.fill("#declare textarea", "还不确定")
+        page.press("#declare [name=who]", "Enter")
+        hall.exercise.add_timeline_event(Kind.INJECT, InjectDetail(to="command", said="记者来电"))
+        page.fill("#inject textarea", "请找发言人")
+        hall.exercise.add_timeline_event(Kind.HANDLED, InjectAnswerDetail(number=0, said="无可奉告"))
+        page.evaluate("refresh()")
+        page.click("#inject button")
+        playwright.expect(page.locator("#inject")).to_be_empty()
+        assert [mark.detail.said for mark in hall.exercise.timeline.inject_answers] == ["无可奉告", "请找发言人"]
+        assert hall.exercise.level == 3
+        page.close()

@@ -260,3 +260,12 @@ def test_a_corrected_name_replaces_the_mistyped_one(room):
 def test_the_pages_show_the_servers_time(hall):
     hall.zone, hall.zero = timezone(timedelta(hours=8)), datetime(2026, 3, 5, 6, tzinfo=UTC)
     assert hall.format_local_time(61) == "14:01:01"
+
+
+def test_the_last_forms_number_can_be_corrected_until_it_is_entered(room):
+    return_with_forms(room, "cashier-1", "1", "3")
+    assert "另一位患者" in room.do("cashier-1", "rewrite", said="1")
+    assert room.do("cashier-1", "rewrite", said="2") == room.do("cashier-1", "enter", said="2") == ""
+    room.serve("cashier-1").raise_for_status()
+    room.do("cashier-1", "rewrite", said="4")
+    assert room.exercise.timeline.reconcile_paper_forms() == (["H03000001", "H03000002"], ["H03000001"], [])
