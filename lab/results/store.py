@@ -6,7 +6,7 @@ import os
 import threading
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import asdict, dataclass, field, replace
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta, timezone
 from pathlib import Path
 from typing import Any
 
@@ -372,3 +372,16 @@ def _replace_symlink(link: Path, target: Path) -> None:
 
 def _now() -> datetime:
     return datetime.now(UTC)
+
+
+def start_time(run: StoredRun) -> datetime:
+    """Return a run's start time, or 1970 if run.json has none."""
+    with contextlib.suppress(ValueError):
+        return datetime.fromisoformat(run.run.started).astimezone(UTC)
+    return datetime.fromtimestamp(0, UTC)
+
+
+def server_time_zone(run: StoredRun) -> timezone:
+    """Return the servers' time zone, or UTC if the run did not record it."""
+    state = run.path / "state.json"
+    return timezone(timedelta(seconds=parse_json_object(read_file(state)).get("zone", 0) if state.exists() else 0))

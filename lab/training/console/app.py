@@ -24,11 +24,10 @@ from lab.plan.clause import Language
 from lab.replica.faults.catalogue import fault_title
 from lab.results.report.page import render_stored_report
 from lab.results.report.trend import build_outage_trend_chart, compare_outage_with_previous_run, trends_by_rehearsal
-from lab.results.store import StoredRun, stored_runs
+from lab.results.store import StoredRun, server_time_zone, start_time, stored_runs
 from lab.training.console.classroom import InstructorAction, TraineeLabCollection
 from lab.training.console.view import CachedLabStatusView
 from lab.training.console.words import WORDS
-from lab.training.dossier.selection import server_time_zone, start_time
 from lab.training.drills.words import format_minutes_seconds
 
 routes = APIRouter()

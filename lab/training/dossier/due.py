@@ -19,11 +19,11 @@ from lab.rehearsal.suites.coverage import ClauseProver, list_claimed_clauses
 from lab.replica.images.engines.registry import get_engine
 from lab.results.records import require
 from lab.results.report.trend import RehearsalKey, key_for_grouping_runs
-from lab.results.store import FINISHED, StoredRun, list_unverified_runs, read_stored_runs
+from lab.results.store import FINISHED, StoredRun, list_unverified_runs, read_stored_runs, start_time
 from lab.results.verdict import Outcome
 from lab.site.loader import read_site
 from lab.site.site import Site
-from lab.training.dossier.selection import list_runs_usable_as_evidence, start_time
+from lab.training.dossier.selection import list_runs_usable_as_evidence
 from lab.training.dossier.words import LINES, format_clause_id, format_message
 
 YEAR_DAYS = 365  # days

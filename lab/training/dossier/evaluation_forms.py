@@ -9,6 +9,7 @@ from lab.core.text import COLON, Text, _, labelled
 from lab.plan.catalogue import read_emergency_plan
 from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.departures import summarise_comparisons
+from lab.results.store import start_time
 from lab.results.summary import describe_wait_for_repair
 from lab.results.timeline import Kind
 from lab.results.verdict import Outcome
@@ -32,7 +33,7 @@ from lab.training.dossier.run_summary import (
     read_trainee_drill_result,
     run_or_trainee_outcome,
 )
-from lab.training.dossier.selection import read_trusted_runs, start_time
+from lab.training.dossier.selection import read_trusted_runs
 from lab.training.dossier.words import (
     LINES,
     NONE,

@@ -12,13 +12,13 @@ from lab.plan.procedure import Procedure
 from lab.results.analysis.exercise_timeline import ExerciseTimeline
 from lab.results.records import require
 from lab.results.report.trend import key_for_grouping_runs
-from lab.results.store import StoredRun, read_stored_runs
+from lab.results.store import StoredRun, read_stored_runs, start_time
 from lab.results.timeline import Kind
 from lab.results.verdict import Outcome, worst_outcome
 from lab.training.dossier.details import Group, HospitalFormDetails, Participant
 from lab.training.dossier.due import ClauseRehearsalStatus
 from lab.training.dossier.run_summary import RunSummary, read_trainee_drill_result, run_or_trainee_outcome
-from lab.training.dossier.selection import had_its_fault, read_trusted_runs, start_time
+from lab.training.dossier.selection import had_its_fault, read_trusted_runs
 from lab.training.dossier.words import (
     department_display_name,
     display_name,

@@ -9,13 +9,12 @@ from lab.core.text import SEMICOLON, Say, _, labelled
 from lab.results.measurement import TITLE, describe_scope
 from lab.results.seal.runs import SEAL_DISCLAIMER
 from lab.results.seal.signature import fingerprint, signing_key
-from lab.results.store import StoredRun
+from lab.results.store import StoredRun, start_time
 from lab.results.verdict import worst_outcome
 from lab.training.dossier.details import read_hospital_form_details
 from lab.training.dossier.form import Block, Heading, PrintableDocument, build_label_value_table, build_signature_table
 from lab.training.dossier.manifest import hash_run_records_and_signer
 from lab.training.dossier.pseudonyms import write_pseudonymised_run
-from lab.training.dossier.selection import start_time
 from lab.training.dossier.word import LETTERHEAD, write_forms_as_docx
 from lab.training.dossier.words import LINES
 from lab.training.dossier.writer import PDF, new_dossier_folder, write_pdf

@@ -7,9 +7,8 @@ from lab.core.ownership import open_folder
 from lab.results.checkers.checker import CHANGE, WITH_PEOPLE
 from lab.results.measurement import is_measurement
 from lab.results.seal.runs import SEAL, SEALED_FILES
-from lab.results.store import LATEST, StoredRun, stored_runs
+from lab.results.store import LATEST, StoredRun, start_time, stored_runs
 from lab.training.dossier.due import ValidRunCriteria
-from lab.training.dossier.selection import start_time
 
 # Until release 2.5, a site's run had the folder `application`.
 LABS_FILES = {*SEALED_FILES, SEAL, f"{SEAL}.sig", "report.html", "logs", "application"}

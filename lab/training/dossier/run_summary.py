@@ -21,11 +21,10 @@ from lab.results.details import FaultDetail, StepDetail
 from lab.results.run_data import RunData
 from lab.results.seal.outline import parse_json_object
 from lab.results.seal.runs import DRILL
-from lab.results.store import StoredRun
+from lab.results.store import StoredRun, start_time
 from lab.results.summary import PLACES, GroupOutage, describe_fault, list_group_outages
 from lab.results.timeline import Kind, TimelineEntry
 from lab.results.verdict import Finding, Outcome, Verdict
-from lab.training.dossier.selection import start_time
 from lab.training.dossier.words import (
     LINES,
     NONE,

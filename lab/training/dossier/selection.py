@@ -1,8 +1,7 @@
 """Which stored runs go into a dossier."""
 
 from collections.abc import Iterable, Iterator, Sequence
-from contextlib import suppress
-from datetime import UTC, date, datetime, timedelta, timezone
+from datetime import date, timedelta
 
 from lab.core.errors import BadInput
 from lab.core.ownership import read_file
@@ -21,23 +20,12 @@ from lab.results.store import (
     list_unverified_runs,
     read_stored_run,
     read_verdict_checking_signature,
+    server_time_zone,
+    start_time,
 )
 
 SAME_DAY_GAP = timedelta(minutes=15)  # runs that begin closer together are of one day, even across midnight
 REHEARSE = _("Run `lab rehearse`")
-
-
-def start_time(run: StoredRun) -> datetime:
-    """Return a run's start time, or 1970 if run.json has none."""
-    with suppress(ValueError):
-        return datetime.fromisoformat(run.run.started).astimezone(UTC)
-    return datetime.fromtimestamp(0, UTC)
-
-
-def server_time_zone(run: StoredRun) -> timezone:
-    """Return the servers' time zone, or UTC if the run did not record it."""
-    state = run.path / "state.json"
-    return timezone(timedelta(seconds=parse_json_object(read_file(state)).get("zone", 0) if state.exists() else 0))
 
 
 def list_runs_usable_as_evidence() -> list[StoredRun]:

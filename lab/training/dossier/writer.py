@@ -17,7 +17,7 @@ from lab.core.text import Say, _, reader_language
 from lab.plan.catalogue import read_emergency_plan
 from lab.plan.letterhead import hospital_name, read_letterhead
 from lab.results.seal.signature import fingerprint, signing_key
-from lab.results.store import StoredRun, ensure_private_runs_folder
+from lab.results.store import StoredRun, ensure_private_runs_folder, server_time_zone, start_time
 from lab.results.verdict import Outcome
 from lab.training.dossier import evaluation_forms, pdf, plan_forms, record_forms
 from lab.training.dossier.controls import build_standards_mapping_rows
@@ -29,7 +29,7 @@ from lab.training.dossier.form import PrintableDocument, form_docx_file_name, to
 from lab.training.dossier.manifest import hash_run_records_and_signer, write_manifest
 from lab.training.dossier.pseudonyms import write_pseudonymised_run
 from lab.training.dossier.run_summary import RunSummary
-from lab.training.dossier.selection import list_runs_usable_as_evidence, server_time_zone, start_time
+from lab.training.dossier.selection import list_runs_usable_as_evidence
 from lab.training.dossier.word import LETTERHEAD, build_default_letterhead, write_forms_as_docx
 from lab.training.dossier.words import LINES, format_date, format_message
 
