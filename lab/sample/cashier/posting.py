@@ -46,7 +46,7 @@ INSERT INTO refunds (id, op_key, source, invoice_id, cashier_id, total, insuranc
 VALUES (:id, :op_key, :source, :invoice_id, :cashier_id, :total, :insurance_share, :patient_share, :created_at)"""
 MARK_REFUNDED = "UPDATE invoices SET status = 'REFUNDED' WHERE id = :id"
 FREE_ID = """
-SELECT CASE WHEN MIN(id) = :id THEN MAX(id) + 1 ELSE :id END FROM {} WHERE id >= :id AND source = :source"""
+SELECT CASE WHEN MIN(id) = :id THEN MAX(id) + 1 ELSE :id END FROM {table} WHERE id >= :id AND source = :source"""
 MONEY = ("total", "insurance_share", "patient_share")
 
 
@@ -72,7 +72,7 @@ def insert_invoice(cursor: oracledb.Cursor, record: Record, decisions: Decisions
 
 def _choose_fields(cursor: oracledb.Cursor, record: Record, table: str) -> dict[str, Any]:
     """Return the columns that invoices and refunds share. A PC that was set up again gives its ids once more."""
-    (free_id,) = cursor.execute(FREE_ID.format(table), id=record["id"], source=record["source"]).fetchone()
+    (free_id,) = cursor.execute(FREE_ID.format(table=table), id=record["id"], source=record["source"]).fetchone()
     fields = {name: record[name] for name in ("op_key", "source", "cashier_id")}
     return {**fields, "id": int(free_id), "created_at": to_database_time(cursor, record["at"])}
 

@@ -96,7 +96,7 @@ def test_a_pseudonymised_copy_passes_and_names_no_patient(tmp_path: Path) -> Non
     )
     (ledger := copy / "history.jsonl").unlink()
     _copy_request_log_pseudonymised(source / ledger.name, ledger, names, real_data=False)
-    _copy_run_files_pseudonymised(source, copy, names)
+    _copy_run_files_pseudonymised(source, copy, names, real_data=False)
     assert CHECKERS["right-answers"](load_run_data(copy)).verdict is Outcome.PASS
     text = ledger.read_text(encoding="utf-8")
     assert not [row["name"] for row in data(recorded("reads"), "patients") if row["name"] in text]
