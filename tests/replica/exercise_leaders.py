@@ -31,6 +31,7 @@ class Leaders:
         names = ("instructor-1", "command-1", "information-centre-1", "observer-1", "observer-2")
         instructor, command, centre, observer, _ = [await scan(browser, cards[name]) for name in names]
         screen = await scan(browser, cards["screen-1"], {"width": 1366, "height": 768})
+        instructor.on("dialog", lambda dialog: dialog.accept())
         return cls(instructor, command, centre, observer, screen)
 
     async def begin(self, desks: Sequence[Person]) -> None:
@@ -51,6 +52,7 @@ class Leaders:
         await asyncio.to_thread(subprocess.run, shell, check=True, stdin=subprocess.DEVNULL)
         await press(self.centre, "已开放，通知各窗口")
         await self.instructor.get_by_text("正按预案应急作业").wait_for()
+        await self.instructor.locator("#seats .untold").first.wait_for(state="detached")
         for inject in ("患者发火", "重复缴费"):
             await press(self.instructor, inject)
         await self.instructor.locator("#answers p").nth(1).wait_for()
@@ -62,7 +64,7 @@ class Leaders:
 
     async def level_one(self, desks: Sequence[Person]) -> None:
         async def all_have_written() -> bool:
-            return all(len(desk.written) == 2 for desk in desks if desk.name != "nurse")
+            return all(len(desk.written) == 2 or desk.served_without_form for desk in desks)
 
         await self._strike("主干网络中断，建议一级")
         await self._declare("宣布一级响应", "应急服务器也连不上")
@@ -74,9 +76,8 @@ class Leaders:
         await asyncio.gather(*working)
         await self.screen.get_by_text("G01000001").wait_for()
         await picture(self.screen, "results")
-        self.instructor.on("dialog", lambda dialog: dialog.accept())
         await press(self.instructor, "结束演练")
-        await self.screen.get_by_text("连不上演练服务器").wait_for()
+        await self.screen.locator("body[data-closed]").get_by_text("F06000002").first.wait_for()
 
     async def _declare(self, what: str, why: str) -> None:
         await self.command.get_by_label("决策人").fill("王院长")

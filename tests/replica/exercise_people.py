@@ -79,6 +79,7 @@ class Person:
     mishap: Callable[[Person, Callable[[], Awaitable[None]]], Awaitable[None]] | None = None
     entries: Callable[[list[str]], list[str]] = list
     written: list[str] = field(default_factory=list)
+    served_without_form: bool = False
     page: Page = field(init=False)
     _left: list[str] | None = None
 
@@ -137,6 +138,7 @@ class Person:
         await self.page.evaluate("refresh()")  # a person is slower than the page
 
     async def _report(self) -> None:
+        await self.page.evaluate("tendFrame()")  # the error makes the frame higher, which moves the button
         if await self.page.locator("#report button").count():  # not after the recovery
             await press(self.page, "向信息中心报告故障")
 
@@ -144,6 +146,7 @@ class Person:
         entry = self.page.locator("#patient input[name=said]")
         if not await entry.count():
             await press(self.page, "已处理")
+            self.served_without_form = True
         elif len(self.written) < 2:
             first = await entry.get_attribute("placeholder") or ""
             await entry.fill(number := f"{first[:-1]}{len(self.written) + 1}")

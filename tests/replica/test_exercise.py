@@ -103,6 +103,7 @@ def test_ten_desks_fall_back_to_paper_and_return(lab: SiteReplica, new, tmp_path
         "F06000002",
         "手工单不好找",
         "王院长",
+        "主系统今天无法修复",
         "观察员记录未做到",
         "登记信息，对账后处理",
     ):
