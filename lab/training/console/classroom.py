@@ -17,6 +17,7 @@ from lab.core.settings import runs_root_folder, selected_site_folder, state_root
 from lab.core.text import Language, Text, _, labelled
 from lab.provision.built import FILE as BUILD_RECORD
 from lab.provision.hospital import SiteReplica
+from lab.replica.docker.lock import find_lock_holder
 from lab.replica.faults.catalogue import fault_title, load_fault_definitions
 from lab.replica.faults.registry import get_fault_by_name, read_unhealed_faults_file
 from lab.results.seal.runs import DRILL
@@ -174,6 +175,8 @@ class TraineeLabController:
             return WORDS["practises"].format(drill_json["who"], name)
         if self._busy.locked() or self.view.drill_state.is_process_active():
             return WORDS["busy"]
+        if find_lock_holder(self.view.replica.settings.state):
+            return WORDS["locked"]
         if result := drill_json.get("result"):
             return WORDS["result"].format(drill_json["who"], result["points"], VERDICTS[result.get("passed", False)])
         return WORDS["free"]

@@ -12,7 +12,7 @@ function forgetLastTrainee({ dataset: { lab, attempt } }) {
   if (!seat || !attempt || seat.dataset.attempt === attempt) return;
   seat.dataset.attempt = attempt;
   seat.querySelector("output").textContent = "";
-  for (const name of ["who", "staff_number", "department", "text"]) seat.querySelector(`[name=${name}]`).value = "";
+  for (const name of ["who", "staff_number", "department", "drill", "text"]) seat.querySelector(`[name=${name}]`).value = "";
 }
 
 async function refresh() {
@@ -26,11 +26,14 @@ async function refresh() {
     if (!answer.ok) throw new Error(reason);
     if (page.querySelectorAll("[data-lab]").length < all("[data-lab]").length) return location.reload(); // a removed seat
     page.querySelectorAll("[data-lab]").forEach(forgetLastTrainee);
+    const focused = document.activeElement;
     for (const fresh of page.querySelectorAll("[data-live]")) {
       const part = document.getElementById(fresh.id);
       if (!part) return location.reload(); // a new seat
       if (part.innerHTML !== fresh.innerHTML) part.replaceChildren(...fresh.childNodes);
     }
+    // The start and the end of a drill each hide the form that was just used.
+    if (!focused.checkVisibility()) focused.closest("[data-lab]")?.querySelector("h2").focus();
     fetched = performance.now();
     gone.hidden = true;
   } catch {

@@ -87,6 +87,7 @@ WORDS = {
     "no_fault": _("There is no such fault to heal."),
     "done": _("Done."),
     "busy": _("Busy: preparing or tidying up"),
+    "locked": _("Busy: another command is using this lab"),
     "free": _("No drill"),
     "result": _("{}: {} points, {}"),
     "points": _("{} points, {}"),

@@ -109,6 +109,27 @@ def test_a_double_click_sends_one_request_and_the_reply_keeps_its_lines(page, be
     assert len(posts) == 1
 
 
+def test_the_next_drill_clears_the_form_and_keeps_the_focus_in_its_seat(page, begin: Begin) -> None:
+    page.goto("/?token=break")
+    page.fill("[name=staff_number]", "A1001")
+    page.select_option("[name=drill]", "nobody-noticed")
+    page.focus("[value=start]")
+    begin("nobody-noticed").drill_state.update_drill_json(pid=os.getpid())
+    page.locator("[data-lab] h2:focus").wait_for(timeout=15_000)
+    assert [page.input_value(f"[name={name}]") for name in ("staff_number", "drill")] == ["", ""]
+
+
+def test_a_phone_shows_the_tables_with_whole_words(page) -> None:
+    ended(recording("site-failover"))
+    page.set_viewport_size({"width": 360, "height": 640})
+    page.goto("/?token=break")
+    assert len({cell.bounding_box()["height"] for cell in page.locator(".results th").all()}) == 1
+    page.goto("/trends")
+    boxes = [cell.bounding_box() for cell in page.locator(".recent td").all()]
+    assert boxes
+    assert max(box["x"] + box["width"] for box in boxes) <= 360
+
+
 def test_an_open_page_says_that_there_is_a_new_address(page) -> None:
     page.goto("/?token=look")
     page.context.clear_cookies()  # a restart makes them worthless

@@ -12,6 +12,7 @@ from starlette.testclient import TestClient
 
 from lab.cli import main
 from lab.core.text import VARIABLE
+from lab.replica.docker.lock import lab_lock
 from lab.replica.faults.catalogue import load_fault_definitions
 from lab.replica.faults.registry import _write_unhealed_faults_file
 from lab.results.report.page import render_report_html, write_report
@@ -214,3 +215,11 @@ def test_the_instructor_sees_every_result_with_its_drill_and_date(browser):
     assert sorted(rows) == [
         ("2026-03-05 14:00", who, escape(drill.title)) for who, drill in zip("ab", DRILLS, strict=False)
     ]
+
+
+def test_a_seat_says_that_another_command_uses_its_lab(browser, fake):
+    seat = browser.app.state.console.classroom.get_trainee_lab("")
+    before = seat.current_status()["state"]
+    with lab_lock(fake.settings):
+        assert seat.current_status()["state"] == "Busy: another command is using this lab"
+    assert seat.current_status()["state"] == before
