@@ -43,7 +43,7 @@ DOUBLE_CLICK_S = 2.0  # the same action within this time after its reply is not 
 class InstructorAction(BaseModel):
     """A form posted from the instructor's page. `action` is the pressed button."""
 
-    action: Literal["seat", "remove", "start", "stop", "hint", "reveal", "strike", "heal", "heal_added"]
+    action: Literal["seat", "remove", "start", "stop", "hint", "reveal", "inject", "heal", "heal_added"]
     lab: str
     drill: str = ""
     who: str = ""
@@ -205,8 +205,8 @@ class TraineeLabController:
             if self.view.drill_state.is_process_active():
                 raise LabBusy(_("A drill is under way"), todo=_("End it first"))
             return self._start_lab_command(["down"], [], language, quiet=True)
-        if action.action in ("strike", "heal", "heal_added") and not self.view.drill_state.is_process_active():
-            command = {"strike": ["inject"], "heal": ["heal"], "heal_added": ["heal", "--all"]}[action.action]
+        if action.action in ("inject", "heal", "heal_added") and not self.view.drill_state.is_process_active():
+            command = {"inject": ["inject"], "heal": ["heal"], "heal_added": ["heal", "--all"]}[action.action]
             return self._start_lab_command(
                 ["faults", *command], [] if "--all" in command else [action.fault, action.target], language
             )
@@ -226,7 +226,7 @@ class TraineeLabController:
             case "heal" | "heal_added":
                 which = {"fault": action.fault, "host": action.target} if action.action == "heal" else {}
                 return WORDS["repaired" if drill_state.send_request("heal", **which) else "no_fault"]
-            case "strike":
+            case "inject":
                 drill_state.send_request("add", fault=action.fault, target=action.target)
             case "stop":
                 drill_state.send_request("stop")

@@ -78,7 +78,7 @@ WORDS = {
     "reveal": _("Show the cause (noted)"),
     "fault": _("Fault"),
     "target": _("Server"),
-    "strike": _("Inject"),
+    "inject": _("Inject"),
     "heal": _("Heal"),
     "heal_added": _("Heal all that I added"),
     "active_faults": _("Faults that are injected and not healed:"),

@@ -89,7 +89,7 @@ def test_the_desk_is_accessible_and_offers_possible_targets_only(axe: str, page,
     page.select_option("[name=fault]", "slow-disk")
     assert page.locator("[name=target] option").count() == 2
     with page.expect_response(lambda answer: answer.request.method == "POST"):
-        page.click("[value=strike]")
+        page.click("[value=inject]")
     assert ("slow-disk", "array-disk-1") in session.context.faults.active
     page.add_init_script(STILL)
     page.fill("[name=lab]", "second")

@@ -64,8 +64,8 @@ def test_the_instructor_injects_heals_and_hints_during_a_drill(browser: TestClie
 
     session = begin("nobody-noticed")
     browser.get("/?token=break")
-    assert "可选：array-disk-1" in press("strike", fault="slow-disk", target="appserver-1")
-    press("strike", fault="freeze", target="appserver-1")
+    assert "可选：array-disk-1" in press("inject", fault="slow-disk", target="appserver-1")
+    press("inject", fault="freeze", target="appserver-1")
     assert "蓝屏" in press("reveal")
     press("heal_added")
     press("hint", text="<b>look</b>")

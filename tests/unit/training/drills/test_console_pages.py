@@ -67,7 +67,7 @@ def double_click(browser: TestClient, action: str, **form: str) -> None:
 def test_a_double_click_in_a_drill_acts_once(browser, begin, clock) -> None:
     drill_state = begin("last-gigabyte").drill_state
     fault = {"fault": "freeze", "target": "appserver-1"}
-    for action, form in (("hint", {}), ("reveal", {}), ("strike", fault), ("heal", fault), ("strike", fault)):
+    for action, form in (("hint", {}), ("reveal", {}), ("inject", fault), ("heal", fault), ("inject", fault)):
         double_click(browser, action, **form)
     double_click(browser, "heal_added")
     kinds = [event.kind for event in drill_state.events()]
@@ -82,7 +82,7 @@ def test_a_later_click_gives_the_next_hint(browser, begin, clock) -> None:
     assert len({event.what for event in drill_state.events() if event.kind == "hint"}) == 2
 
 
-@pytest.mark.parametrize("action", ["start", "strike", "heal", "heal_added"])
+@pytest.mark.parametrize("action", ["start", "inject", "heal", "heal_added"])
 def test_a_double_click_starts_one_command(browser, commands, clock, action: str) -> None:
     double_click(browser, action, who="Wang Fang", fault="freeze", target="appserver-1")
     assert len(commands) == 1
@@ -121,7 +121,7 @@ def repaired(monkeypatch):
 
 def test_a_drills_own_fault_is_listed_only_after_a_noted_look(repaired, browser, begin, fake) -> None:
     begin("nobody-noticed")
-    press(browser, "strike", fault="freeze", target="appserver-1")
+    press(browser, "inject", fault="freeze", target="appserver-1")
     _write_unhealed_faults_file(fake, set(fake.active))
     own = "{} on {}".format(*fake.active[0])
     page = browser.get("/desk?live=true").text
@@ -198,7 +198,7 @@ def test_a_drills_report_does_not_say_pass() -> None:
 
 def test_an_added_fault_is_in_the_timeline_and_a_repaired_one_is_no_longer_listed(repaired, browser, begin, fake):
     begin("nobody-noticed")
-    press(browser, "strike", fault="power-loss", target="appserver-1")
+    press(browser, "inject", fault="power-loss", target="appserver-1")
     _write_unhealed_faults_file(fake, {("power-loss", "appserver-1")})
     seat = browser.app.state.console.classroom.get_trainee_lab("")
     assert [text for _seconds, text in seat.current_status()["events"]][0].startswith("Fault on appserver-1")
