@@ -87,6 +87,7 @@ def make_app(view: CachedLabStatusView, tokens: ConsoleAccessTokens, allowed_hos
         loader=FileSystemLoader([HERE, REPORT]), autoescape=True, undefined=StrictUndefined, finalize=local
     )
     pages.filters["duration"] = format_minutes_seconds
+    pages.filters["local"] = local
     pages.globals["_"] = _  # for the report's charts
     app.state.console = WebConsoleSharedObjects(TraineeLabCollection(view), tokens, pages)
     app.add_exception_handler(LabError, _error_response)
@@ -201,8 +202,8 @@ def _render_page(request: Request, template: str, status: int = 200, **values: A
 
 
 @routes.get("/trends", dependencies=[Depends(_authenticate_and_get_role)])
-def get_outage_trends_page(request: Request) -> Response:
-    """Serve the page of recent rehearsals and outage trends."""
+def get_outage_trends_page(request: Request, lab: str = "") -> Response:
+    """Serve the page of recent rehearsals and outage trends. It links back to the screen of `lab`."""
     runs = [run for run in stored_runs() if run.verdict]
     return _render_page(
         request,
@@ -210,7 +211,8 @@ def get_outage_trends_page(request: Request) -> Response:
         rehearsals=_build_trend_charts(runs, _choose_language(request)),
         runs=runs[: -MAX_RECENT_RUNS - 1 : -1],
         name=_format_chart_title,
-        started=lambda run: f"{start_time(run).astimezone(server_time_zone(run)):%Y-%m-%d %H:%M}",
+        started=lambda run: f"{start_time(run).astimezone(server_time_zone(run)):%Y-%m-%d %H:%M %Z}",
+        lab=lab,
     )
 
 

@@ -177,6 +177,8 @@ class TraineeLabController:
             return WORDS["busy"]
         if find_lock_holder(self.view.replica.settings.state):
             return WORDS["locked"]
+        if self.view.is_switched_off():
+            return WORDS["free_and_off"]
         if result := drill_json.get("result"):
             return WORDS["result"].format(drill_json["who"], result["points"], VERDICTS[result.get("passed", False)])
         return WORDS["free"]
@@ -265,7 +267,7 @@ class TraineeLabController:
 
 
 def _format_result(entry: Mapping[str, Any], titles: Mapping[str, str]) -> tuple[str, ...]:
-    date = f"{words.unix_time_to_server_datetime(entry['at'], entry['zone']):%Y-%m-%d %H:%M}"
+    date = f"{words.unix_time_to_server_datetime(entry['at'], entry['zone']):%Y-%m-%d %H:%M %Z}"
     result = WORDS["points"].format(entry["points"], VERDICTS[entry["passed"]])
     return date, entry["who"], entry["staff_number"], titles.get(entry["drill"], entry["drill"]), result
 

@@ -6,10 +6,13 @@ const gone = document.getElementById("gone");
 const noConnection = gone.textContent;
 let fetched = performance.now();
 
-// When a seat's next drill has started, nothing that was typed or shown for the last one stays.
-function forgetLastTrainee({ dataset: { lab, attempt } }) {
+// A reply goes with its drill. When a seat's next drill has started, nothing that was typed for the last one stays.
+function forgetLastTrainee({ dataset: { lab, attempt, began } }) {
   const seat = all("[data-lab]").find((section) => section.dataset.lab === lab);
-  if (!seat || !attempt || seat.dataset.attempt === attempt) return;
+  if (!seat) return;
+  if (seat.dataset.began !== began) seat.querySelector("output").textContent = "";
+  seat.dataset.began = began;
+  if (!attempt || seat.dataset.attempt === attempt) return;
   seat.dataset.attempt = attempt;
   seat.querySelector("output").textContent = "";
   for (const name of ["who", "staff_number", "department", "drill", "text"]) seat.querySelector(`[name=${name}]`).value = "";

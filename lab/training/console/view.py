@@ -73,6 +73,13 @@ class CachedLabStatusView:
         self.replica.reload_standby_setting()
         return self.replica.status(ask_servers=False)
 
+    def is_switched_off(self) -> bool:
+        """Return whether none of the lab's servers is on. False if Docker cannot tell."""
+        try:
+            return self._status().is_switched_off
+        except LabError:
+            return False
+
     def _build_status_screen_content(self) -> StatusScreenContent:
         content = self._build_content_with_servers()
         if self.drill_state.is_fault_location_hidden():
@@ -95,11 +102,11 @@ class CachedLabStatusView:
     def _build_content_with_servers(self) -> StatusScreenContent:
         try:
             status = self._status()
+            lock_holder = find_lock_holder(self.replica.settings.state)
             if status.is_switched_off:
-                return StatusScreenContent(problem=WORDS["down"])
+                return StatusScreenContent(problem=WORDS["locked" if lock_holder else "down"])
             run = find_folder_of_run_in_progress(self.replica.settings.name)
             nodes = find_nodes_running_database(self.replica)
-            lock_holder = find_lock_holder(self.replica.settings.state)
             report = None
             doubt: str = WORDS["paused"]
             if self._may_run_checks(lock_holder, run):

@@ -26,6 +26,7 @@ from lab.rehearsal.run.health import clear_cluster_failures
 from lab.rehearsal.run.people import ManualStepResponder
 from lab.rehearsal.run.scenario import Scenario
 from lab.rehearsal.runner import rehearse
+from lab.replica.docker.containers import SWITCHED_OFF
 from lab.replica.docker.pressure import CpuWaitTimeMeter
 from lab.replica.faults import registry
 from lab.results.checkers.checker import DRILL
@@ -82,6 +83,7 @@ class DrillSession:
         fallback: The system that replaces the failed main system, if the drill uses one.
         areas_without_service: The hospital areas, such as outpatients, whose clients have no service now.
         trouble: The faults injected at the start of the drill, as (fault, host) pairs.
+        injected_while_off: The faults whose server was off before them, as (fault, host) pairs.
         handed_over_s: The second of the run at which the trainee got the ticket. Earlier outages are the fault's.
     """
 
@@ -92,6 +94,7 @@ class DrillSession:
     fallback: FallbackSystem | None = None
     areas_without_service: set[str] = field(default_factory=set)
     trouble: list[tuple[str, str]] = field(default_factory=list)
+    injected_while_off: set[tuple[str, str]] = field(default_factory=set)
     over: threading.Event = field(default_factory=threading.Event)
     timeout: float = TIMEOUT_S
     handed_over_s: float = inf
@@ -369,6 +372,8 @@ class DrillSession:
         for host in hosts:
             require_known_name(host, definition.applicable_hosts(self.replica.topology), _("target"), where=fault)
         began = time.time()
+        while_off = {(fault, host) for host in hosts if self.replica.container(host).status in SWITCHED_OFF}
+        self.injected_while_off |= while_off.difference(self.context.faults.active)
         self.context.faults.inject_or_undo(fault, target, hosts)  # the trainee need not repair a failed injection
         for host in hosts:
             self.drill_state.log_event(event_kind, host, fault, began)
@@ -377,7 +382,7 @@ class DrillSession:
     def _remove_faults_for_instructor(self, fault: str = "", host: str = "") -> list[tuple[str, str]]:
         """Remove the given fault, or by default all faults that the instructor added during the drill.
 
-        Return the removed faults as (fault, host) pairs.
+        Their servers are switched on, unless they were off before. Return the removed faults as (fault, host) pairs.
         """
         present = dict.fromkeys(self.context.faults.active)
         chosen = [pair for pair in present if (pair == (fault, host) if fault else pair not in self.trouble)]
@@ -385,9 +390,11 @@ class DrillSession:
             raise BadInput(words.NO_SPARE_PART.format(host=host))
         for name, at in chosen:
             self.context.faults.heal(name, host=at)
-            self.engineer.switch_on(at)
-            if registry.get_fault_by_name(name, self.replica.settings.site).survives_reboot:
-                registry.wait_for_boot(self.replica, at)  # which heals it, if the server was off
+            if (name, at) not in self.injected_while_off:
+                self.engineer.switch_on(at)
+                if registry.get_fault_by_name(name, self.replica.settings.site).survives_reboot:
+                    registry.wait_for_boot(self.replica, at)  # which heals it, if the server was off
+            self.injected_while_off.discard((name, at))
             self.drill_state.log_event("rescued" if (name, at) in self.trouble else "healed", at, name)
         if chosen:
             clear_cluster_failures(self.replica)

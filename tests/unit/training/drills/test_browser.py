@@ -18,6 +18,7 @@ from standin.tests.wire.node_packages import installed
 from tests.unit.training.dossier.conftest import ended, recording
 
 from .conftest import AREAS, Begin, ledger_of
+from .test_drills import marked
 
 CHROMIUM = shutil.which("chromium")
 pytestmark = [pytest.mark.thorough, pytest.mark.skipif(not CHROMIUM, reason="no chromium: apt-get install chromium")]
@@ -117,6 +118,16 @@ def test_the_next_drill_clears_the_form_and_keeps_the_focus_in_its_seat(page, be
     begin("nobody-noticed").drill_state.update_drill_json(pid=os.getpid())
     page.locator("[data-lab] h2:focus").wait_for(timeout=15_000)
     assert [page.input_value(f"[name={name}]") for name in ("staff_number", "drill")] == ["", ""]
+
+
+def test_a_reply_goes_when_its_drill_ends(page, begin: Begin) -> None:
+    session = begin("nobody-noticed")
+    page.goto("/?token=break")
+    page.click("[value=hint]")
+    page.get_by_text("The trainee sees it").wait_for()
+    session.drill_state.update_drill_json(result=marked(session.drill))
+    page.get_by_text("Wang Fang: 100 points").wait_for(timeout=15_000)
+    assert page.text_content("[data-lab] output") == ""
 
 
 def test_a_phone_shows_the_tables_with_whole_words(page) -> None:

@@ -106,7 +106,7 @@ def test_a_check_that_could_not_be_made_is_not_green(view, checks) -> None:
     checks.found = [Code.NOT_ASKED("crm_mon", "timeout", host="dbserver-b")]
     screen = look_after_checks(view)
     assert screen.overall_status == ("idle", WORDS["partly_checked"])
-    assert tiles(screen)["dbserver-b"] == ("idle", "Unknown")
+    assert tiles(screen)["dbserver-b"] == ("idle", "Unchecked")
 
 
 def test_failed_checks_are_not_green(view, checks, monkeypatch) -> None:

@@ -213,7 +213,7 @@ def test_the_instructor_sees_every_result_with_its_drill_and_date(browser):
         store_in_sealed_run({"who": who, **marked(drill), "at": 1772690400, "zone": "+0800"})
     rows = re.findall("<tr><td>(.*?)</td><td>(.*?)</td><td></td><td>(.*?)</td>", browser.get("/desk?live=true").text)
     assert sorted(rows) == [
-        ("2026-03-05 14:00", who, escape(drill.title)) for who, drill in zip("ab", DRILLS, strict=False)
+        ("2026-03-05 14:00 UTC+08:00", who, escape(drill.title)) for who, drill in zip("ab", DRILLS, strict=False)
     ]
 
 
@@ -223,3 +223,47 @@ def test_a_seat_says_that_another_command_uses_its_lab(browser, fake):
     with lab_lock(fake.settings):
         assert seat.current_status()["state"] == "Busy: another command is using this lab"
     assert seat.current_status()["state"] == before
+
+
+@pytest.mark.parametrize("host", ["appserver-1", "appserver-3"])
+def test_a_heal_leaves_the_power_as_it_was_before_the_fault(browser, begin, fake, host):
+    begin("nobody-noticed")
+    off = set(fake.off)
+    for action in ("inject", "heal"):
+        assert press(browser, action, fault="power-loss", target=host).status_code == 200
+    assert fake.off == off
+
+
+def test_a_server_that_a_repeated_fault_switched_off_does_not_count_as_off_before(browser, begin, clock):
+    session = begin("nobody-noticed")
+    for clock[0] in (10, 20):
+        press(browser, "inject", fault="power-loss", target="appserver-1")
+    assert session.context.faults.active.count(("power-loss", "appserver-1")) == 2
+    assert not session.injected_while_off
+
+
+def test_a_lab_that_is_off_shows_no_result_and_says_when_it_is_being_built(browser, begin, fake, view):
+    session = begin("nobody-noticed")
+    session.drill_state.update_drill_json(result=marked(session.drill))
+    view.look.seconds = view._status.seconds = -1
+    assert "<h3>Wang Fang: 100 points" in browser.get("/desk").text
+    fake.off |= set(fake.topology.hosts)
+    assert "<h3>No drill. The servers are off" in browser.get("/desk").text
+    assert "The lab is not up" in browser.get("/").text
+    with lab_lock(fake.settings):
+        assert "Busy: another command is using this lab" in browser.get("/").text
+
+
+def test_the_trends_lead_back_to_the_seats_own_screen(browser):
+    assert 'href="/trends?lang=en&amp;lab=hospital"' in browser.get("/?lab=hospital").text
+    page = browser.get("/trends?lang=en&lab=hospital").text
+    assert 'href="/?lang=en&amp;lab=hospital"' in page
+    assert 'href="?lang=zh&amp;lab=hospital"' in page
+
+
+def test_the_explanation_shows_commands_as_code(browser, begin):
+    session = begin("nobody-noticed")
+    session.drill_state.update_drill_json(result=marked(session.drill))
+    page = browser.get("/desk?live=true").text
+    assert "<code>lab drill answer" in page
+    assert "`" not in page.partition("<details>")[2].partition("</details>")[0]
