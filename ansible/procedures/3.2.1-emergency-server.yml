@@ -200,7 +200,7 @@
       human_step_who: pharmacy
       human_step_what: dispense by hand what is stamped as paid but unknown to this system, and keep and mark the original
 
-- name: Mend the main database and start it
+- name: Repair the main database and start it
   hosts: localhost
   connection: local
   gather_facts: false

@@ -93,7 +93,7 @@
       human_step_who: departments
       human_step_what: check the stamp, and enter the card number by hand
 
-- name: Mend what failed and start the system
+- name: Repair what failed and start the system
   hosts: localhost
   connection: local
   gather_facts: false

@@ -12,10 +12,10 @@
   gather_facts: false
   tags: [always]
   tasks:
-    - name: Require the second site
+    - name: Require the standby
       ansible.builtin.assert:
         that: groups['standby'] | default([]) | length > 0
-        fail_msg: This lab has no second site. Run `lab up --standby`
+        fail_msg: This lab has no standby database. Run `lab up --standby`
         quiet: true
 
 - name: Preflight of the standby

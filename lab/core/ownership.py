@@ -240,7 +240,9 @@ def _copy_contents(source: Path, destination: Path, skipped: tuple[str, ...]) ->
 
 
 def _make_link_error(path: Path) -> BadInput:
-    return BadInput(_("The lab does not follow this link"), where=str(path), todo=_("Remove it, or name the real path"))
+    return BadInput(
+        _("The lab does not follow this symbolic link"), where=str(path), todo=_("Remove it, or name the real path")
+    )
 
 
 def _is_root() -> bool:

@@ -175,7 +175,7 @@ class Topology:
     def require_second_site(self, needed_by: str) -> None:
         """Raise BadInput if this lab has no second site. `needed_by` names a host, a target or a fault."""
         if not self.settings.standby:
-            raise BadInput(_("This lab has no second site"), where=needed_by, todo=_("Run `lab up --standby`"))
+            raise BadInput(_("This lab has no standby database"), where=needed_by, todo=_("Run `lab up --standby`"))
 
     def group(self, name: str) -> list[Host]:
         """Return the hosts of an inventory group, in inventory order. Raises BadInput for an unknown group."""

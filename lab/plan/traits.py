@@ -22,7 +22,7 @@ class Traits(StrictYamlModel):
     planned_stops: tuple[AllowedStop, ...] = Field(
         ("application", "node-switchover"), description="The stops in its runbook, which its drills allow by default."
     )
-    needs_standby: bool = Field(False, description="Its drills and health checks need the second site.")
+    needs_standby: bool = Field(False, description="Its drills and health checks need the standby.")
     drill_needs: Literal["", "application", "departments", "standby"] = Field("", description="What its drills need.")
     engine_steps: tuple[EngineStep, ...] = Field((), description="It is not rehearsed if one of these has failed.")
     site_script: Literal["", "opening", "merge", "counters"] = Field(

@@ -15,7 +15,7 @@ KINDS = {
     "limit": _("limit"),
 }
 WHO = _("who")
-EXCLUDED = _("struck out")
+EXCLUDED = _("excluded")
 LEVEL = _("level")
 CHECKED = _("procedure {procedure}; checkers: {checkers}")
 NO_CHECKERS = _("none")

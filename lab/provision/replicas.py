@@ -208,7 +208,7 @@ def remove_second_site(replica: SiteReplica, progress: Say = ignore_progress_mes
     """
     with lab_lock(replica.settings), convert_docker_errors():
         restore_site_roles(replica, progress)
-        progress(_("removing the second site and its copy of the database"))
+        progress(_("removing the standby database and its data centre"))
         _remove_standby_servers(replica)
         with standby.convert_broker_errors():
             standby.make_broker_client(replica.topology).release_main_site()

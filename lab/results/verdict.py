@@ -34,7 +34,7 @@ class Unchecked(StrEnum):
 
 
 MARKS = {
-    Unchecked.BEYOND_THE_LAB: _("not checked, beyond the lab"),
+    Unchecked.BEYOND_THE_LAB: _("not checked, not supported"),
     Unchecked.ACCEPTED: _("not checked, accepted in site.yml"),
 }
 EXIT_STATUS = {Outcome.PASS: 0, Outcome.FAIL: 1, Outcome.UNKNOWN: 2}  # a command's exit status

@@ -190,7 +190,7 @@ class SiteFile(StrictYamlModel):
     unread_values: list[Stripped] = Field(
         [], description="The vaults, scripts and plug-ins in inventory/ that the replica shall go without."
     )
-    standby: bool = Field(False, description="Whether your hospital has a standby database in a second site.")
+    standby: bool = Field(False, description="Whether your hospital has a standby database in another data centre.")
     exported: ExportedAccount = Field(
         "", description="The account that the files in schema/ are from, if not the owner."
     )

@@ -136,7 +136,7 @@ def describe_checkers() -> Blocks:
                 yield " ".join(f"*{note}*" for note in notes if notes[note])
 
 
-def describe_links() -> Blocks:
+def describe_health_checks() -> Blocks:
     """List the health checks by the procedures that need them."""
     by_procedures: dict[tuple[str, ...], list[tuple[str, ...]]] = {}
     for function, check in sorted(CHECKS.items(), key=lambda item: (len(item[1].needed_by), tuple(item[1].needed_by))):
@@ -147,7 +147,7 @@ def describe_links() -> Blocks:
         by_procedures.setdefault(tuple(check.needed_by), []).append(row)
     for procedures, rows in by_procedures.items():
         yield "## " + (", ".join(procedures) or "Every procedure, on the servers that its runbook uses")
-        yield format_table(("link", "servers", "it shows that"), sorted(rows))
+        yield format_table(("Check", "Servers", "It shows that"), sorted(rows))
 
 
 def read_limit_meanings() -> dict[str, str]:
@@ -278,7 +278,7 @@ PARTS: dict[str, Callable[..., Blocks]] = {
     "faults": describe_faults,
     "targets": describe_targets,
     "checkers": describe_checkers,
-    "links": describe_links,
+    "health-checks": describe_health_checks,
     "limits": describe_limits,
     "site-file": describe_site_file,
     "oracle-notes": describe_oracle_notes,

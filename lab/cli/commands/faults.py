@@ -25,7 +25,7 @@ REPAIRER_LABELS = {
 }
 OF_UNITS = _("stop:UNIT, kill:UNIT and hang:UNIT fit any systemd unit of any server, as in stop:keepalived")
 ON, ANYWHERE, PLAN = _("on "), _("on any server"), _("plan ")
-NO_SECOND_SITE = _("needs the second site: run `lab up --standby`")
+NO_SECOND_SITE = _("needs the standby: run `lab up --standby`")
 NONE = _("no fault found")
 
 

@@ -19,7 +19,7 @@ from lab.site.loader import read_site
     help=_("Build and start the replica, or repair one that is half built or partly down."),
     epilog="\b\nExample:\n  lab up --lab training --size tiny",
 )
-@option("--standby/--no-standby", default=None, help=_("Add or remove the second site, with the standby database."))
+@option("--standby/--no-standby", default=None, help=_("Add or remove the standby database and its data centre."))
 @add_common_options("new", "json")
 def command(options: Options, standby: bool | None) -> None:
     """Build, start or repair the replica."""

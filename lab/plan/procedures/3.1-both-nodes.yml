@@ -4,7 +4,7 @@ order: 2
 title: {en: Both database nodes fail, zh: 两个数据库节点都故障}
 back_out:
   en: >-
-    If a BMC does not answer, use the server's power button. Pass over an application server that is down. If the array or the database does not
+    If a BMC does not answer, use the server's power button. Skip an application server that is down. If the array or the database does not
     come back, or the application does not commit after step H, go on with step I.
   zh: BMC 无应答时，使用服务器的电源按钮。已宕机的应用服务器可跳过。阵列或数据库无法恢复，或步骤H后应用不能提交，执行步骤I。
 limits:

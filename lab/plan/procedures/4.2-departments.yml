@@ -4,7 +4,7 @@ order: 8
 title: {en: "The departments' duties on paper", zh: 各科室应急职责}
 first:
   en: >-
-    Every department needs its pack: a role card, and forms with numbers that nobody has used yet. `lab plan paper --hours 8` makes
+    Every department needs its pack: a role card, and forms with unused numbers. `lab plan paper --hours 8` makes
     them all as PDF files to print, with forms for eight busy hours. Where earlier packs have been used, say with `--first` at which
     number the new ones begin.
   zh: >-

@@ -23,7 +23,7 @@ class Target(StrEnum):
     EVERYTHING = ("everything", _("both database servers and all application servers"))
     CLIENT_ADDRESS = CLIENT_ADDRESS, _("the server that has a site's `client_address`")
     EMERGENCY = "emergency-server", _("the outpatient emergency server")
-    STANDBY = "standby", _("the database server of the second site")
+    STANDBY = "standby", _("the server of the standby database")
     MAIN_ROOM = "main-room", _("the main computer room: its servers, their BMCs and the disk array")
     DISK = "array-disk", _("the first disk of the array")
     MIRROR = "array-mirror", _("the disk that mirrors it")

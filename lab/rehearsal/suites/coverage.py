@@ -159,7 +159,7 @@ def format_coverage_lines(coverage: Sequence[PlanClauseCoverage], language: Lang
         if item.is_rehearsed_and_checked
     ]
     lines += [
-        _("struck   ") + f"{item.clause.id:26} {item.clause.struck}"
+        _("excluded ") + f"{item.clause.id:26} {item.clause.struck}"
         for item in coverage
         if item.clause.struck not in ("", NO_STANDBY)
     ]

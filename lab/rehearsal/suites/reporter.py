@@ -30,7 +30,7 @@ class ResultTableReporter:
         self._suite, self._quiet, self._streams = suite, quiet, (sys.stdout, sys.stderr)
         self._say = suite.say
         suite.say = self._show_progress
-        self._has_table = False
+        self._table: VerdictTable | None = None
         self._begin, self._errors = time.monotonic(), list[str]()
 
     @property
@@ -84,16 +84,16 @@ class ResultTableReporter:
     def _print_row(self, verdict: Verdict) -> None:
         """Print through `sys.stdout`. The console itself would bypass a progress line, and write into it."""
         console = verdict_console()
-        table = VerdictTable([rehearsal.name for rehearsal in self._suite.planned], console.width)
+        table = self._table or VerdictTable([rehearsal.name for rehearsal in self._suite.planned], console.width)
         with console.capture() as captured:
-            for line in (*(() if self._has_table else table.format_head()), *table.format_row(verdict)):
+            for line in (*(() if self._table else table.format_head()), *table.format_row(verdict)):
                 console.print(line, soft_wrap=True)
         print(captured.get(), end="", flush=True)
-        self._has_table = True
+        self._table = table
 
     def print_table_unless_shown(self) -> None:
         """Print the whole table, if its rows were not printed one by one."""
-        if not (self._has_table or self._quiet):
+        if not (self._table or self._quiet):
             for result in self.results:
                 self._print_row(result.verdict)
 
@@ -110,7 +110,7 @@ class ResultTableReporter:
         missing = (
             _(", {} not rehearsed").format(remaining) if (remaining := len(self._suite.planned) - len(results)) else ""
         )
-        if self._has_table:  # a failed query stands among the causes
+        if self._table:  # a failed query stands among the causes
             yield from list_table_footnotes([run.verdict for run in results], self.list_errors())
         yield from self._describe_causes()
         yield from self._errors

@@ -149,7 +149,7 @@ FAULTS = (
     ),
     InterSiteLinkCutFault(
         name="cut-site-link",
-        description=_("the link between the main computer room and the second site is cut; clients reach both"),
+        description=_("the line between the main and the standby's data centre is cut; clients reach both"),
         symptom="standby-lag|standby-unreachable",
         fits=("standby",),
         mended_by=RepairerRole.ENGINEER,

@@ -96,7 +96,7 @@ def check_storage_lock(run_data: RunData) -> Finding:
 
 @checker(CheckerCategory.CLUSTER_SAFETY, _("Were there never two primaries?"), when=has_second_site, drills=True)
 def check_one_primary(run_data: RunData) -> Finding:
-    """Check that the databases at the main site and the second site never accepted writes at the same time.
+    """Check that the databases in the two data centres never accepted writes at the same time.
 
     Both are polled during the run. The result is "unknown" if no poll showed a closed site for twice the limit
     `sample_gap_s` (a server may need that time to answer), or if a primary was never seen to accept writes.

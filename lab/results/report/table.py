@@ -2,7 +2,8 @@
 
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from itertools import chain
+from functools import cached_property
+from itertools import chain, zip_longest
 from typing import Any
 
 from rich import box
@@ -28,10 +29,10 @@ COLUMNS = (_("rehearsal"), _("verdict"), _("outage (RTO)"), _("planned stop"), _
 LEGEND = _("Times are in seconds: the longest that any client had / the limit.")
 FOOTNOTE = "* " + SIMULATED
 NUMERIC_COLUMNS = COLUMNS[2:]
-RIGHT_EDGES = (21, 35, 47)  # where the last three columns end, counted from the start of the title "verdict"
+CELL_WIDTHS = (8, 14, 13, 11)  # of the columns after the name
+WIDTH_AFTER_NAME = sum(CELL_WIDTHS) + len(COLUMNS)  # with the spaces between the columns
+MIN_NAME_WIDTH = 9
 LOG_WIDTH = 80  # of the verdict table in a file or a pipe
-GAP = 2  # the fewest spaces between two cells
-MAX_SHIFT = 4  # how far a long name may push a cell to the right; the cell must still stand under its title
 INDENT = "  "
 REAL_REPAIR = _("the outage ended only when the test removed the fault; a real repair can take hours")
 
@@ -150,77 +151,63 @@ def print_table(console: Console, names: Sequence[str], rows: Iterable[Sequence[
     console.print(Segments([*chain.from_iterable(top), *body, *bottom]), crop=False)
 
 
-@dataclass(frozen=True)
+@dataclass
 class VerdictTable:
-    """A table with a row for each rehearsal, which can be printed row by row. No line is wider than `width`.
+    """A table that can be printed row by row: each procedure's name, and below it a row for each of its rehearsals.
 
-    A row is one line if it fits. Otherwise its figures go to the next line. The verdict stays beside the name,
-    so that `grep` finds one by the other.
+    A cell that is too long goes on in the next line of its own column.
 
     Attributes:
-        names: The names of all expected rows.
+        names: The names of all expected rehearsals.
         width: The terminal's columns.
     """
 
     names: Sequence[str]
     width: int
+    _procedure: str | None = None  # of the last row
 
     def format_head(self) -> Iterator[Styled]:
         """Yield the titles of the columns, and a rule."""
-        yield from self._format_cells(COLUMNS, self._name_width)
-        yield Styled("─" * min(self._name_width + RIGHT_EDGES[-1], self.width))
+        yield from self._format_cells([Styled(local(title)) for title in COLUMNS], "")
+        yield Styled("─" * (self._name_width + WIDTH_AFTER_NAME))
 
     def format_row(self, verdict: Verdict) -> Iterator[Styled]:
-        """Yield the row of one run, and further lines for an allowed loss and for checks that were not made."""
-        verdict_start = min(self._longest_name + GAP, self._name_width + MAX_SHIFT)
-        yield from self._format_cells(format_verdict_as_table_row(verdict), verdict_start, STYLES[verdict.verdict])
+        """Yield a run's row, below its procedure if that is a new one. Then name an allowed loss and missing checks."""
+        if verdict.procedure != self._procedure:
+            self._procedure = verdict.procedure
+            yield from _wrap(Styled(_localise_and_escape(verdict.procedure), "bold"), self.width)
+        name, outcome, *figures = map(_localise_and_escape, format_verdict_as_table_row(verdict))
+        cells = [Styled(name.partition(": ")[2]), Styled(outcome, STYLES[verdict.verdict]), *map(Styled, figures)]
+        yield from self._format_cells(cells, INDENT)
         for text in _list_row_marks(verdict):
-            yield from self._wrap(Styled(INDENT + _localise_and_escape(text)), INDENT * 2)
+            for line in _wrap(Styled(_localise_and_escape(text)), self.width - 2 * len(INDENT)):
+                yield Styled(2 * INDENT) + line
 
-    @property
-    def _longest_name(self) -> int:
-        return max(cell_len(_localise_and_escape(name)) for name in (COLUMNS[0], *self.names))
-
-    @property
+    @cached_property
     def _name_width(self) -> int:
-        return max(0, min(self._longest_name + GAP, self.width - RIGHT_EDGES[-1]))
+        lengths = [cell_len(INDENT + _localise_and_escape(name).partition(": ")[2]) for name in self.names]
+        return max(MIN_NAME_WIDTH, min(max(lengths, default=0), self.width - WIDTH_AFTER_NAME))
 
-    def _format_cells(self, cells: Sequence[str], verdict_start: int, style: str = "") -> Iterator[Styled]:
-        name, outcome, *figures = map(_localise_and_escape, cells)
-        label = Styled(name + " " * max(GAP, verdict_start - cell_len(name))).append(outcome, style)
-        if line := self._append_figures(label, figures):
-            yield line
-            return
-        yield from self._wrap(label, INDENT)
-        if line := self._append_figures(Styled(), figures):
-            yield line
-            return
-        for figure in figures:
-            yield from self._wrap(Styled(INDENT + figure), INDENT)
-
-    def _append_figures(self, label: Styled, figures: Sequence[str]) -> Styled | None:
-        """Return the label with each figure under its title, or None if they do not fit into one line."""
-        edges = [self._name_width + edge for edge in RIGHT_EDGES]
-        starts: list[int] = []
-        limit = self.width
-        for figure, edge in zip(reversed(figures), reversed(edges), strict=True):
-            starts.insert(0, min(edge, limit) - cell_len(figure))
-            limit = starts[0] - GAP  # a large figure pushes its neighbour to the left
-        line = label.copy()
-        for figure, start, edge in zip(figures, starts, edges, strict=True):
-            line.append(" " * max(GAP, start - line.cell_len) + figure)
-            if line.cell_len > min(edge + MAX_SHIFT, self.width):
-                return None
-        return line
-
-    def _wrap(self, text: Styled, indent: str) -> Iterator[Styled]:
-        """Yield the text in lines that fit, and indent all but the first."""
-        if text.cell_len <= self.width:
-            yield text
-            return
-        for number, line in enumerate(text.wrap(literal_console(), max(2, self.width - len(indent)))):
+    def _format_cells(self, cells: Sequence[Styled], indent: str) -> Iterator[Styled]:
+        widths = (self._name_width - len(indent), *CELL_WIDTHS)
+        columns = [_wrap(cell, width) for cell, width in zip(cells, widths, strict=True)]
+        for parts in zip_longest(*columns, fillvalue=Styled()):
+            line = Styled(indent)
+            for title, part, width in zip(COLUMNS, parts, widths, strict=True):
+                padding = " " * (width - part.cell_len)
+                line += Styled.assemble(padding, part) if title in NUMERIC_COLUMNS else part + padding
+                line += "  " if title == COLUMNS[0] else " "
             line.rstrip()
-            yield Styled(indent if number else "") + line
+            yield line
+
+
+def _wrap(text: Styled, width: int) -> list[Styled]:
+    if text.cell_len <= width:
+        return [text]
+    lines = list(text.wrap(literal_console(), max(2, width)))
+    for line in lines:
+        line.rstrip()
+    return lines
 
 
 def failure_reasons(verdict: Verdict) -> list[str]:

@@ -65,7 +65,7 @@ NEVER_RUN = {
         FLAGS,
     ),
     _("all statements run as `owner`"): re.compile(r"CONN(ECT)?\b", FLAGS),
-    _("a link would lead out of the replica"): re.compile(
+    _("a database link would lead out of the replica"): re.compile(
         rf"(CREATE|ALTER|DROP)\s+((SHARED|PUBLIC)\s+)*DATABASE\s+LINK\b\s*{NAME}", FLAGS
     ),
     _("Oracle's own index of a LOB, or an object in the recycle bin"): re.compile(
@@ -93,7 +93,7 @@ NEXT_STATEMENT = re.compile(rf"[\n;]\s*{ACTION}(?!\s+(DATAFILE|TEMPFILE|TO|BACKU
 EARLY_EXIT = _("SQL*Plus stops at the EXIT after this statement. Remove the EXIT, or all that follows it")
 RUNS_TWICE = _("the `/` after this statement makes SQL*Plus run it twice, and other tools once. Remove that `/`")
 SCHEMA_NOTE = _("note: schema/{}: {}: {}")
-PASSED_OVER = _("passed over ({})")
+PASSED_OVER = _("skipped ({})")
 NAMES_IN_NOTE = 5
 SHOWN = 60  # characters of a statement in a message. A longer string is hidden first, because masking it is slow
 STRING = re.compile(rf"""(?P<text>(?:'[^']*')++|{COMMENT_OR_STRING})|"[^"]*\"""")

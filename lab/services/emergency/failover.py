@@ -38,7 +38,7 @@ SEQUENCE_POSITIONS = """SELECT '"' || sequence_owner || '"."' || sequence_name |
 WHERE cycle_flag = 'N' AND sequence_owner IN (SELECT username FROM dba_users WHERE oracle_maintained = 'N')"""
 WRONG_PASSWORD = (
     f"Write the owner's current password into {SETTINGS}, "
-    "and into /etc/his/password on the second site's application server"
+    "and into /etc/his/password on the standby's application server"
 )
 
 

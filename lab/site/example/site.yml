@@ -40,7 +40,7 @@ limits:
 # If your pair is a RAC: in rehearsals, a silent server is given up after 30 seconds, and rac_rto_s is the limit.
 # timing: rac
 
-# If you have a standby database in a second site: the replica gets one too, and your plan gets the dr- procedures.
+# If you have a standby database in another data centre: the replica gets one too, and your plan gets the dr- procedures.
 # standby: true
 
 # The connect string of your clients, as it is in production: a JDBC URL, host:port/service, a descriptor, or an alias of tnsnames.ora.

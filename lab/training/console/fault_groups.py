@@ -26,7 +26,7 @@ MODULES_BY_TOPIC = {
     _("SCAN, VIPs and connect strings"): (rac,),
     _("Configuration drift"): (drift,),
     _("Nightly copy", context="group of faults"): (nightly_copy,),
-    _("Second site"): (standby,),
+    _("Standby"): (standby,),
 }
 DISK_ARRAY = _("Disk array", context="group of faults")
 GROUP_BY_SERVER_CLASS = {
@@ -35,7 +35,7 @@ GROUP_BY_SERVER_CLASS = {
     "controller": DISK_ARRAY,
     "disk": DISK_ARRAY,
     "emergency": _("Emergency server"),
-    "standby": _("Second site"),
+    "standby": _("Standby"),
     "bmc": _("Remote power switch"),
 }
 

@@ -23,7 +23,7 @@ WORDS = {
     "database": _("Database"),
     "array": _("Disks"),
     "reserve": _("In reserve"),
-    "second_site": _("Second site"),
+    "second_site": _("Standby"),
     "broken": _("broken here"),
     "hidden": _("Where is the fault? The servers appear here after the first hint."),
     "hidden_to_end": _("Where is the fault? The servers appear here when the drill has ended."),

@@ -36,7 +36,7 @@ redundancy:
     - ask: {en: "Who starts the database on the standby when the active node dies?", zh: 主节点宕机后，由谁在备节点上启动数据库？}
       right: {en: The cluster software, zh: 集群软件}
       wrong: [{en: The person on duty, zh: 值班人员}, {en: "The vendor's engineer", zh: 厂商工程师}]
-      why: {en: The takeover is automatic. People restore the redundancy afterwards., zh: 接管是自动的，人的任务是事后恢复冗余。}
+      why: {en: The failover is automatic. People restore the redundancy afterwards., zh: 接管是自动的，人的任务是事后恢复冗余。}
 service-first:
   en: >-
     Restore the service first, and repair afterwards. Application servers keep no data and are all built alike, so any of them can serve any
@@ -82,7 +82,7 @@ quorum:
 leftovers:
   en: >-
     A cluster obeys what it was last told. A ban, standby or maintenance mode, or a stray program does no harm on the day it is left behind,
-    and blocks the takeover weeks later. End all maintenance with `crm_mon -1` and a trial switchover.
+    and blocks the failover weeks later. End all maintenance with `crm_mon -1` and a trial switchover.
   zh: 集群只按最后的设置行事。检修留下的禁令、standby、维护模式或多余的程序，当天毫无影响，几周后却会挡住接管。每次检修结束都要看 `crm_mon -1`，并试切换一次。
   questions:
     - ask: {en: "One node is dead and the sound one does not take over. What helps the patients soonest?", zh: 一台宕机，好的那台却不接管。怎样最快恢复业务？}
@@ -92,10 +92,10 @@ leftovers:
     - ask: {en: "What proves that the standby can take over?", zh: 怎样证明备节点能接管？}
       right: {en: A trial switchover, zh: 试切换一次}
       wrong: [{en: It answers ping, zh: 能 ping 通}, {en: Its power lamp is on, zh: 电源灯亮着}]
-      why: {en: Only a switchover uses everything that a takeover needs., zh: 只有真正切换，才会用到接管所需的全部条件。}
+      why: {en: Only a switchover uses everything that a failover needs., zh: 只有真正切换，才会用到接管所需的全部条件。}
 shared-data:
   en: >-
-    There are two database servers, but only one database on one set of disks. A takeover cures a server's fault.
+    There are two database servers, but only one database on one set of disks. A failover cures a server's fault.
     A fault in the data or the shared disks moves to the other node with them.
   zh: 数据库服务器有两台，数据库和磁盘却只有一套。接管只能解决服务器自身的故障；数据或共享磁盘的问题会跟着到另一台上。
   questions:

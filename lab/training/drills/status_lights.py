@@ -54,7 +54,7 @@ class ServerStatusLight(TypedDict):
 def server_display_name(host: Host) -> str:
     """Return a server's display name, such as `Database A`."""
     if "standby_appservers" in host.groups:
-        return _("Second site's app")
+        return _("Standby's app")
     if host.server_class == "appserver" and host.name not in (*APPSERVER_NAMES[:2], SPARE_NAME):
         return host.name  # a site's own
     key = host.vars.get("serves", "appserver") if host.server_class == "appserver" else host.server_class

@@ -47,7 +47,7 @@ def describe_untried_sql(
     untried = list(find_untried_statements((*earlier, *rollback), result.passed_over, own, start))
     yield from (finding for _statement, finding in untried)
     if change.sql and not (is_rollback or result.may_have_changed):  # a rollback is judged by what it leaves behind
-        message = _("nothing in {} changed the replica: each statement was passed over, only read, or found no rows")
+        message = _("nothing in {} changed the replica: each statement was skipped, only read, or found no rows")
         yield Finding.needs_acceptance(message.format(change.sql.name), change.sql.name)
     named = dict(untried)
     remarks = (note for note in result.notes if note[0] not in named)
@@ -71,7 +71,7 @@ def find_untried_statements(
         uses[name] += 1
         is_harmless = TAKES_NOTHING_AWAY.match(words) or COMPILE.match(statement.sql)  # the lab compiles it later
         if position >= start and statement in passed_over and not (is_harmless or own.covers(statement)):
-            message = _("{} in {} was passed over ({})").format(name, statement.place, passed_over[statement])
+            message = _("{} in {} was skipped ({})").format(name, statement.place, passed_over[statement])
             yield statement, Finding.needs_acceptance(message, name if uses[name] == 1 else f"{name} ({uses[name]})")
         own.add(statement)
 

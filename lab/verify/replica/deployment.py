@@ -148,7 +148,7 @@ def _run_playbook(
         raise StepFailed(SEMICOLON.join(places))
     if not result.ok:
         reasons = ANSIBLE_ERROR.findall(result.log.read_text(errors="replace"))
-        raise StepFailed(reasons[-1] if reasons else _("{} broke off").format(playbook.name), where=str(result.log))
+        raise StepFailed(reasons[-1] if reasons else _("{} aborted").format(playbook.name), where=str(result.log))
     if all(task.status == "skipped" or task.name == "Gathering Facts" for task in result.tasks):
         todo = _("Check its `hosts` and `when`")
         raise StepFailed(_("No task ran on any server"), where=playbook.name, todo=todo)

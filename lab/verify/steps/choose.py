@@ -16,7 +16,7 @@ from lab.verify.steps.fallbacks import may_need_late_fallbacks
 from lab.verify.steps.trial import Step, Trial
 
 LEFT_OUT = _("--rehearse or --trigger left out these rehearsals, which the change calls for: {}")
-NO_SECOND_SITE = _("{} needs the second site; to get it, add `groups: {{dr: [standby]}}` to the change's file")
+NO_SECOND_SITE = _("{} needs the standby; to get it, add `groups: {{dr: [standby]}}` to the change's file")
 CANNOT_PASS = _("{} was not rehearsed, because it cannot pass without the change either: {}")
 UNTESTED = _("no rehearsal here depends on {}; a site can add one in rehearsals/")
 UNKNOWN = _("the lab does not know what {} affects, so it rehearses each way in which those servers can fail over")

@@ -84,7 +84,7 @@ def test_only_the_calls_that_a_change_adds_need_acceptance(make_site):  # noqa: 
 def test_the_owner_gets_the_dictionary_views_that_the_schema_grants(make_site, grant):  # noqa: F811
     database, summary = load(make_site, f"{OWN_MACHINE}{grant};")
     assert "left out" not in summary
-    assert "passed over" not in summary
+    assert "skipped" not in summary
     with database.connect() as connection:
         assert connection.cursor().callfunc("own_machine", str) == oracledb.defaults.machine
 

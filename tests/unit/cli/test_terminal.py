@@ -63,8 +63,9 @@ def test_progress_shows_at_once_and_the_rows_fit(start_rehearsals: Start, langua
     terminal = start_rehearsals(f"--lang {language}")
     terminal.sendline()
     screen = read_screen(terminal)
+    assert screen.count("3.1-one-node") == 1
     for target in ("active", "passive"):
-        (row,) = (line for line in screen if line.startswith(f"3.1-one-node: freeze, {target} "))
+        (row,) = (line for line in screen if line.startswith(f"  freeze, {target} "))
         assert passed in row
         assert "6.52 / 10" in row
         assert cell_len(row) <= 80

@@ -263,7 +263,7 @@ def test_a_linked_drill_record_is_left_out_with_a_warning(runs: Path, secret: Pa
     warnings: list[str] = []
     with assert_not_read(*replace_with_link(run / "drill.json", secret)):
         assert read_drill_results(warn=warnings.append) == []
-    assert "does not follow this link" in warnings[0]
+    assert "does not follow this symbolic link" in warnings[0]
 
 
 @pytest.mark.parametrize(

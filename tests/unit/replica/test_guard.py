@@ -29,7 +29,7 @@ PLAYBOOKS = sorted([*ANSIBLE.glob("*.yml"), *ANSIBLE.glob("procedures/*.yml")])
 ONE_NODE = f"{ANSIBLE}/procedures/3.1-one-node.yml -e failed_server=dbserver-a"
 REFUSED = "is not a container of this lab, and the lab never changes a real server"
 # The standby's procedures check the inventory and their argument before they turn to a server.
-INPUT_ACCEPTED = re.compile(r"TASK \[Require the (second site|direction)\] \*+\nok: \[localhost\]\n")
+INPUT_ACCEPTED = re.compile(r"TASK \[Require the (standby|direction)\] \*+\nok: \[localhost\]\n")
 Run = Callable[..., list[str]]
 
 

@@ -117,7 +117,7 @@ def test_an_oracle_error_fails_a_playbook_that_ansible_calls_successful(deployme
         run_playbook()
 
 
-@pytest.mark.parametrize(("log", "error"), [("[ERROR]: no such role\n", "no such role"), ("", "play.yml broke off")])
+@pytest.mark.parametrize(("log", "error"), [("[ERROR]: no such role\n", "no such role"), ("", "play.yml aborted")])
 def test_a_playbook_can_fail_without_a_failed_task(deployment: Deployment, run_playbook, log: str, error: str) -> None:
     deployment.status = "failed"
     deployment.log.write_text(log)

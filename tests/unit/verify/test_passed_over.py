@@ -56,7 +56,7 @@ def test_names_are_unique_and_have_no_password(tmp_path):
 
 def test_a_plain_create_stays_a_remark(tmp_path):
     (remark,) = find(tmp_path, WORK + "CREATE ROLE r;")
-    assert (remark.name, remark.message) == ("", "in change.sql, passed over (not part of a schema): CREATE ROLE r")
+    assert (remark.name, remark.message) == ("", "in change.sql, skipped (not part of a schema): CREATE ROLE r")
 
 
 def test_accepted_names_are_text(tmp_path):

@@ -21,7 +21,7 @@
         argv: [lab-storage, attach]
       changed_when: true
 
-    - name: Make the new database ask the second site before it opens, in case that has become the primary
+    - name: Make the new database ask the standby before it opens, in case that has become the primary
       ansible.builtin.copy:
         content: '{"role": "primary", "configuration": "restored-{{ now(fmt="%s") }}"}'
         dest: /opt/oracle/oradata/standby.json

@@ -15,5 +15,5 @@ db_standby_max_lag: 8
 db_standby_service: XEPDB1
 db_standby_owner: HIS
 db_standby_owner_password: ""
-# TCP ports besides 1521 on which clients reach the listener of the second site.
+# TCP ports besides 1521 on which clients reach the standby's listener.
 db_standby_other_client_ports: []

@@ -4,7 +4,7 @@ argument_specs:
     options:
       db_standby_site: {type: str, choices: [main, dr, witness], default: main, description: The part that this server has.}
       db_standby_hosts: {type: dict, description: "Host name or address of main (the service address), dr and witness."}
-      db_standby_other_client_ports: {type: list, elements: int, default: [], description: Further ports of the second site's listener.}
+      db_standby_other_client_ports: {type: list, elements: int, default: [], description: Further ports of the standby's listener.}
       db_standby_key: {type: str, default: "", description: "Private key, certificate and CA certificate, as PEM."}
       db_standby_administrators: {type: list, elements: str, description: Hosts that can connect to a restricted database.}
       db_standby_delay: {type: int, default: 0, description: Seconds that a new standby waits before it applies a transaction.}

@@ -75,7 +75,7 @@ def check_lost_commits(run_data: RunData) -> Finding:
     """Check the numbered rows that one session committed, without a pause, at each fault of the database.
 
     Only a failover to the other site may lose rows: the last ones before it, within the limit `rpo_s`.
-    Rows from before a restore are beyond the lab. The result is "unknown" if the database was committing and
+    Rows from before a restore are not checked. The result is "unknown" if the database was committing and
     the session was not, or if the rows could not be read. The check does not apply to a fault on a disk that the
     run had filled, because no commit is acknowledged there.
     """
@@ -87,7 +87,7 @@ def check_lost_commits(run_data: RunData) -> Finding:
     bursts = [burst for burst in bursts if burst.began >= restored]
     bursts = [burst for burst in bursts if burst.acknowledged or _was_database_committing(run_data, burst)]
     if not bursts:
-        return does_not_apply(LOST_COMMITS, _("no fault met a database that was committing"))
+        return does_not_apply(LOST_COMMITS, _("no fault happened while the database was committing"))
     finding = _count_losses(run_data, [burst for burst in bursts if burst.missing is not None])
     if finding.verdict is Outcome.FAIL:
         return finding
@@ -95,7 +95,9 @@ def check_lost_commits(run_data: RunData) -> Finding:
         details = (burst.error,) if burst.error else ()
         is_explained = burst.has_met_fault or _was_disk_filled(run_data, burst)
         if not is_explained and _was_database_committing(run_data, burst):
-            summary = _("the database was committing, but no checked commit met {}").format(burst.fault)
+            summary = _("the database was committing, but no checked commit was under way during {}").format(
+                burst.fault
+            )
             return Finding(LOST_COMMITS, Outcome.UNKNOWN, summary, details=details)
         if burst.missing is None:
             summary = _("the commits at {} could not be read afterwards").format(burst.fault)

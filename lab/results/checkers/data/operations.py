@@ -241,7 +241,7 @@ ROW_CHANGE_TEXTS = {
 def check_data_kept(run_data: RunData) -> Finding:
     """Check that a user-defined site's tables changed only in ways that its workload's SQL can cause.
 
-    The result is "unknown" if the state before and after the run was not recorded. The check is beyond the lab
+    The result is "unknown" if the state before and after the run was not recorded. The check is not supported
     if the lab cannot tell which tables the workload changes. See `lab/provision/reach.py`.
     """
     tables = run_data.states_before_and_after.tables_as(TableCounts)
@@ -341,7 +341,7 @@ def check_forms_entered(run_data: RunData) -> Finding:
     """
     timeline = ExerciseTimeline(run_data.timeline, require(run_data.run.exercise, "run.json: exercise"))
     if not timeline.marks_of_change(Kind.SERVED, TO_PAPER):
-        raise RunDataIncomplete(_("No desk worked on paper"))
+        raise RunDataIncomplete(_("No client worked on paper"))
     forms = timeline.reconcile_paper_forms({row["op_key"] for row in run_data.final_rows("operations")})
     problems = [_("form {} was not entered").format(number) for number in forms.missing]
     problems += [_("form {} was entered more than once").format(number) for number in forms.twice]

@@ -9,7 +9,7 @@ trouble: programs-stopped on appserver-2
 par: 20
 standstill: 10
 guide:
-  - en: "A desk asks an application server, which asks the database, which keeps its data on the disk array. Find the broken link: `lab status`."
+  - en: "A desk asks an application server, which asks the database, which keeps its data on the disk array. Find the part that has failed: `lab status`."
     zh: "窗口访问应用服务器，应用服务器访问数据库，数据存放在磁盘阵列上。先看断在哪一环：`lab status`。"
   - en: >-
       The wards' server needs three programs: the load balancer haproxy, and two copies of the application. Ask it: `lab shell appserver-2

@@ -26,7 +26,7 @@ lesson:
     en: "A mainboard fault froze the active database server. Its partner switched it off and took over."
     zh: "主板故障导致数据库主节点死机，备节点把它断电后接管。"
   signs:
-    en: "The desks wait for the takeover, usually under ten seconds. Then one server is off with a red fault lamp, and the other one has the database."
+    en: "The desks wait for the failover, usually under ten seconds. Then one server is off with a red fault lamp, and the other one has the database."
     zh: "接管完成前各窗口都要等待，通常不到十秒；随后一台关机、故障灯亮红，数据库到了另一台上。"
   principle: fencing
   clause: 3.1-one-trigger-bluescreen

@@ -24,7 +24,7 @@ wrong:
 on_oracle: [account-locked]
 lesson:
   cause:
-    en: "The application's account was locked. That mattered only when a takeover forced new logons."
+    en: "The application's account was locked. That mattered only when a failover forced new logons."
     zh: "应用的数据库账号早被锁定，直到接管后需要重新登录才暴露。"
   signs:
     en: "The database is open, and the applications log ORA-28000."

@@ -52,9 +52,9 @@ def test_what_is_beyond_the_lab_passes_and_marks_the_row():
     assert run.state
     verdict = compute_run_verdict(replace(run, state=replace(run.state, tables={})))
     assert verdict.verdict is Outcome.PASS
-    row, mark = print_table(verdict).splitlines()[2:4]
+    row, mark = print_table(verdict).splitlines()[3:5]
     assert "pass" in row
-    assert mark == "  not checked, beyond the lab: data-kept"
+    assert mark == "    not checked, not supported: data-kept"
     assert verdict_from_dict(verdict.as_dict()).describe_unchecked() == verdict.describe_unchecked()
 
 

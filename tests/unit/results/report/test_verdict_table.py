@@ -1,7 +1,9 @@
-"""The verdict table fits 80 columns, and loses nothing."""
+"""The verdict table fits 80 columns, keeps them straight, and loses nothing."""
 
+from bisect import bisect
 from collections.abc import Sequence
 from dataclasses import replace
+from itertools import groupby
 
 import pytest
 from rich.cells import cell_len
@@ -61,45 +63,61 @@ def without_spaces(texts: Sequence[str]) -> str:
     return "".join(map(local, texts)).replace(" ", "")
 
 
+def read_columns(lines: Sequence[str], width: int = 80) -> list[str]:
+    """Cut the indented lines at fixed places, and join what stands in each column."""
+    edges = [0, *(width - 51 + offset for offset in (2, 11, 26, 40, 51))]
+    columns = [""] * 5
+    for line in (line for line in lines if line.startswith("  ")):
+        for index, character in enumerate(line):
+            columns[bisect(edges, cell_len(line[:index])) - 1] += character.strip()
+    return columns
+
+
+def list_expected_columns(verdicts: Sequence[Verdict]) -> list[str]:
+    rows = [(name.partition(": ")[2], *cells) for name, *cells in map(format_verdict_as_table_row, verdicts)]
+    return [without_spaces(column) for column in zip(*rows, strict=True)]
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize(("figures", "outcome"), [(USUAL, "pass"), (LARGE, "unknown")])
-def test_every_rehearsal_fits_with_its_verdict_beside_its_name(
+def test_every_rehearsal_stands_below_its_procedure_in_straight_columns(
     figures: dict[str, float], outcome: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     verdicts = [make_verdict(rehearsal.name, figures, outcome) for rehearsal in collect_rehearsals()]
     lines = print_rows(verdicts, capsys)
-    rows = [format_verdict_as_table_row(verdict) for verdict in verdicts]
-    assert without_spaces(lines) == "".join(map(without_spaces, rows))
-    for name, word, *_ in rows:
-        assert any(line.startswith(f"{name}  ") and local(word) in line.removeprefix(name) for line in lines), name
+    assert read_columns(lines) == list_expected_columns(verdicts)
+    procedures = [name for name, _ in groupby(verdict.procedure for verdict in verdicts)]
+    assert [line for line in lines if not line.startswith("  ")] == procedures
 
 
 @pytest.mark.parametrize("figures", [USUAL, LARGE, {}])
 @pytest.mark.parametrize("name", SITE_NAMES, ids=["words", "one word", "Chinese"])
-def test_a_name_longer_than_the_line_is_wrapped(
+def test_a_long_name_is_wrapped_and_its_figures_stay_in_the_first_line(
     name: str, figures: dict[str, float], capsys: pytest.CaptureFixture[str]
 ) -> None:
     verdict = make_verdict(name, figures)
-    assert without_spaces(print_rows([verdict], capsys)) == without_spaces(format_verdict_as_table_row(verdict))
+    lines = print_rows([verdict], capsys)
+    assert read_columns(lines) == list_expected_columns([verdict])
+    assert all(read_columns(lines[:2]))
 
 
 def test_a_long_list_of_missing_checks_is_wrapped(capsys: pytest.CaptureFixture[str]) -> None:
     findings = [Finding(f"checker-{n}", Outcome.NOT_CHECKED, "", unchecked=Unchecked.ACCEPTED) for n in range(20)]
     verdict = replace(make_verdict("cables: pulled", USUAL), findings=tuple(findings))
-    marks = print_rows([verdict], capsys)[1:]
+    marks = print_rows([verdict], capsys)[2:]
     assert len(marks) > 1
     assert without_spaces(marks) == without_spaces(verdict.describe_unchecked())
 
 
-@pytest.mark.parametrize("width", [20, 40, 60, 120])
-def test_a_row_fits_a_terminal_of_any_width(width: int) -> None:
+@pytest.mark.parametrize("width", [60, 79, 120])
+def test_a_row_fits_the_terminal(width: int) -> None:
     verdict = make_verdict(SITE_NAMES[0], LARGE)
     lines = [line.plain for line in VerdictTable([name_rehearsal(verdict)], width).format_row(verdict)]
     assert max(map(cell_len, lines)) <= width
-    assert without_spaces(lines) == without_spaces(format_verdict_as_table_row(verdict))
+    assert read_columns(lines, width) == list_expected_columns([verdict])
 
 
 def test_the_longest_row_of_the_readme_is_one_line(language: str, capsys: pytest.CaptureFixture[str]) -> None:
-    (line,) = print_rows([make_verdict("3.1.1-array: cut-fabric1, storage-switch", USUAL)], capsys)
+    _procedure, line = print_rows([make_verdict("3.1.1-array: cut-fabric1, storage-switch", USUAL)], capsys)
     readme = PROJECT / ("README.md" if language == "en" else "README.zh.md")
     assert line.split() in [shown.split() for shown in readme.read_text("utf-8").splitlines()]
