@@ -1,5 +1,5 @@
 # The lab in one virtual machine:  vagrant up && vagrant ssh -c 'lab rehearse'
-# This file needs no other: it works in a checkout, in a site's repository, or beside a box. See docs/how-to/vagrant.md.
+# This file needs no other: it works in a checkout, in a site's repository, or beside a box. See docs/how-to/install.md.
 require "digest"
 require "json"
 require "open3"

@@ -94,7 +94,7 @@ make_environment() {
   elif ! python=$(find_python '=='); then
     if ! fetch_python "$fetched" --no-bin; then
       has_version "$venv/bin/python" '>=' || die_without_python
-      echo "setup: $why. With $("$venv/bin/python" -V), everything runs but the sample's cashier PCs: see docs/how-to/machines.md"
+      echo "setup: $why. With $("$venv/bin/python" -V), everything runs but the sample's cashier PCs: see docs/how-to/install.md"
       touch "$makeshift"
       return
     fi

@@ -18,7 +18,7 @@ extensions = [
 ]
 
 root_doc = "docs/index"
-include_patterns = ["docs/**.md", "lab/standin/README.md", "lab/standin/docs/*.md", ".github/*.md", "CHANGELOG.md"]
+include_patterns = ["docs/**.md", "lab/*/README.md", "lab/standin/docs/*.md", ".github/*.md", "CHANGELOG.md"]
 # Without this, Sphinx would list every file of .venv/ and runs/.
 exclude_patterns = [
     path.name for path in ROOT.glob("*/") if path.name not in ("docs", "lab", ".github") and path.is_dir()

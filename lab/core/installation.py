@@ -49,7 +49,7 @@ def require_sample_extra() -> None:
         _("The sample hospital's cashier PCs need sqlcipher3, which is installed only with Python {}").format(
             SAMPLE_PYTHON
         ),
-        todo=_("Get that Python as docs/how-to/machines.md describes"),
+        todo=_("Get that Python as docs/how-to/install.md describes"),
     )
 
 

@@ -14,7 +14,7 @@ from lab.core.text import Text, _, local
 STATUS = Path("/proc/self/status")
 USE_SUDO = _("Run it with sudo, or in the virtual machine: `vagrant up`")
 LEAVE_CONTAINER = _("Run it outside this container or sandbox, or in the virtual machine: `vagrant up`")
-ON_OTHER_SYSTEMS = _("On Windows or macOS, use a virtual machine with Debian: see docs/how-to/vagrant.md")
+ON_OTHER_SYSTEMS = _("On Windows or macOS, use a virtual machine with Debian: see docs/how-to/install.md")
 SAMPLES = _("To see real results without a replica, open docs/samples/en/index.html")
 # What the lab's own process and a Docker engine that it starts must have; the bit numbers are from capability.h.
 CAPABILITY_BITS = {"CAP_NET_ADMIN": 12, "CAP_SYS_PTRACE": 19, "CAP_SYS_ADMIN": 21}
@@ -30,7 +30,7 @@ def require_linux_with_proc() -> None:
     if platform.system() != "Linux":
         raise MachineNotReady(_("A replica needs Linux"), todo=point_to_samples(ON_OTHER_SYSTEMS))
     if not os.access(STATUS, os.R_OK):
-        todo = _("Mount /proc, or use a virtual machine: see docs/how-to/vagrant.md")
+        todo = _("Mount /proc, or use a virtual machine: see docs/how-to/install.md")
         raise MachineNotReady(_("A replica needs Linux with /proc"), where=str(STATUS), todo=point_to_samples(todo))
 
 

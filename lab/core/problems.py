@@ -206,7 +206,7 @@ class Code(Enum):
     STANDBY_INTERRUPTED = _("site {} has not finished a switchover or failover: run the same command again")
     STANDBY_PRIMARY_CLOSED = _("site {} is the primary, but its database is not open")
     STANDBY_RESTRICTED = _("only administrators can connect to site {}: finish the runbook dr-failover")
-    STANDBY_TWO_PRIMARIES = _("both sites are the primary")
+    STANDBY_TWO_PRIMARIES = _("both data centres have a primary")
     STANDBY_DIVERGED = _(
         "the standby does not follow this primary, whatever lag it reports: find out which has the right data"
     )

@@ -35,7 +35,7 @@ DEFAULT_NAME = "hospital"
 DEFAULT_SUBNET = "10.213.0.0/20"
 ENGINES = ("standin", "oracle-xe", "oracle-free")
 SIZES = ("tiny", "small", "full")
-ALLOWANCE_S_PER_GIB = 600  # several times what a nightly copy takes on two cores (docs/measurements.md)
+ALLOWANCE_S_PER_GIB = 600  # several times what a nightly copy takes on two cores (`lab bench nightly`)
 Variables = Mapping[str, Mapping[str, Any]]  # group of servers -> variables of their roles
 
 

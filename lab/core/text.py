@@ -1,4 +1,4 @@
-"""Texts in English and Chinese, and the reader's language. See docs/design/contracts.md.
+"""Texts in English and Chinese, and the reader's language. See docs/contracts.md.
 
 This module is shipped into containers, and so imports the standard library only.
 """

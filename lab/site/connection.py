@@ -1,4 +1,4 @@
-"""A site's own connect string, and how its hosts lead to the replica (docs/how-to/connect-strings.md)."""
+"""A site's own connect string, and how its hosts lead to the replica (docs/how-to/application.md)."""
 
 import os
 import re
@@ -96,7 +96,7 @@ class SiteConnection:
         if text.startswith(f"{self.string.prefix}(DESCRIPTION_LIST"):
             yield _(
                 "the retries are not corrected: that takes one DESCRIPTION, "
-                "so both sites need one service and the same settings"
+                "so both data centres need one service and the same settings"
             )
         else:
             yield _("its retries are for JDBC 12.2 or later, Python and Node; with JDBC 11.2, the program must retry")

@@ -1,1 +1,1 @@
-"""Measurements with a budget each. docs/measurements.md has their recorded figures."""
+"""Measurements with a budget each. docs/measurements.md has the figures that a reader decides by."""

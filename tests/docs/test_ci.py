@@ -142,7 +142,7 @@ def test_a_skipped_schedule_or_a_push_does_not_cancel_a_run_started_by_a_click()
         assert not concurrency or "github.event_name" in concurrency["group"], path
 
 
-@pytest.mark.parametrize("guide", ["docs/reference/workflows.md", "docs/zh/reference/workflows.md"])
+@pytest.mark.parametrize("guide", ["docs/how-to/rehearse.md", "docs/zh/how-to/rehearse.md"])
 def test_the_guide_lists_each_workflow_with_its_variable_and_minutes(guide: str) -> None:
     rows = re.findall(r"(?m)^\| `(\w+\.yml)` \|.*\|(.*)\|(.*)\|$", (PROJECT / guide).read_text())
     workflows = {path.name: path.read_text() for path in PROJECT.glob(".github/workflows/*")}

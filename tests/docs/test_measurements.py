@@ -50,7 +50,8 @@ def test_every_benchmark_can_record() -> None:
 def test_every_section_is_of_a_benchmark_and_states_its_conditions() -> None:
     sections = re.findall(r"(?s)<!-- lab bench (\w+) -->(.*?)<!-- end -->", recording.PAGE.read_text("utf-8"))
     assert len(dict(sections)) == len(sections)
-    assert {*dict(sections)} == {*commands.command.commands}
+    assert sections
+    assert {*dict(sections)} <= {*commands.command.commands}
     for name, text in sections:
         conditions = re.findall(r"(?m)^- (Date|Version|Engine|Machine): ", text)
         assert len(conditions) == 4, name

@@ -18,7 +18,12 @@ from tests.docs.reference import GENERATED, renew_page
 from tests.sample_site import CHECKERS
 
 DOCS = PROJECT / "docs"
-TRANSLATED = ["tutorial.md", "findings.md", *sorted(f"how-to/{page.name}" for page in DOCS.glob("how-to/*.md"))]
+TRANSLATED = [
+    "tutorial.md",
+    "verdicts.md",
+    "findings.md",
+    *sorted(f"how-to/{page.name}" for page in DOCS.glob("how-to/*.md")),
+]
 TRANSLATED += sorted(f"reference/{page.name}" for page in DOCS.glob("zh/reference/*.md"))
 CODE_BLOCK = re.compile(r"(?ms)^ *```.*?^ *```")
 COMMAND = re.compile(
@@ -42,6 +47,20 @@ def test_lines_are_short() -> None:
     ]
     assert pages, " ".join(long_lines)
     assert not long_lines, " ".join(long_lines)
+
+
+@pytest.mark.style
+def test_the_manual_stays_within_its_budget() -> None:
+    patterns = ("README.md", "CHANGELOG.md", ".github/*.md", "docs/**/*.md", "ansible/roles/*/README.md")
+    patterns += ("lab/*/README.md", "lab/standin/docs/*.md", "tests/*/README.md")
+    words = {
+        str(page.relative_to(PROJECT)): len(GENERATED.sub("", page.read_text()).split())
+        for pattern in patterns
+        for page in PROJECT.glob(pattern)
+        if {DOCS / "zh", DOCS / "runbooks"}.isdisjoint(page.parents)
+    }
+    assert {page: count for page, count in words.items() if count > 3000} == {}
+    assert sum(words.values()) <= 48_000
 
 
 def _keep_line_breaks(match: re.Match[str]) -> str:

@@ -50,7 +50,7 @@ def test_the_source_has_no_chinese_message() -> None:
         for path, source in sources(".py", ".j2", ".html", ".js").items()
         if not any(map(path.match, DATA_FILES)) and (words := chinese(source, path.suffix))
     }
-    assert not messages, "write _(english), and see docs/how-to/translating.md"
+    assert not messages, "write _(english), and see .github/CONTRIBUTING.md"
 
 
 def test_no_variable_hides_the_lookup() -> None:

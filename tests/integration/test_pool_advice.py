@@ -1,4 +1,4 @@
-"""A limit that docs/how-to/pools.md states, on the real driver: a logon that hangs stops python-oracledb's pool."""
+"""A limit in docs/how-to/application.md, on the real driver: a logon that hangs stops python-oracledb's pool."""
 
 import select
 import socket

@@ -167,7 +167,7 @@ def test_a_benchmark_runs(run: Run, name: str) -> None:
 @pytest.mark.catalogue
 @pytest.mark.usefixtures("lab", "run")
 def test_the_nightly_benchmark_gives_every_figure_and_exits_with_its_verdict() -> None:
-    """Its budget is an aim, which docs/measurements.md reports. So small a copy misses it."""
+    """Its budget is an aim, which `lab bench nightly` reports. So small a copy misses it."""
     result = subprocess.run("lab bench nightly --gigabytes 0.05 --json", shell=True, stdout=subprocess.PIPE)
     figures = json.loads(result.stdout)
     (size,) = figures["sizes"]

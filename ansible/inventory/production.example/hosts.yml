@@ -58,7 +58,7 @@ all:
         backup: {files: /backup/*.dmp, log: /backup/*.log, success: successfully completed, hours: 30} # without a log, a job is not checked
         base_data: {files: /backup/desktop/*.data, log: /backup/desktop/*.log} # the nightly export for the cashiers' PCs
         database: {dsn: 192.0.2.10/HISPDB, user: readiness, password_file: database.password, accounts: [HIS]}
-        # For a RAC, in place of cluster_resources, fence_test, units and Pacemaker's versions (docs/design/rac.md); not yet tried on a real one:
+        # For a RAC, in place of cluster_resources, fence_test, units and Pacemaker's versions (docs/how-to/real-servers.md); not yet tried on a real one:
         # rac: {scan: his-scan.hospital.example, port: 1521, scan_addresses: 3, instances: 2, services: {HIS: [], REPORTS: [his1, his2]}}
       hosts:
         dbserver-a: {ansible_host: 192.0.2.11, bmc: "https://203.0.113.211/redfish/v1/Systems/1"}

@@ -45,7 +45,7 @@ class CommandGroupDefaultingToWrite(click.Group):
     cls=CommandGroupDefaultingToWrite,
     help=_(
         "Write the papers of an exercise to sign and file, or verify them.\n\n`lab evidence [RUN]... [--day]` "
-        "is short for `lab evidence write`. See docs/how-to/evidence.md."
+        "is short for `lab evidence write`. See docs/how-to/training.md."
     ),
     epilog="Example: lab evidence --day --lang zh",
 )

@@ -52,7 +52,7 @@ FOLDER = click.argument("folder", type=click.Path(file_okay=False, path_type=Pat
     help=_(
         "Hold the yearly exercise: the departments' staff work at the replica's desks while it fails.\n\n"
         "Without a command, show whether one is open. FOLDER is `exercise` unless you name another. "
-        "See docs/how-to/exercise.md."
+        "See docs/how-to/training.md."
     ),
     epilog="\b\nExample:\n  lab exercise new --lang zh\n  lab exercise try\n  lab exercise open\n  lab exercise close",
 )

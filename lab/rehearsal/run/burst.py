@@ -1,7 +1,7 @@
 """The commit burst: one session that commits numbered rows right up to a fault.
 
 The clients' last commit may be seconds older than a crash, and even a broken database has written it by then.
-The checker `lost-commits` judges the result; docs/design/verdicts.md has the rules.
+The checker `lost-commits` judges the result; docs/verdicts.md has the rules.
 """
 
 import json

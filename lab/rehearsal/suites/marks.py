@@ -59,7 +59,7 @@ def rehearses(
         recovers: Whether the service returns without the runbook. Comparisons can then skip the runbook.
         idle: Whether the faults are meant for parts that carry no work. Otherwise such a run is "unknown".
             The targets `passive`, `array-standby`, `standby` and `emergency-server` already say so.
-        timing: The timing profile, `default` or `rac` (docs/design/rac.md). Without it, the site's profile is used.
+        timing: The timing profile, `default` or `rac` (docs/design.md). Without it, the site's profile is used.
         purpose: The kind of run, which selects the checkers: `soak` (a long test) or `mishaps` (simulated
             operator mistakes). Omit it for an ordinary rehearsal.
         limits: Further limits, such as `planned_stop_s` (`lab.plan.limits.Limits`).

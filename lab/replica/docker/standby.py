@@ -132,7 +132,7 @@ def convert_broker_errors() -> Iterator[None]:
     try:
         yield
     except BrokerError as error:
-        todo = _("See `lab status`. `lab reset` builds both sites again")
+        todo = _("See `lab status`. `lab reset` builds both data centres again")
         raise StepFailed(_("A command for the standby failed"), where=str(error), todo=todo) from None
 
 
@@ -148,7 +148,7 @@ def _wait_until_both_sites_started(broker: Broker) -> dict[str, SiteStatus]:
     def describe() -> str:
         return "; ".join(text for _site, _code, text in find_problems(sites))
 
-    wait_until(have_started, START_TIMEOUT_S, _("both sites to start"), interval=0.5, context=describe)
+    wait_until(have_started, START_TIMEOUT_S, _("both data centres to start"), interval=0.5, context=describe)
     return sites
 
 

@@ -1,4 +1,4 @@
-"""Faults on the clients' way to the database: connect string, SCAN, VIPs and open sessions (docs/design/rac.md)."""
+"""Faults on the clients' way to the database: connect string, SCAN, VIPs and open sessions (docs/design.md)."""
 
 import signal
 from typing import Any

@@ -8,7 +8,7 @@
 import re
 
 MISSING_ROLE = re.compile(r"the role '.*' was not found", re.IGNORECASE)  # in Ansible's error
-REFUSAL_SUFFIX = "the lab never changes a real server. See docs/reference/guard.md"  # the end of every refusal
+REFUSAL_SUFFIX = "the lab never changes a real server. See docs/verdicts.md"  # the end of every refusal
 REFUSAL = re.compile(rf'(?<=")[^"]*{REFUSAL_SUFFIX}')  # in the JSON of a task's result
 # The environment variables that `adaptation` reads.
 ADDRESSES = "LAB_PRODUCTION_ADDRESSES"  # the arguments of `replace_addresses` after the text, as JSON

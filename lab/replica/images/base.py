@@ -144,7 +144,7 @@ def ensure_base_image(client: docker.DockerClient, say: Say) -> str:
     raise MachineNotReady(
         _("The base image cannot be built"),
         where=SEMICOLON.join(failures),
-        todo=_("Check apt's mirror and proxy, or set LAB_APT_MIRROR; see docs/how-to/machines.md"),
+        todo=_("Check apt's mirror and proxy, or set LAB_APT_MIRROR; see docs/how-to/install.md"),
     )
 
 

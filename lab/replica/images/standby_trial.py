@@ -82,7 +82,7 @@ class StandbySmokeTest:
         wait_until(
             lambda: all(self._run_command_on_site(site, f"ss -Hltn sport = :{PORT}") for site in self._servers),
             TIMEOUT_S,
-            _("both sites to start"),
+            _("both data centres to start"),
         )
         self._run_command_on_site(MAIN, "lab-standby create")
 

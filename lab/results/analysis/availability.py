@@ -1,6 +1,6 @@
 """Availability per group of clients: every second of a run is in exactly one class.
 
-Every outage figure of a rehearsal comes from `compute_availability`. docs/design/verdicts.md explains the rules.
+Every outage figure of a rehearsal comes from `compute_availability`. docs/verdicts.md explains the rules.
 """
 
 from bisect import bisect_left, bisect_right

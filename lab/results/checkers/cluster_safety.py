@@ -102,7 +102,11 @@ def check_one_primary(run_data: RunData) -> Finding:
     `sample_gap_s` (a server may need that time to answer), or if a primary was never seen to accept writes.
     """
     samples, limit = run_data.final_rows(SITE_SAMPLES), 2 * run_data.limits.sample_gap_s
-    both = [_("{:.3f} s: both sites accept writes").format(row["time"]) for row in samples if len(row["writable"]) > 1]
+    both = [
+        _("{:.3f} s: both data centres accept writes").format(row["time"])
+        for row in samples
+        if len(row["writable"]) > 1
+    ]
     start, end = run_data.timeline_entries(Kind.WORKLOAD)[0].time, workload_end_time(run_data)
     proved = sorted(row["time"] for row in samples if row["closed"] and start < row["time"] < end)
     gap, at = max((later - earlier, earlier) for earlier, later in pairwise([start, *proved, end]))
@@ -116,7 +120,7 @@ def check_one_primary(run_data: RunData) -> Finding:
     figures = {"samples": len(samples), "two_primaries": len(both), "longest_gap_s": round(gap, 3)}
     if lags := [row["lag_s"] for row in run_data.final_rows(LAG_SAMPLES)]:
         figures |= {"median_lag_s": round(median(lags), 2), "longest_lag_s": max(lags)}
-    summary = _("{} samples of both sites, {} with two primaries").format(len(samples), len(both))
+    summary = _("{} samples of both data centres, {} with two primaries").format(len(samples), len(both))
     return Finding("one-primary", Outcome.FAIL if both else Outcome.PASS, summary, figures, tuple(both[:50]))
 
 

@@ -1,6 +1,6 @@
 """The one rule that tells whether the lab's machine, and not the plan, explains a failure.
 
-Rehearsals and `lab verify` share it; docs/design/verdicts.md explains it. It looks only at `Finding.misses`.
+Rehearsals and `lab verify` share it; docs/verdicts.md explains it. It looks only at `Finding.misses`.
 A checker of data or of split brain reports none, so its failure is never excused.
 """
 

@@ -1,6 +1,6 @@
 """The split of an outage between the database and a site's application, and the evidence for the second part.
 
-The diagnosis never changes a verdict. docs/how-to/pools.md explains its sentences.
+The diagnosis never changes a verdict. docs/reference/application.md explains its sentences.
 """
 
 from collections.abc import Iterator, Sequence

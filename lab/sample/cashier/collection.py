@@ -1,6 +1,6 @@
 """The signed transaction file that is collected from a PC after recovery: its records and audit trail.
 
-docs/reference/formats.md describes the records. Collecting twice is safe: the import recognises them by op_key.
+records.py defines the records. Collecting twice is safe: the import recognises them by op_key.
 """
 
 from __future__ import annotations

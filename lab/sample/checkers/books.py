@@ -199,7 +199,7 @@ def sum_money_column(rows: Iterable[Row], column: str = "amount") -> str:
 def op_key_for_paper_form(form_number: str) -> str:
     """Return the idempotency key that is used when this paper form is typed in after the outage.
 
-    `form_number` is the number printed on the form. docs/design/contracts.md defines the key's format.
+    `form_number` is the number printed on the form. docs/contracts.md defines the key's format.
     """
     return f"PAPER-{form_number}"
 

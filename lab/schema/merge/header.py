@@ -38,7 +38,7 @@ Columns = Annotated[list[Column], BeforeValidator(_split)]
 
 
 class MergeHeader(StrictYamlModel):
-    """The declarations. Each name is `table` or `table.column` in lower case; see docs/how-to/fallbacks.md."""
+    """The declarations. Each name is `table` or `table.column` in lower case; see docs/how-to/site.md."""
 
     may_differ: TablesOrColumns = []
     latest_wins: TablesOrColumns = []

@@ -1,1 +1,1 @@
-"""The SCAN listener, which redirects each client to the VIP of the node that has its service (docs/design/rac.md)."""
+"""The SCAN listener, which redirects each client to the VIP of the node that has its service (docs/design.md)."""

@@ -44,7 +44,7 @@ limits:
 # standby: true
 
 # The connect string of your clients, as it is in production: a JDBC URL, host:port/service, a descriptor, or an alias of tnsnames.ora.
-# `hosts` says what each of its names and addresses is; any other host is refused. `lab site check` reviews it (docs/how-to/connect-strings.md).
+# `hosts` says what each of its names and addresses is; any other host is refused. `lab site check` reviews it (docs/how-to/application.md).
 # connect:
 #   string: STAFF
 #   hosts:

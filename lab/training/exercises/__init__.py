@@ -1,1 +1,1 @@
-"""The yearly exercise: a drill in which the departments' own staff work at the desks (docs/how-to/exercise.md)."""
+"""The yearly exercise: a drill in which the departments' own staff work at the desks (docs/how-to/training.md)."""

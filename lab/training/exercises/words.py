@@ -94,7 +94,7 @@ WORDING = wording.WORDING | {
     "refused.form_used": _("Form {} was used for another patient. Check the number."),
     "refused.form_blank": _("Form {} was not used. Check the number."),
     "refused.drill": _("This is an exercise. The command group declares its end, and `lab exercise close` closes it"),
-    "file.head": _("See docs/how-to/exercise.md. After a change, run `lab exercise print`."),
+    "file.head": _("See docs/how-to/training.md. After a change, run `lab exercise print`."),
     "file.forms": _("forms"),
     "scenario.3": _("A server fails and is repaired (level 3)."),
     "scenario.2": _("The main system is lost, and outpatients move to the emergency server (level 2)."),

@@ -82,7 +82,7 @@ def test_added_standby_gets_no_share_of_the_load() -> None:
 def test_advice_says_what_no_string_can_correct() -> None:
     text = describe(SITES(description(GOOD, SCAN), description(GOOD, STANDBY, service="clinic_dr")))
     assert "[retries-first]" in text
-    assert "both sites need one service" in text
+    assert "both data centres need one service" in text
     assert "better" not in text
     assert "no place for pyo.events" in describe("db-scan/clinic?pyo.events=true")
     assert "with JDBC 11.2, the program must retry" in describe("db-scan/clinic")

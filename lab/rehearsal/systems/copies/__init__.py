@@ -1,1 +1,1 @@
-"""The rehearsal's own comparison of every second copy of the data with its source (docs/design/verdicts.md)."""
+"""The rehearsal's own comparison of every second copy of the data with its source (docs/verdicts.md)."""

@@ -41,7 +41,7 @@ def make_run(signs, start=0.0, rto_s=10):
 
 
 def list_outages_in_tenths(signs):
-    """Apply docs/design/verdicts.md to the signs."""
+    """Apply docs/verdicts.md to the signs."""
     signs = re.sub(r"\.{20,}", lambda silence: "-" * len(silence[0]), signs).replace(".", "+")
     return [outage.span() for outage in re.finditer(r"-(\+{0,9}-)*", signs)]
 

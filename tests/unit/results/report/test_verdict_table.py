@@ -1,5 +1,6 @@
 """The verdict table fits 80 columns, keeps them straight, and loses nothing."""
 
+import re
 from bisect import bisect
 from collections.abc import Sequence
 from dataclasses import replace
@@ -117,7 +118,9 @@ def test_a_row_fits_the_terminal(width: int) -> None:
     assert read_columns(lines, width) == list_expected_columns([verdict])
 
 
-def test_the_longest_row_of_the_readme_is_one_line(language: str, capsys: pytest.CaptureFixture[str]) -> None:
-    _procedure, line = print_rows([make_verdict("3.1.1-array: cut-fabric1, storage-switch", USUAL)], capsys)
-    readme = PROJECT / ("README.md" if language == "en" else "README.zh.md")
-    assert line.split() in [shown.split() for shown in readme.read_text("utf-8").splitlines()]
+def test_the_readme_shows_the_table_as_it_is_printed(language: str, capsys: pytest.CaptureFixture[str]) -> None:
+    readme = (PROJECT / ("README.md" if language == "en" else "README.zh.md")).read_text("utf-8")
+    outage_s, operations = re.search(r"([\d.]+) / 10 .*?(\d+)\D*\n", readme).groups()
+    figures = USUAL | {"outage_s": float(outage_s), "outage_limit_s": 10, "operations": int(operations)}
+    print_verdicts([make_verdict("3.1-one-node: freeze, active", figures)])
+    assert capsys.readouterr().out.partition(local(LEGEND))[0] in readme

@@ -7,7 +7,7 @@ clauses:
   - id: 5.1-standby-trigger
     kind: trigger
     who: automatic
-    en: The database server that stands by fails, and nobody but its administrator notices.
+    en: The database server that stands by fails, and only its administrator notices.
   - id: 5.1-standby-A
     kind: step
     who: system-administrator
