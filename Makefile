@@ -236,4 +236,4 @@ VERSIONED = pyproject.toml lab/standin/pyproject.toml lab/site/example/.ci/lab-v
 version: ## Set the version everywhere: VERSION=2.5.0
 	@[[ "$(VERSION)" =~ ^[0-9]+\.[0-9]+\.[0-9]+$$ ]] || { echo "version: VERSION needs three numbers. Run: make version VERSION=$(RELEASE)" >&2; exit 2; }
 	@sed -i -E 's/(^|^version = "|failover_lab-)$(subst .,\.,$(RELEASE))\b/\1$(VERSION)/' $(VERSIONED)
-	@$(MAKE) --no-print-directory generate
+	@$(MAKE) --no-print-directory setup

@@ -4,10 +4,9 @@ import re
 import shlex
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from importlib.metadata import version
 from pathlib import Path
 
-from lab.core.settings import DISTRIBUTION, LabSettings
+from lab.core.settings import LabSettings
 from lab.core.site_servers import SiteServers
 from lab.core.text import COMMA, local
 from lab.core.timing import TimingProfile
@@ -99,7 +98,7 @@ class Runbook:
 
     def _render_letterhead(self) -> str:
         values = {name: escape_sentence(str(value or "")) or BLANK for name, value in read_letterhead()}
-        return self._translate(words.HEAD.format(**values) + "\n" + words.DRAFT.format(version(DISTRIBUTION), BLANK))
+        return self._translate(words.HEAD.format(**values) + "\n" + words.DRAFT.format(BLANK))
 
     def _render_clause_bullets(self, kinds: Iterable[ClauseKind]) -> list[str]:
         clauses = [clause for clause in self.procedure.clauses if clause.kind in kinds and not clause.struck]

@@ -7,9 +7,7 @@ from lab.plan.engine_note import CLIENT_PHRASES, NO_RAC, NOTES, SIMULATED
 HEADINGS = (_("Trigger"), _("Who"), _("Steps"), _("Check"), _("Back-out"))
 MEASURED_TIMES = _("Measured times")
 HEAD = _("- Version: {version} · Date: {date} · Approved by: {approved_by}\n- Call: {call}")
-DRAFT = _(
-    "- Printed by release {} of the lab. It is a draft until the hospital's DBA has approved it. Signature, date: {}"
-)
+DRAFT = _("- This page is a draft until the hospital's DBA has approved it. Signature, date: {}")
 STEP = _("### {}: {} ({})")
 NO_TRIGGER = _("The plan names no trigger for this procedure: earlier procedures escalate to it.")
 UNATTENDED = _("It runs unattended.")

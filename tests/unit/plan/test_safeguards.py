@@ -106,10 +106,10 @@ def test_destructive_commands_stand_out(rac: Path, name: str) -> None:
 
 @pytest.mark.parametrize("language", Language)
 @pytest.mark.parametrize("name", PLAN.procedures)
-def test_a_racs_page_is_a_draft_of_this_release_and_has_no_pacemaker(rac: Path, name: str, language: Language) -> None:
+def test_a_racs_page_is_a_draft_without_a_release_or_pacemaker(rac: Path, name: str, language: Language) -> None:
     page = Runbook(PLAN, PLAN.procedure(name), language, inventory=rac).render_markdown()
     head = page.partition("\n## ")[0]
-    assert version("failover-lab") in head
+    assert version("failover-lab") not in page
     assert re.search("draft|草案", head)
     assert not re.findall(
         r"(?i)pacemaker|crm_|\bban\b|stop repeating|commands move the service|禁止约束|不必再重复", page
