@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../docs/schemas/site.json
+# yaml-language-server: $schema=../../../docs/schemas/site.json
 # Your hospital for the failover lab. `lab site check` says what is missing or wrong here.
 
 # The lab's name; its servers are called after it.

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../../docs/schemas/drill.json
+# yaml-language-server: $schema=../../../../docs/schemas/drill.json
 # A drill of your own: what is reported, what is the matter, hints, the right way and a wrong one (lab/training/drills/scenarios/ has more of them).
 procedure: 5.1-standby
 title: {en: A lamp has gone out}

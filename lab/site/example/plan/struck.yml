@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../../docs/schemas/struck.json
+# yaml-language-server: $schema=../../../../docs/schemas/struck.json
 # What the sample's plan has and yours has not: the id of a clause or of a whole procedure, and the reason. The rest is yours, too.
 3.1-one-G: Our clients log on to the database again by themselves.
 3.2.1-J: We register no patients.

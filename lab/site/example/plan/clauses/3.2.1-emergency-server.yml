@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../../../docs/schemas/clauses.json
+# yaml-language-server: $schema=../../../../../docs/schemas/clauses.json
 # The sample's clause in your own words: the same id. How it is done stays as it is.
 section: "3.2.1"
 procedure: 3.2.1-emergency-server

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../../../docs/schemas/clauses.json
+# yaml-language-server: $schema=../../../../../docs/schemas/clauses.json
 # The sample's clauses in your own words, as in 3.2.1-emergency-server.yml.
 section: "3.3.1"
 procedure: 3.3.1-desktop

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../../../docs/schemas/clauses.json
+# yaml-language-server: $schema=../../../../../docs/schemas/clauses.json
 # A procedure of your own: what has to happen, who does it, and who plays them in a rehearsal (person: repair or confirm).
 section: "5.1"
 procedure: 5.1-standby

@@ -1,4 +1,4 @@
-# yaml-language-server: $schema=../../../../../../docs/schemas/procedure.json
+# yaml-language-server: $schema=../../../../../docs/schemas/procedure.json
 # The limits of the procedure, and the checkers of each clause. rehearsals/test_5_1_standby.py rehearses it.
 id: 5.1-standby
 order: 20
