@@ -35,6 +35,7 @@ from lab.verify.findings import Finding
 from lab.verify.replica.reboots import ServerStateTracker
 from lab.verify.replica.usage.tracker import UsageTracker
 from lab.verify.selection.impact import choose_timing, describe_missing_fallbacks
+from lab.verify.selection.own_servers import depends_on_chance
 from lab.verify.snapshots.whole_servers import WholeReplica, read_whole_replica
 from lab.verify.steps.apply import judge_error
 from lab.verify.steps.build import prepare_machine
@@ -165,7 +166,7 @@ class _Comparison:
         chosen |= {item.name: item for item in by_file}  # these need their runbook
         for fallback in plan.fallbacks:
             chosen.pop(fallback.name, None)
-        timed = {item.name for item in (*by_setting, *predicted[:1]) if self._has_base_too(item, difference)}
+        timed = {item.name for item in (*by_setting, *predicted[:1]) if self._is_comparable(item, difference)}
         report.set_rehearsals(choose_timing(report.change, list(filter(plan.allows, chosen.values()))), timed)
         report.runs.latency.is_skipped = not (difference.changed or predicted)
         planned = [*plan.fallbacks, *report.programme.rehearsals]
@@ -174,8 +175,10 @@ class _Comparison:
         yield from find_untried_calls(report.settings.engine, *schemas)
         trial.say(CHOSEN.format(len(planned), report.programme.estimate_minutes(len(timed))))
 
-    def _has_base_too(self, rehearsal: Rehearsal, difference: CommitDifference) -> bool:
-        """Tell whether the base has this rehearsal as it is, and its server."""
+    def _is_comparable(self, rehearsal: Rehearsal, difference: CommitDifference) -> bool:
+        """Tell whether the base has this rehearsal as it is, and its server in the same role."""
+        if depends_on_chance(rehearsal, difference.replica.topology):
+            return False
         root = Path(self.report.settings.site or PROJECT)
         is_edited = any(root / edit.path == rehearsal.file for edit in self.edits if edit.reach is not Reach.NOTHING)
         return not is_edited and rehearsal.target not in difference.new.groups.keys() - difference.old.groups.keys()

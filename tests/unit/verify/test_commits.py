@@ -15,6 +15,7 @@ from lab.core.settings import PROJECT
 from lab.core.topology import read_topology
 from lab.site.loader import read_site
 from lab.verify.against.edits import EditReader, Reach
+from lab.verify.selection import own_servers
 from lab.verify.selection.own_servers import list_offered_rehearsals
 from lab.verify.snapshots.config_keys import parse_config_keys
 from lab.verify.snapshots.leftovers import ReplicaSnapshot, Setting
@@ -115,9 +116,37 @@ def edit_keepalived(versions, old="advert_int 1", new="advert_int 5"):
 def test_an_own_server_gets_the_sites_rehearsals_and_a_power_loss_on_both_sides(versions):
     assert versions.verify(edit_keepalived(versions)).startswith("GO")
     expected = [HOLDER, "balancers: stop:haproxy, client-address"]
-    expected += [f"own-servers: power-loss, {name}" for name in ("lb1", "lb2", "app1")]
+    expected += [f"own-servers: power-loss, {name}" for name in ("lb1", "app1")]
     assert versions.list_runs("new") == versions.list_runs("base") == expected
     assert versions.served == ["new", "base"]
+
+
+@pytest.mark.parametrize("differing", ["lb1", "lb2"])
+@pytest.mark.parametrize("active", ["lb1", "lb2"])
+def test_a_power_loss_moves_the_work_both_ways_whichever_partner_is_active(versions, monkeypatch, differing, active):
+    monkeypatch.setattr(own_servers, "deliberate_sleep", lambda _seconds: None)
+    site = read_site(versions.site)
+    chosen = own_servers.select_for_servers([differing], list_offered_rehearsals(site), site.topology)
+    (loss,) = (item for item in chosen if item.procedure == "own-servers" and item.target != "app1")
+    hospital = MagicMock()
+    loss.function(hospital, **loss.parameters)
+    moves = set()
+    for call in hospital.server.call_args_list:
+        if call.args == (active,):
+            active = {"lb1": "lb2", "lb2": "lb1"}[active]
+            moves.add((*call.args, active))
+    assert moves == {("lb1", "lb2"), ("lb2", "lb1")}
+
+
+@pytest.mark.parametrize(("outage", "answer"), [("3", "GO"), ("12", "NO-GO")])
+def test_a_sites_rehearsal_of_one_named_partner_is_only_held_to_its_limit(versions, outage, answer):
+    file = versions.site / "rehearsals" / "test_balancers.py"
+    file.write_text(file.read_text().replace('case("power-loss", "client-address")', 'case("power-loss", "lb2")'))
+    commit(versions.site, "true")
+    name = "balancers: power-loss, lb2"
+    versions.runs = {("new", name): [outage], ("base", name): ["0"]}
+    assert versions.verify(edit_keepalived(versions)).startswith(answer)
+    assert name in versions.list_runs("new")
 
 
 def test_a_harm_ends_the_job_and_the_answer_leads_to_its_cause(versions):
@@ -142,7 +171,7 @@ def test_a_harm_ends_the_job_and_the_answer_leads_to_its_cause(versions):
     ],
 )
 def test_a_later_rehearsal_within_its_limit_is_compared_with_the_base(versions, new, base, answer, builds):
-    versions.runs = {("new", "own-servers: power-loss, lb2"): new, ("base", "own-servers: power-loss, lb2"): base}
+    versions.runs = {("new", "own-servers: power-loss, lb1"): new, ("base", "own-servers: power-loss, lb1"): base}
     assert versions.verify(edit_keepalived(versions)).startswith(answer)
     assert [name for _side, name in versions.events].count("build") == builds
 
