@@ -89,6 +89,15 @@ def test_no_failover_while_the_database_is_healthy(hospital: Hospital, active: S
     assert_active(active)
 
 
+@rehearses(label="daily check, pair", takeover="forbidden", failed_attempts=0)
+def test_the_daily_readiness_check_does_not_disturb_clients(hospital: Hospital, active: Server, passive: Server):
+    with hospital.disturbance("daily check"):
+        for node in (active, passive):
+            node.check_output("systemctl start standby-check.service")
+    hospital.hold_fault()
+    assert_active(active)
+
+
 @rehearses(label="split-brain, active", takeover="forbidden", daily=True)
 def test_passive_node_is_fenced_when_the_nodes_lose_contact(hospital: Hospital, active: Server, passive: Server):
     active.inject("split-brain")

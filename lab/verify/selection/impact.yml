@@ -118,6 +118,14 @@ settings:
   - names: [/etc/lab-standby/*, "*lab-standby.service*"]  # a db_standby_* variable gives the replica the second site
     rehearsals: *both_sites
 
+  # A scheduled job is tried by running it while clients work, so that its hour does not matter. The usual ones run the nightly copy.
+  - variables: [db_cluster_standby_check]
+    names: ["*/standby-check.*"]
+    rehearsals: [[3.1-one-node, daily check, pair]]
+  - variables: [emergency_server_due]
+    names: ["*/emergency-watch.*"]
+    rehearsals: [[3.2.1-nightly-copy, failed copies, emergency-server]]
+
   # These stay unknown. Their names only tell which rehearsals are the likeliest, or belong to other servers.
   - names: ["*stickiness*", rsc_location *, rule *, expression *, "*service?check*"]
     rehearsals: [[3.1-one-node, cut-lan, active], [3.1-one-node, switchover, active]]
@@ -160,7 +168,6 @@ settings:
   - {variables: [dc_deadtime], names: [nvpair *-dc-deadtime], is_untested: true}
   - {variables: [failure_timeout], names: [nvpair *-failure-timeout], is_untested: true}
   - {variables: [fence_monitor], names: [op fence-*-monitor*], is_untested: true}
-  - {variables: [db_cluster_standby_check], names: ["*/standby-check.timer*"], is_untested: true}
   - {variables: [app_server_names], names: ["*/haproxy.cfg acl its_name"], is_untested: true}
   - {variables: [app_server_enabled], names: ["*.wants/ce@*", "*.wants/haproxy.service"], is_untested: true}
   - {variables: [app_server_stands_by], names: [/opt/his/programs], is_untested: true}

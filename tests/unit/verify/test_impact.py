@@ -134,6 +134,18 @@ def test_a_nodes_side_of_the_storage_gets_the_arrays_faults_too(offered):
     assert {"cut-fabric1", "array-split", "cut-lan"} <= {item.trigger for item in selected}
 
 
+def test_each_scheduled_job_of_the_roles_selects_a_rehearsal_that_runs_it(offered):
+    expected = {
+        "standby-check.timer": (NODE, "daily check"),
+        "emergency-nightly.timer": ("emergency-server", "cut-lan"),
+        "emergency-watch.timer": ("emergency-server", "failed copies"),
+    }
+    assert expected.keys() == {path.stem for path in ANSIBLE.glob("roles/*/templates/*.timer.j2")}
+    for timer, (server, trigger) in expected.items():
+        impact = assess_difference([Setting(server, f"{UNITS}/{timer}")], {}, {server: {}}, TOPOLOGY)
+        assert impact.select_rehearsals(offered, TOPOLOGY)[0].trigger == trigger
+
+
 def test_changed_rows_get_what_sql_gets(offered):
     impact = assess_difference([SchemaItem("ROWS", "PRICES")], {}, BEFORE, TOPOLOGY)
     assert impact.alters_schema
