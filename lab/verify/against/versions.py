@@ -125,7 +125,7 @@ class _Comparison:
             runs = report.runs
             # A new schema or release may load the servers, which the rehearsals must know. Else these come first.
             steps = runs.measured_steps if report.change.can_break_fallbacks else [*runs.compared, runs.latency]
-            yield from measure_steps(report, version, "after", steps, trial.say)
+            yield from measure_steps(report, version, "after", steps, trial.say, usage)
             if not report.must_stop:
                 yield from self._schemas.check_jobs(replica) if replica.settings.site else ()
                 yield from _find_unused_files(usage, trial.say)

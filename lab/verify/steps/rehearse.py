@@ -14,7 +14,7 @@ NOT_COMPARED = _("{} were not compared after the rollback, because a rehearsal w
 def repeat_baseline(trial: Trial) -> Iterator[Finding]:
     """Measure the response times and the first rehearsal, as before the change."""
     runs = trial.report.runs
-    return measure_with_change(trial, [runs.latency, *runs.compared[:1]])
+    return measure_with_change(trial, [runs.latency, *runs.compared[:1]], trial.usage)
 
 
 def rehearse_further(trial: Trial) -> Iterator[Finding]:
@@ -22,7 +22,7 @@ def rehearse_further(trial: Trial) -> Iterator[Finding]:
     if not (further := trial.report.runs.compared[1:]):
         return
     first = read_schema(trial.replica)
-    yield from measure_with_change(trial, further)
+    yield from measure_with_change(trial, further, trial.usage)
     if any(step.ends_trial for step in further):  # a control may have replaced the replica
         return
     for item in diff_schemas(first, read_schema(trial.replica)):

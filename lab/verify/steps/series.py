@@ -21,6 +21,7 @@ from lab.verify.replica.trial_replica import (
     reduce_load,
     temporary_replica,
 )
+from lab.verify.replica.usage.tracker import UsageTracker
 from lab.verify.steps.trial import Trial, describe_error
 
 ONLY_A_REPAIR = _("{}. A GO is possible only if the change repairs that. Otherwise press Ctrl-C")
@@ -32,10 +33,12 @@ def measure_steps(
     series: Series,
     steps: Sequence[StepComparison],
     say: Say,
+    usage: UsageTracker | None = None,
 ) -> Iterator[Finding]:
     """Add the runs of this series to the report, until a step looks harmful.
 
     Yield a doubt if a run cannot be made. Before the change, raise its LabError instead.
+    `usage` learns after each run which scheduled jobs have run.
     """
     runs = report.runs
     for step in steps:
@@ -51,6 +54,8 @@ def measure_steps(
                     raise
                 yield Finding.doubt(describe_error(error))
                 return
+            if usage:
+                usage.note_job_runs()
         if series == "before" and step is runs.latency and runs.outage_without_fault and not runs.is_baseline_spoiled:
             say(_("warning: {}").format(ONLY_A_REPAIR.format(runs.outage_without_fault)))
         if series == "after" and step.ends_trial:
@@ -59,10 +64,12 @@ def measure_steps(
             return
 
 
-def measure_with_change(trial: Trial, steps: Sequence[StepComparison]) -> Iterator[Finding]:
+def measure_with_change(
+    trial: Trial, steps: Sequence[StepComparison], usage: UsageTracker | None = None
+) -> Iterator[Finding]:
     """Make the runs with the change. If a step looks harmful, run it on a new replica without the change."""
     report = trial.report
-    yield from measure_steps(report, trial.replica, "after", steps, trial.say)
+    yield from measure_steps(report, trial.replica, "after", steps, trial.say, usage)
     if report.needs_control:
         with replica_without_change(trial) as unchanged:
             unchanged.may_start_unhealthy = trial.replica.may_start_unhealthy

@@ -105,6 +105,17 @@ def test_a_timer_is_tried_when_its_service_has_run(replica: FakeReplica, paths: 
     assert list_untried(replica) == ([] if started == "purge.service" else idle)
 
 
+def test_a_jobs_run_counts_although_a_later_fault_empties_the_journal(replica: FakeReplica) -> None:
+    def run_job_or_lose_power(rehearsal) -> None:
+        ran = "\nstarted purge.service" * (rehearsal.trigger == "power-loss" and TIMER in replica.servers[NODES[0]])
+        replica.journal[NODES[0]] = f"timer purge.timer purge.service{ran}"
+
+    install(replica, {TIMER: "x"}, ["dbserver-a"])
+    replica.on_rehearsal = run_job_or_lose_power
+    assert list_untried(replica) == []
+    assert "freeze" in replica.events
+
+
 def test_only_the_changes_own_idle_database_job_is_named(replica: FakeReplica, monkeypatch) -> None:
     monkeypatch.setattr(tracker, "find_idle_database_jobs", lambda *_: {"HIS.PURGE", "HIS.OLD"})
     install(replica, {"JOB HIS.PURGE": "x", "JOB HIS.RAN": "x"}, ["database"])

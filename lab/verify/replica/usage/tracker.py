@@ -4,10 +4,12 @@ import json
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Set
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from lab.core.errors import LabError
 from lab.core.text import COMMA, Text, _
 from lab.provision.hospital import SiteReplica
 from lab.replica.docker.changes import get_file_version
@@ -60,6 +62,12 @@ class UsageTracker:
         for name, files in paths.items():
             self._servers[name] = _Server(files, self._ask(name, "watch", files)["marks"])
             self._servers[name].runs.update(self.replica, name, self.since)
+
+    def note_job_runs(self) -> None:
+        """Keep what the servers' journals show so far, because the next fault may reboot them, which empties these."""
+        for name, server in self._servers.items():
+            with suppress(LabError):  # the server is off, and its jobs stay untried
+                server.runs.update(self.replica, name, self.since)
 
     def list_one_server_of_each_group(self) -> set[str]:
         """List servers whose reboot gives every watched file a chance to be read."""
