@@ -163,7 +163,7 @@ settings:
   - names: ["*/haproxy.cfg log*", "*/haproxy.cfg *option *log*"]
   - names: [PARAMETER *, SPFILE *, PROFILE *, DATABASE *, setting *, mount options]  # of the database
 
-  # No comparison brings these into play; the answer says so.
+  # No comparison brings these into play, so the answer is CANNOT TELL until they are accepted.
   - {variables: [partner_patience], names: ["*/partner.conf TimeoutStartSec", "*/partner.conf ExecStartPre"], is_untested: true}
   - {variables: [dc_deadtime], names: [nvpair *-dc-deadtime], is_untested: true}
   - {variables: [failure_timeout], names: [nvpair *-failure-timeout], is_untested: true}

@@ -44,7 +44,8 @@ def choose_rehearsals(trial: Trial) -> Iterator[Finding]:
 
 def describe_gaps(trial: Trial, impact: Impact, needed: Sequence[Rehearsal]) -> Iterator[Finding]:
     """Name the settings that are unknown or that no rehearsal shows, and the rehearsals that the options leave out."""
-    yield from (Finding.not_tried(UNTESTED.format(item.variables[0])) for item in impact.known if item.is_untested)
+    for name in (item.variables[0] for item in impact.known if item.is_untested):
+        yield Finding.needs_acceptance(UNTESTED.format(name), name)
     if left_out := [item.name for item in needed if not trial.report.programme.allows(item)]:
         yield Finding.not_tried(LEFT_OUT.format(SEMICOLON.join(left_out)), join_first(left_out))
     if impact.unknown:

@@ -104,7 +104,9 @@ def test_added_rehearsals_keep_the_token_that_a_playbook_may_have_set(replica):
 
 def test_a_setting_that_no_rehearsal_depends_on_is_named(replica):
     set_fact(replica, "cluster", "nvpair lab-dc-deadtime")
-    assert "no rehearsal here depends on dc_deadtime" in replica.answer(plan=impact.plan_rehearsals(PLAYBOOK))
+    answer = replica.answer(plan=impact.plan_rehearsals(PLAYBOOK))
+    assert answer.startswith("CANNOT TELL  not tried: dc_deadtime")
+    assert "no rehearsal here depends on dc_deadtime" in answer
 
 
 def test_a_rehearsal_without_its_second_site_must_be_accepted(replica):

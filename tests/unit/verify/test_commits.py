@@ -186,6 +186,12 @@ def test_a_value_that_may_be_secret_is_not_shown(versions, mode, line, is_shown)
     assert (line in answer, f"file {KEEPALIVED}: changed" in answer) == (is_shown, not is_shown)
 
 
+def test_a_setting_that_no_rehearsal_depends_on_gets_no_go_ahead(versions):
+    versions.cluster["nvpair lab-failure-timeout"] = ("value=30s", "value=3600s")
+    answer = versions.verify("echo '- {hosts: dbservers, tasks: []}' >>playbooks/site.yml")
+    assert answer.startswith("CANNOT TELL  not tried: failure_timeout")
+
+
 def test_an_unknown_setting_of_the_cluster_gets_each_way_to_fail_over(versions):
     versions.cluster[STICKINESS] = ("", "name=resource-stickiness value=INFINITY")
     versions.verify("echo '- {hosts: dbservers, tasks: []}' >>playbooks/site.yml")
