@@ -155,7 +155,8 @@ def print_table(console: Console, names: Sequence[str], rows: Iterable[Sequence[
 class VerdictTable:
     """A table that can be printed row by row: each procedure's name, and below it a row for each of its rehearsals.
 
-    A cell that is too long goes on in the next line of its own column.
+    A cell that is too long goes on in the next line of its own column. If the terminal is too narrow for the columns,
+    each cell gets its own line. No line is wider than `width`.
 
     Attributes:
         names: The names of all expected rehearsals.
@@ -169,7 +170,7 @@ class VerdictTable:
     def format_head(self) -> Iterator[Styled]:
         """Yield the titles of the columns, and a rule."""
         yield from self._format_cells([Styled(local(title)) for title in COLUMNS], "")
-        yield Styled("─" * (self._name_width + WIDTH_AFTER_NAME))
+        yield Styled("─" * min(self._name_width + WIDTH_AFTER_NAME, self.width))
 
     def format_row(self, verdict: Verdict) -> Iterator[Styled]:
         """Yield a run's row, below its procedure if that is a new one. Then name an allowed loss and missing checks."""
@@ -189,6 +190,9 @@ class VerdictTable:
         return max(MIN_NAME_WIDTH, min(max(lengths, default=0), self.width - WIDTH_AFTER_NAME))
 
     def _format_cells(self, cells: Sequence[Styled], indent: str) -> Iterator[Styled]:
+        if self.width < MIN_NAME_WIDTH + WIDTH_AFTER_NAME:
+            yield from (Styled(indent) + line for cell in cells for line in _wrap(cell, self.width - len(indent)))
+            return
         widths = (self._name_width - len(indent), *CELL_WIDTHS)
         columns = [_wrap(cell, width) for cell, width in zip(cells, widths, strict=True)]
         for parts in zip_longest(*columns, fillvalue=Styled()):

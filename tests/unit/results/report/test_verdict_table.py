@@ -118,6 +118,15 @@ def test_a_row_fits_the_terminal(width: int) -> None:
     assert read_columns(lines, width) == list_expected_columns([verdict])
 
 
+@pytest.mark.parametrize("width", [20, 40, 59])
+def test_a_terminal_too_narrow_for_the_columns_loses_nothing(width: int) -> None:
+    verdict = make_verdict(SITE_NAMES[0], LARGE)
+    table = VerdictTable([name_rehearsal(verdict)], width)
+    lines = [line.plain for line in table.format_row(verdict)]
+    assert max(map(cell_len, [*lines, *(line.plain for line in table.format_head())])) <= width
+    assert without_spaces(lines) == verdict.procedure + "".join(list_expected_columns([verdict]))
+
+
 def test_the_readme_shows_the_table_as_it_is_printed(language: str, capsys: pytest.CaptureFixture[str]) -> None:
     readme = (PROJECT / ("README.md" if language == "en" else "README.zh.md")).read_text("utf-8")
     outage_s, operations = re.search(r"([\d.]+) / 10 .*?(\d+)\D*\n", readme).groups()
